@@ -1,17 +1,16 @@
 /** A cluster of base-kv processes, three by default, started as a user would: `base-kv node start --config FILE`. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
+import { configPath, updateConfig, writeNodeConfig } from '@base-kv/cli/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
-import { scrapeWork, type Work } from './metrics.ts'
+import { scrapeWork } from './metrics.ts'
 import type { Leader, System } from './system.ts'
 import { until } from './until.ts'
 
-const BROKERS_STILL = ['distWorker', 'inboxStore', 'retainStore']
-  .map((store) => `${store}Config: { balanceConfig: { balancers: {} } }`)
-  .join('\n')
+const MQTT_SERVICES = ['distWorker', 'inboxStore', 'retainStore']
 export const PLACEMENT_BALANCERS: readonly string[] = ['replica-count', 'range-leader']
 /** Sixteen nodes that start at once on two busy cores have needed more than 20 s. */
 const START_WITHIN_MS = 90_000
@@ -58,117 +57,74 @@ export async function startOurs(
   const ports = await freePorts(2 * count)
   const addresses = ports.slice(0, count).map((port) => `127.0.0.1:${port}`)
   const admins = ports.slice(count).map((port) => `127.0.0.1:${port}`)
-  const seeds = addresses
-    .slice(0, 3)
-    .map((each) => `"${each}"`)
-    .join(', ')
-  const balancers = balances === 'placement' ? JSON.stringify(PLACEMENT_BALANCERS) : '{}'
-  const files = addresses.map((address, at) => {
-    const name = `${prefix}${at + 1}`
-    const file = join(children.folder, `${name}.yaml`)
-    writeFileSync(
-      file,
-      `node: { name: ${name} }
-cluster: { name: bench, seeds: [${seeds}] }
-bootstrap: { expect: 3 }
-dataDir: ${name}
-rpc: { bind: "${address}" }
-admin: { bind: "${admins[at]}" }
-log: { level: warn }
-${balances === true ? '' : `kvStoreConfig: { balanceConfig: { balancers: ${balancers} } }`}
-${brokersToo ? BROKERS_STILL : ''}
-`,
+  const names = addresses.map((_, at) => `${prefix}${at + 1}`)
+  const settings: Record<string, unknown> = { 'cluster.name': 'bench', 'log.level': 'warn' }
+  if (balances !== true) settings['kvStoreConfig.balanceConfig.balancers'] = balances ? PLACEMENT_BALANCERS : {}
+  if (brokersToo) for (const service of MQTT_SERVICES) settings[`${service}Config.balanceConfig.balancers`] = {}
+  const { folder } = children
+  for (const [at, name] of names.entries()) {
+    const own = { name, rpc: addresses[at] as string, admin: admins[at] as string }
+    writeNodeConfig(folder, { ...own, seeds: addresses.slice(0, 3), expect: 3 })
+    updateConfig(folder, name, () => settings)
+  }
+  // Not the CLI's `spawnNode`: a baseline checkout must start through its own launcher, which chooses its V8 flags.
+  const startNode = (name: string): Child =>
+    children.start(
+      name,
+      process.execPath,
+      [cli, 'node', 'start', '--config', configPath(folder, name)],
+      folder,
+      environment,
     )
-    return { name, file }
+  const start = (): OurSystem => ({
+    ...connect(names.slice(0, running).map(startNode), addresses, admins.slice(0, running)),
+    version,
+    clone,
+    startAgain: start,
+    startSpare: () => names.slice(running).forEach(startNode),
   })
-  const startNode = ({ name, file }: { readonly name: string; readonly file: string }): Child =>
-    children.start(name, process.execPath, [cli, 'node', 'start', '--config', file], children.folder, environment)
-  const startSpare = (): void => {
-    for (const one of files.slice(running)) startNode(one)
-  }
-  const start = (): OurCluster => {
-    const nodes = files.slice(0, running).map(startNode)
-    const client = openClient({ endpoints: addresses, timeoutMs: 5_000 })
-    return new OurCluster({ version, clone, nodes, endpoints: addresses, admins: admins.slice(0, running) }, client, {
-      start,
-      startSpare,
-    })
-  }
   const system = start()
-  const { nodes, client } = system
   await until('a leader of base-kv', START_WITHIN_MS, async () => {
-    for (const node of nodes) node.check()
     await system.leader()
-    await client.put('ready', 'yes')
+    await system.client.put('ready', 'yes')
     return true
   })
   return system
 }
 
-class OurCluster implements OurSystem {
-  readonly side = 'ours'
-  readonly version: string
-  readonly clone: string
-  readonly admins: readonly string[]
-  readonly nodes: readonly Child[]
-  readonly endpoints: readonly string[]
-  readonly client: KvClient
-  readonly startAgain: () => OurCluster
-  readonly startSpare: () => void
-
-  constructor(
-    {
-      version,
-      clone,
-      nodes,
-      endpoints,
-      admins,
-    }: Pick<OurCluster, 'version' | 'clone' | 'nodes' | 'endpoints' | 'admins'>,
-    client: KvClient,
-    starts: { readonly start: () => OurCluster; readonly startSpare: () => void },
-  ) {
-    this.startAgain = starts.start
-    this.startSpare = starts.startSpare
-    this.version = version
-    this.clone = clone
-    this.admins = admins
-    this.nodes = nodes
-    this.endpoints = endpoints
-    this.client = client
-  }
-
-  async leader(): Promise<Leader & { readonly admin: string }> {
-    for (const node of this.nodes) node.check()
-    const { nodes, ranges } = await this.client.describe({ timeoutMs: 2_000 })
-    const store = nodes.find((node) => node.store?.id !== undefined && node.store.id === ranges[0]?.leader)?.store
-    const node = this.nodes.find(({ pid }) => pid === store?.pid)
+function connect(
+  nodes: readonly Child[],
+  endpoints: readonly string[],
+  admins: readonly string[],
+): Omit<OurSystem, 'version' | 'startAgain' | 'startSpare'> {
+  const client = openClient({ endpoints, timeoutMs: 5_000 })
+  async function leader(): Promise<Leader & { readonly admin: string }> {
+    for (const node of nodes) node.check()
+    const { nodes: described, ranges } = await client.describe({ timeoutMs: 2_000 })
+    const store = described.find((node) => node.store?.id !== undefined && node.store.id === ranges[0]?.leader)?.store
+    const node = nodes.find(({ pid }) => pid === store?.pid)
     if (!node || !store?.address) throw new KvError('TryLater', 'base-kv has no leader')
     return { node, url: `http://${store.address}`, admin: store.adminAddress ?? '' }
   }
-
-  async leaderAdmin(): Promise<string> {
-    return (await this.leader()).admin
-  }
-
-  work(): Promise<Work> {
-    for (const node of this.nodes) node.check()
-    return scrapeWork(this.admins)
-  }
-
-  async syncEvidence(): Promise<string> {
-    return 'always: no setting turns it off; a write is acknowledged only after a synced write of a majority'
-  }
-
-  async put(key: Buffer, value: Buffer): Promise<void> {
-    await this.client.put(key, value)
-  }
-
-  async get(key: Buffer): Promise<Buffer | undefined> {
-    const value = await this.client.get(key)
-    return value && Buffer.from(value)
-  }
-
-  async close(): Promise<void> {
-    this.client.close()
+  return {
+    side: 'ours',
+    nodes,
+    endpoints,
+    admins,
+    client,
+    leader,
+    leaderAdmin: async () => (await leader()).admin,
+    work() {
+      for (const node of nodes) node.check()
+      return scrapeWork(admins)
+    },
+    syncEvidence: async () =>
+      'always: no setting turns it off; a write is acknowledged only after a synced write of a majority',
+    put: async (key, value) => void (await client.put(key, value)),
+    async get(key) {
+      const value = await client.get(key)
+      return value && Buffer.from(value)
+    },
+    close: async () => client.close(),
   }
 }
