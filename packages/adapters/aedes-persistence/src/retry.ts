@@ -1,4 +1,6 @@
 /** Retries calls to the cluster whose outcome the caller must know before it can continue. */
+import { sleep } from '@base-kv/base/internal'
+import { realDeps } from '@base-kv/client/internal'
 
 const RETRY_MS = 1_000
 
@@ -18,7 +20,7 @@ export async function retry<Result>(
       return await call()
     } catch (thrown) {
       if (!shouldRetry(thrown) || isPermanent(thrown)) throw thrown
-      await new Promise((resolve) => void setTimeout(resolve, RETRY_MS))
+      await sleep(realDeps.timers, RETRY_MS)
     }
   }
 }

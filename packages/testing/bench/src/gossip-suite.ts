@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { KvError } from '@base-kv/base/internal'
-import { openClient } from '@base-kv/client/internal'
+import { KvError, pollUntil } from '@base-kv/base/internal'
+import { openClient, realDeps } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
 import type { Child, Children } from './children.ts'
@@ -145,11 +145,8 @@ export async function measureDepartures(
 export const typical = (values: readonly number[]) => ({ median: median(values), worst: Math.max(...values) })
 
 async function seenBy(view: RpcChannel, seen: (view: RpcChannel) => Promise<boolean>): Promise<void> {
-  const endMs = performance.now() + SEEN_WITHIN_MS
-  while (!(await seen(view))) {
-    if (performance.now() > endMs) throw new KvError('DeadlineExceeded', 'a node never heard the news')
-    await sleep(POLL_MS)
-  }
+  const isSeen = await pollUntil(() => seen(view), { intervalMs: POLL_MS, timeoutMs: SEEN_WITHIN_MS }, realDeps)
+  if (!isSeen) throw new KvError('DeadlineExceeded', 'a node never heard the news')
 }
 
 /** The stores of one service, one per node. */

@@ -4,6 +4,7 @@
  * puts immediately, as the client library does; otherwise they would queue here with ever-growing latency. Prints one JSON
  * line.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type ClientBidi, openChannel } from '@base-kv/rpc/internal'
@@ -157,12 +158,11 @@ async function run(options: OverloadOptions): Promise<OverloadResult> {
     for (const [at, caller] of callers.entries())
       caller.send(Math.floor(due / connections) + (at < due % connections ? 1 : 0))
   }, TICK_MS)
-  await new Promise((resolve) => setTimeout(resolve, seconds * 1_000))
+  await sleep(seconds * 1_000)
   clearInterval(ticks)
   for (const caller of callers) caller.stop()
   const lastMs = performance.now() + ANSWERED_WITHIN_MS
-  while (callers.some(({ isIdle }) => !isIdle) && performance.now() < lastMs)
-    await new Promise((resolve) => setTimeout(resolve, 20))
+  while (callers.some(({ isIdle }) => !isIdle) && performance.now() < lastMs) await sleep(20)
   const unanswered = callers.filter(({ isIdle }) => !isIdle).length
   if (unanswered > 0) counts.broken.push(`${unanswered} connections still wait for answers`)
   return {

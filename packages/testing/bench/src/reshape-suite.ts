@@ -2,6 +2,7 @@
  * Alternates splits and merges of a large and a small range. Measures the call's duration, and the latency of concurrent puts,
  * which the client retries.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { median } from './statistics.ts'
 
@@ -115,15 +116,13 @@ async function watched<T>(client: KvClient, prefix: string, call: () => Promise<
     }
   }
   const writers = [writer(`${prefix}2`), writer(`${prefix}c`)]
-  await pause()
+  await sleep(AROUND_MS)
   putMs = 0
   const sinceMs = performance.now()
   const result = await call()
   const tookMs = performance.now() - sinceMs
-  await pause()
+  await sleep(AROUND_MS)
   running = false
   await Promise.all(writers)
   return { result, tookMs, putMs }
 }
-
-const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, AROUND_MS))

@@ -3,6 +3,7 @@
  * up. A replica is emptied as an operator would do it: its store is removed from the range and added again.
  */
 import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { KEY_BYTES, keyAt } from './call-body.ts'
@@ -110,7 +111,7 @@ class SnapshotSuite {
 
   async #pullUnderLoad(all: readonly Replica[], away: Replica): Promise<LoadedPull> {
     const load = this.#load()
-    const rest = () => load.during(() => new Promise((resolve) => setTimeout(resolve, BASELINE_MS)))
+    const rest = () => load.during(() => sleep(BASELINE_MS))
     const before = await rest()
     const bytes = this.#bytes
     const isVoter = this.#setVoters(all)
@@ -186,11 +187,11 @@ class SnapshotSuite {
         const leader = replicas.find(({ leads }) => leads)
         if (here && here.applied >= leaderHad) return true
         leaderHad = leader?.applied ?? Infinity
-        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+        await sleep(POLL_MS)
         return undefined
       }),
     )
-    const after = await load.during(() => new Promise((resolve) => setTimeout(resolve, BASELINE_MS)))
+    const after = await load.during(() => sleep(BASELINE_MS))
     await load.stop()
     return {
       missedWrites: MISSED_WRITES,

@@ -1,7 +1,7 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, pollUntil } from '@base-kv/base/internal'
+import { realDeps } from '@base-kv/client/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
 import { programName } from '../installation.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
@@ -80,7 +80,7 @@ export async function stop(folder: string, target: string, say: Say): Promise<vo
 export async function pause(folder: string, target: string, say: Say): Promise<void> {
   const node = await runningNode(folder, target)
   signal(node, 'SIGSTOP')
-  while (isAlive(node) && !isPaused(node)) await sleep(POLL_MS)
+  await pollUntil(() => !isAlive(node) || isPaused(node), { intervalMs: POLL_MS }, realDeps)
   say(`paused ${node.name} (pid ${node.pid}); to resume: npx ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
 
@@ -106,16 +106,14 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)
     return
   }
-  const deadline = performance.now() + SERVES_WITHIN_MS
-  for (;;) {
+  const serves = (): Promise<boolean> => {
     requireAllAlive(folder, new Map([[name, spawned]]))
-    if (await answers(node)) break
-    if (performance.now() > deadline) {
-      throw new KvError('TryLater', `${name} did not respond within ${SERVES_WITHIN_MS / 1_000} s`, {
-        hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
-      })
-    }
-    await sleep(POLL_MS)
+    return answers(node)
+  }
+  if (!(await pollUntil(serves, { intervalMs: POLL_MS, timeoutMs: SERVES_WITHIN_MS }, realDeps))) {
+    throw new KvError('TryLater', `${name} did not respond within ${SERVES_WITHIN_MS / 1_000} s`, {
+      hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
+    })
   }
   const flag = endpointsFlag(needCluster(folder))
   say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName} range list${flag}\n`)

@@ -3,8 +3,8 @@
  * index, so a skewed pattern has the same shape in the routes, the queues and the retained messages.
  */
 import { randomBytes } from 'node:crypto'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { inParallel } from '@base-kv/client/internal'
+import { pollUntil } from '@base-kv/base/internal'
+import { inParallel, realDeps } from '@base-kv/client/internal'
 import { MqttClient, type MqttClientEvents } from './mqtt-client.ts'
 import type { MqttSettings } from './mqtt-settings.ts'
 
@@ -72,9 +72,8 @@ export class MqttTraffic {
 
   /** Waits, for at most the timeout, until the subscribers have received as many messages as were published. */
   async drain(signal: AbortSignal): Promise<void> {
-    const untilMs = performance.now() + this.#settings.timeoutMs
-    const { counts } = this
-    while (counts.received < counts.published && performance.now() < untilMs && !signal.aborted) await sleep(POLL_MS)
+    const isDone = (): boolean => this.counts.received >= this.counts.published || signal.aborted
+    await pollUntil(isDone, { intervalMs: POLL_MS, timeoutMs: this.#settings.timeoutMs }, realDeps)
   }
 
   /** Makes `cleanUp` delete everything that a run with these options can have left. */

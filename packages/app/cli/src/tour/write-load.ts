@@ -1,4 +1,5 @@
 /** Writers that never stop: each writes one key after another, and remembers which were acknowledged. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 
@@ -41,7 +42,7 @@ export function startWriteLoad(client: KvClient): WriteLoad {
       } catch (thrown) {
         if (toKvError(thrown).applied === 'unknown') unknown.add(key)
       }
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+      await sleep(PAUSE_MS)
     }
   }
   const writers = Array.from({ length: WRITERS }, (_, number) => writer(number))
