@@ -7,6 +7,8 @@ import {
   type ClusterNode,
   noBalancers,
   NodeCluster,
+  propose,
+  query,
   sleep,
   splitAt,
   startNodes,
@@ -38,12 +40,18 @@ test('a reason does not show in comparisons, JSON or inspection', async () => {
   expect(inspect(classified)).not.toContain('reason')
 })
 
-test.each(['kv.store', 'inbox.store', 'retain.store', 'dist.worker'])('unknownKind from %s', async (store) => {
-  const c = await startNodes(1, { settings: { stores: [...new Set(['kv.store', store])] } })
+test('unknownKind from kv.store, which only another node can ask for such a kind', async () => {
+  const node = await (await startNodes(1)).leader()
+  expect((await propose(node, 90, new Uint8Array())).error?.reason).toBe('unknownKind')
+  expect(await reasonOf(query(node, 90, new Uint8Array()))).toBe('unknownKind')
+})
+
+test.each(['inbox.store', 'retain.store', 'dist.worker'])('unknownKind from %s', async (store) => {
+  const c = await startNodes(1, { settings: { stores: ['kv.store', store] } })
   const client = c.openClient({ storeName: store })
   for (const write of [true, false]) {
     const call = client.call({ key: Buffer.from('k'), kind: 90, write, body: new Uint8Array() })
-    expect(await call.catch((thrown: KvError) => thrown.reason ?? thrown.message)).toBe('unknownKind')
+    expect(await reasonOf(call)).toBe('unknownKind')
   }
 })
 
