@@ -101,7 +101,20 @@ export class KvError extends Error {
   readonly code: KvErrorCode
   /** What to do next. */
   readonly hint: string
-  readonly #reason: ErrorReason | undefined
+  /** Tells apart errors that share a code. Its values are for base-kv's own packages, and any release may change them. */
+  declare readonly reason?: ErrorReason | undefined
+
+  // Not a class getter: that would be a required member of this released type, and programs could not assign to it.
+  static {
+    Object.defineProperty(this.prototype, 'reason', {
+      get(this: KvError) {
+        return reasonOfText(this.message)
+      },
+      set(this: KvError, value: unknown) {
+        Object.defineProperty(this, 'reason', { value, writable: true, enumerable: true, configurable: true })
+      },
+    })
+  }
 
   constructor(code: KvErrorCode, message: string, options: KvErrorOptions = {}) {
     const { stackTraceLimit } = traced
@@ -112,12 +125,7 @@ export class KvError extends Error {
     traced.stackTraceLimit = stackTraceLimit
     this.code = code
     this.hint = options.hint ?? nextSteps[code]
-    this.#reason = options.reason
-  }
-
-  /** Tells apart errors that share a code. Its values are for base-kv's own packages, and any release may change them. */
-  get reason(): ErrorReason | undefined {
-    return this.#reason ?? reasonOfText(this.message)
+    if (options.reason) Object.defineProperty(this, 'reason', { value: options.reason, writable: true })
   }
 
   get applied(): Applied {

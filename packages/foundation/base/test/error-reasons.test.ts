@@ -40,6 +40,10 @@ test('a reason does not show in comparisons, JSON or inspection', async () => {
   expect(inspect(classified)).not.toContain('reason')
 })
 
+test('a program can still put its own reason on an error', async () => {
+  expect({ ...Object.assign(new KvError('TryLater', 'no'), { reason: 'mine' }) }).toMatchObject({ reason: 'mine' })
+})
+
 test('unknownKind from kv.store, which only another node can ask for such a kind', async () => {
   const node = await (await startNodes(1)).leader()
   expect((await propose(node, 90, new Uint8Array())).error?.reason).toBe('unknownKind')
