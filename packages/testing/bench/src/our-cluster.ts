@@ -120,7 +120,7 @@ function connect(
     },
     syncEvidence: async () =>
       'always: no setting turns it off; a write is acknowledged only after a synced write of a majority',
-    put: async (key, value) => void (await client.put(key, value)),
+    put: (key, value) => client.put(key, value),
     async get(key) {
       const value = await client.get(key)
       return value && Buffer.from(value)

@@ -4,6 +4,9 @@ import { parseBytes } from '../bytes-text.ts'
 import type { KvClient } from '../open-client.ts'
 import { routeAt, unserved } from '../route-at.ts'
 
+/** Only `describe` is required, so that a stand-in for the client of an earlier release fits. */
+export type DescribingClient = Pick<KvClient, 'describe'> & Partial<KvClient>
+
 export interface RangeSelector {
   readonly range?: string | undefined
   /** A key in the range, in the format of `parseBytes`. */
@@ -11,7 +14,7 @@ export interface RangeSelector {
 }
 
 /** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
-export async function chosenRange(client: Pick<KvClient, 'describe'>, { range, key }: RangeSelector): Promise<string> {
+export async function chosenRange(client: DescribingClient, { range, key }: RangeSelector): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
   }
@@ -28,7 +31,7 @@ export async function chosenRange(client: Pick<KvClient, 'describe'>, { range, k
 
 /** Returns the two ranges adjacent at a key. @throws KvError BadRequest if no range starts there */
 export async function rangesMeetingAt(
-  client: Pick<KvClient, 'describe'>,
+  client: DescribingClient,
   key: string,
 ): Promise<{ readonly leftId: string; readonly rightId: string }> {
   const { ranges } = await client.describe()
