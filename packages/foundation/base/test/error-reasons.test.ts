@@ -41,7 +41,8 @@ test('a reason does not show in comparisons, JSON or inspection', async () => {
 })
 
 test('a program can still put its own reason on an error', async () => {
-  expect({ ...Object.assign(new KvError('TryLater', 'no'), { reason: 'mine' }) }).toMatchObject({ reason: 'mine' })
+  const error = Object.assign(new KvError('TryLater', 'no'), { reason: 'mine' })
+  expect(Object.entries(error)).toContainEqual(['reason', 'mine'])
 })
 
 test('unknownKind from kv.store, which only another node can ask for such a kind', async () => {
