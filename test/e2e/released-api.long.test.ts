@@ -14,7 +14,6 @@ const LEVEL_1_DIFFERENCES = [
   // These concern only a program that writes its own stand-in for a call, a store, a client or a broker.
   /\(#[01]\)\.transport is now required$/,
   /^RangeDeps\.takeOver\(#1\)\.(floor|level) is now required$/,
-  /^(chosenRange|rangesMeetingAt|prepareRecovery)\(#0\)\.\w+ is now required$/,
   /^shareSubscriptions\(#0\)\.(un)?subscribe is now required$/,
   // `setup` declares only the broker's `id`, so it still accepts a whole broker.
   /^AedesPersistence\.setup\(#0\)\.\w+ is missing$/,

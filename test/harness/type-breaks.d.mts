@@ -81,6 +81,6 @@ type Arguments<Old, New, Path extends string, IsInput extends boolean, Depth> =
         New[At],
         `${Path}(#${At})`,
         IsInput,
-        [0, ...(Depth & unknown[])]
+        Depth extends unknown[] ? [0, ...Depth] : never
       >
     }[keyof Old & keyof New & `${number}`]

@@ -122,7 +122,7 @@ describe('lost or corrupt data', () => {
       return startStores(count, { makeCoprocessor })
     }
     const makeCoprocessor = (node: StoreNode): Coprocessor => {
-      const kv = new KvCoprocessor({ valueBytesMax: 1024 })
+      const kv = new KvCoprocessor({ valueBytesMax: 1024 }, node.kv)
       const check = (key: Uint8Array) => {
         if (failing.has(node.name) && Buffer.from(key).toString() === 'corrupt') {
           throw new KvError('Corrupt', 'the value of a key fails its checksum')

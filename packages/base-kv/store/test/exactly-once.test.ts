@@ -25,13 +25,17 @@ import {
 import { until } from '@base-kv/test-kit/internal'
 
 const serve = (count: number, options: StoreClusterOptions = {}) =>
-  startStores(count, { makeCoprocessor: () => new AppendCoprocessor(), ...options })
+  startStores(count, { makeCoprocessor: (node) => new AppendCoprocessor(node), ...options })
 
 const APPEND = 9
 
 /** kv.store with an append command, which makes a second application visible. */
 class AppendCoprocessor implements Coprocessor {
-  readonly #kv = new KvCoprocessor({ valueBytesMax: 1024 * 1024 })
+  readonly #kv: KvCoprocessor
+
+  constructor(node: StoreNode) {
+    this.#kv = new KvCoprocessor({ valueBytesMax: 1024 * 1024 }, node.kv)
+  }
 
   check(kind: number, body: Uint8Array): KvError | null {
     return kind === APPEND ? null : this.#kv.check(kind, body)

@@ -124,8 +124,8 @@ describe('a split is refused', () => {
   })
 
   test('if the service moves the key onto the boundary', async () => {
-    const makeCoprocessor: StoreClusterOptions['makeCoprocessor'] = () => {
-      const kv = new KvCoprocessor({ valueBytesMax: 1024 })
+    const makeCoprocessor: StoreClusterOptions['makeCoprocessor'] = (node) => {
+      const kv = new KvCoprocessor({ valueBytesMax: 1024 }, node.kv)
       // Keys with the same first letter stay together.
       kv.toSplitKey = (key) => key.subarray(0, 1)
       return kv

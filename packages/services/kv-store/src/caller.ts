@@ -72,7 +72,7 @@ export function byRange<T>(caller: Caller, items: readonly T[], keyOf: (item: T)
 
 /** A leader of an earlier release rejects the newer kinds as bad requests. */
 export const explainOldLeader = (error: KvError): KvError =>
-  error.code === 'BadRequest' && error.message.startsWith('kv.store has no ') ? needsUpgrade('this request') : error
+  error.code === 'BadRequest' && error.reason === 'unknownKind' ? needsUpgrade('this request') : error
 
 /** For background work that a later pass repeats. Anything but a KvError is a bug, and is rethrown. */
 export function retryLater(thrown: unknown): void {

@@ -19,6 +19,8 @@ export interface ProcessOutcome {
 export function ownProcess(...words: readonly string[]): Promise<ProcessOutcome> {
   // A large young generation saves garbage collections.
   const heap = ['--min-semi-space-size=64', '--max-semi-space-size=64']
+  // V8 otherwise starts a full collection for about every 64 MiB of new buffers.
+  heap.push('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
   const args = ['--no-warnings', ...heap, '--conditions=source', main, ...words]
   const env = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'), ...process.env }
   return new Promise((resolve) => {

@@ -53,14 +53,13 @@ export const fullness = (count: number, keyBytes: number): number =>
   Math.max(count / FEEDS_MAX, keyBytes / KEY_BYTES_MAX)
 
 export const tooManyFeeds = (): KvError =>
-  new KvError('TryLater', `${TOO_MANY_FEEDS}: the limit is ${FEEDS_MAX} distinct spans, or about 1 MiB of their keys`, {
-    hint: 'close some watches, watch a common prefix instead of many keys, or split the range',
-  })
-
-/** Also recognises the error after another node has forwarded it. */
-export const isTooManyFeeds = ({ message }: KvError): boolean => message.includes(TOO_MANY_FEEDS)
-
-const TOO_MANY_FEEDS = 'the range has too many open watches'
+  new KvError(
+    'TryLater',
+    `the range has too many open watches: the limit is ${FEEDS_MAX} distinct spans, or about 1 MiB of their keys`,
+    {
+      hint: 'close some watches, watch a common prefix instead of many keys, or split the range',
+    },
+  )
 
 export class Feeds {
   readonly #records: ServiceRecords

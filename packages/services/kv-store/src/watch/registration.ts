@@ -3,7 +3,6 @@ import { type Clock, sleep, type Timers } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { retryLater } from '../caller.ts'
 import { clip, type Mark, type Span, toBoundary } from '../spans.ts'
-import { isTooManyFeeds } from './feeds.ts'
 import { interrupted, type RangeCalls, RETRY_PAUSE_MS, RETRY_TIMEOUT_MS, retryable } from './range-calls.ts'
 
 export interface RegistrationOptions {
@@ -85,7 +84,7 @@ export class Registration {
         start = mark.end
       } catch (thrown) {
         const error = retryable(thrown)
-        if (isTooManyFeeds(error)) throw error
+        if (error.reason === 'tooManyFeeds') throw error
         giveUpMs ??= clock.monotonicMs() + timeoutMs
         if (clock.monotonicMs() >= giveUpMs) throw interrupted(error.message)
         await sleep(timers, pauseMs)

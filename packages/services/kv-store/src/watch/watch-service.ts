@@ -6,7 +6,6 @@ import type { Gateway } from '@base-kv/server/internal'
 import { decodeRequest, overLimit, requireKvStore } from '../kv-commands.ts'
 import { toSpan } from '../spans.ts'
 import { decodeCursor } from './cursor.ts'
-import { isTooManyFeeds } from './feeds.ts'
 import { Holders } from './holder.ts'
 import { interrupted, RangeCalls } from './range-calls.ts'
 import { WatchStats } from './watch-stats.ts'
@@ -36,7 +35,7 @@ export function watchHandler(
     const onEnd = (error: KvError | undefined): void => {
       stats.open--
       if (error?.code === 'HistoryLost') stats.historyLost++
-      else if (error && isTooManyFeeds(error)) stats.refused++
+      else if (error?.reason === 'tooManyFeeds') stats.refused++
     }
     const holder = holders.join(options.watched)
     const watch = new WatchStream(options, { ranges, holder, clock, timers, stream, onEnd })

@@ -7,7 +7,6 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { ReplyStream } from '@base-kv/rpc/internal'
 import { clip, type Mark, markToWire, overlaps, type Span, toMark, toSpan } from '../spans.ts'
 import { type Cursor, encodeCursor, UNSCANNED } from './cursor.ts'
-import { isTooManyFeeds } from './feeds.ts'
 import type { Holder } from './holder.ts'
 import { PageWriter } from './page-writer.ts'
 import { type Delivery, lowestIn, Progress, without } from './progress.ts'
@@ -102,7 +101,7 @@ export class WatchStream {
     for (const loop of this.#loops) this.#end(loop)
     this.#registration.close()
     this.#writer.close()
-    this.#deps.holder.leave(spans, error !== undefined && error.retry && !isTooManyFeeds(error))
+    this.#deps.holder.leave(spans, error !== undefined && error.retry && error.reason !== 'tooManyFeeds')
     this.#deps.onEnd(error)
     if (error) this.#deps.stream.fail(error)
   }

@@ -1,5 +1,6 @@
 /** A process with a real Store and gateway. The network is simulated (wires.ts, forwarder.ts). */
 import { hostId } from '@base-kv/base/internal'
+import { KvRuntime } from '@base-kv/kv-store/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { type Directory, Gateway, type GatewayOptions } from '@base-kv/server/internal'
@@ -30,6 +31,8 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
   }
   const { openStorage = (deps) => process.openStorage(storageOptions, deps) } = overrides
   const storage = await openStorage({ clock, timers, log })
+  // It is not started: the clients of bare stores use no TTLs, and no transactions across ranges.
+  const kv = new KvRuntime({}, { clock, timers, log })
   const store = new Store(
     {
       name: SERVICE,
@@ -53,7 +56,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
       log,
       transport: transportOf(process, machine.world),
       soon: (run) => process.later(random.between(0, plan.pollMs), run),
-      makeCoprocessor: () => new AppendingCoprocessor(),
+      makeCoprocessor: () => new AppendingCoprocessor(kv),
       cpuUsage: () => 0,
       loopBusyMs: () => process.loopBusyMs,
       loopCpuMs: () => process.loopBusyMs,
