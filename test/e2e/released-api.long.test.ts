@@ -11,12 +11,16 @@ import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_REL
 const LEVEL_1_DIFFERENCES = [
   // The benchmark no longer reports these.
   /^runBench\(\)\.(clientPut|load|memory\.samples|points\[\]\.(connections|p50Ratio|streams|verdict)) is missing$/,
-  // These concern only a program that writes its own stand-in for a call, a store, a client or a broker.
+  // These concern only a program that writes its own stand-in for a call, a storage, a range's state, a node, a resolver
+  // or a broker.
   /\(#[01]\)\.transport is now required$/,
-  /^RangeDeps\.takeOver\(#1\)\.(floor|level) is now required$/,
+  /(storage|openStorage\(\))\.(compact|enableLevel|level|log\.stats\.syncLatency) is now required$/,
+  /^(RangeDeps\.(takeOver|mergeeReady)\(#1\)|sendSnapshot\(#0\))(\.state)?\.(floor|level) is now required$/,
+  /startAdminServer\(#1\)\.node\.(health|lifecycle|missingReplicas|client\(\)\.\w+) is now required$/,
+  /^(DatagramsOpener|openDatagrams)\(#1\)\.names\.now\(\)\./,
   /^shareSubscriptions\(#0\)\.(un)?subscribe is now required$/,
   // `setup` declares only the broker's `id`, so it still accepts a whole broker.
-  /^AedesPersistence\.setup\(#0\)\.\w+ is missing$/,
+  /^(AedesPersistence|shareSubscriptions\(#1\))\.setup\(#0\)\.\w+ is missing$/,
 ]
 
 for (const commit of [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE]) {

@@ -23,7 +23,7 @@ import { ReplicaPolls, type ReplicaPollsDeps } from './watch/replica-polls.ts'
 export interface KvReplicaDeps extends ReplicaPollsDeps {
   /** The wall clock that most nodes agree on. */
   readonly clusterClock: Clock
-  readonly lockQueues: Pick<LockQueues, 'poll' | 'hasWaiters' | 'written'>
+  readonly lockQueues: LockQueues
   opened(replica: KvReplica, isFromSnapshot: boolean): void
   closed(replica: KvReplica): void
   lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void

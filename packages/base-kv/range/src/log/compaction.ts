@@ -60,7 +60,7 @@ export function compactLog(
   range: RangeId,
   options: CompactionOptions,
   of: {
-    readonly raft: RaftMachine
+    readonly raft: Partial<RaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
     readonly storage: Storage
     readonly nowMs: number
     readonly pulledIndex: LogIndex | null
