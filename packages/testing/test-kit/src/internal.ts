@@ -1,4 +1,5 @@
 /** testing/test-kit: utilities shared by the tests of several packages. */
+export { type Event, EventHeap } from './event-heap.ts'
 export { freeBasePort, freePorts, releasePorts } from './free-ports.ts'
 export { fuzz } from './fuzz.ts'
 export * from './linearizability.ts'

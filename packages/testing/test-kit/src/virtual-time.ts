@@ -1,18 +1,14 @@
 /** A clock and timers that advance only when the test says so. */
 import type { Clock, Timers } from '@base-kv/base/internal'
-
-interface Timer {
-  readonly atMs: number
-  run: (() => void) | null
-}
+import { EventHeap } from './event-heap.ts'
 
 export class VirtualTime implements Clock, Timers {
+  readonly #heap = new EventHeap()
+  /** Kept apart from the heap's time, which an overdue timer sets back. */
   #nowMs: number
-  /** Sorted with the next timer last. Simultaneous timers fire in the order in which they were set. */
-  readonly #pending: Timer[] = []
 
   constructor(nowMs = 1_000) {
-    this.#nowMs = nowMs
+    this.#heap.now = this.#nowMs = nowMs
   }
 
   monotonicMs(): number {
@@ -23,28 +19,18 @@ export class VirtualTime implements Clock, Timers {
     return this.#nowMs
   }
 
+  /** Simultaneous timers fire in the order in which they were set. */
   after(delayMs: number, run: () => void): () => void {
-    const timer: Timer = { atMs: this.#nowMs + delayMs, run }
-    let low = 0
-    let high = this.#pending.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#pending[middle] as Timer).atMs > timer.atMs) low = middle + 1
-      else high = middle
-    }
-    this.#pending.splice(low, 0, timer)
-    return () => {
-      timer.run = null
-    }
+    const event = this.#heap.after(delayMs, () => {
+      this.#heap.now = this.#nowMs = Math.max(this.#nowMs, event.at)
+      run()
+    })
+    return () => this.#heap.cancel(event)
   }
 
   advance(ms: number): void {
     const untilMs = this.#nowMs + ms
-    for (let next = this.#pending.at(-1); next !== undefined && next.atMs <= untilMs; next = this.#pending.at(-1)) {
-      this.#pending.pop()
-      this.#nowMs = Math.max(this.#nowMs, next.atMs)
-      next.run?.()
-    }
-    this.#nowMs = untilMs
+    while (this.#heap.runNext(untilMs));
+    this.#heap.now = this.#nowMs = untilMs
   }
 }

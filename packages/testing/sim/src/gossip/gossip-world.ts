@@ -6,7 +6,7 @@
 import { type HostId, hostId } from '@base-kv/base/internal'
 import { HybridClock } from '@base-kv/hlc/internal'
 import { GossipCore } from '@base-kv/overlay/internal'
-import { EventHeap } from '../event-heap.ts'
+import { EventHeap } from '@base-kv/test-kit/internal'
 import { Prng } from '../prng.ts'
 
 /** The polling interval of `runUntil`. */

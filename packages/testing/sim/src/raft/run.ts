@@ -3,12 +3,12 @@
  * seed determines everything, so that a run can be replayed.
  */
 import type { Config, HardState, Member, SnapshotMeta } from '@base-kv/raft/internal'
+import { EventHeap } from '@base-kv/test-kit/internal'
 import { Observer } from '../checkers/observer.ts'
 import { Progress } from '../checkers/progress.ts'
 import { Violation } from '../checkers/violation.ts'
 import { Clients } from './clients.ts'
 import { Disk } from './disk.ts'
-import { EventHeap } from '../event-heap.ts'
 import { Coverage } from '../faults.ts'
 import { LocalClock } from '../local-clock.ts'
 import { LogImage } from './log-image.ts'

@@ -1,7 +1,7 @@
 import type { Member, Message, SnapshotMeta } from '@base-kv/raft/internal'
+import type { EventHeap } from '@base-kv/test-kit/internal'
 import type { Observer } from '../checkers/observer.ts'
 import type { Disk } from './disk.ts'
-import type { EventHeap } from '../event-heap.ts'
 import type { Coverage } from '../faults.ts'
 import type { Network } from '../network.ts'
 import type { Prng } from '../prng.ts'

@@ -3,8 +3,8 @@
  * runs. As long as it waits only for simulated things, the seed determines the whole run.
  */
 import { runInThisContext } from 'node:vm'
+import { EventHeap } from '@base-kv/test-kit/internal'
 import { Violation } from '../checkers/violation.ts'
-import { EventHeap } from '../event-heap.ts'
 import { Guest } from '../nodes/guest.ts'
 import { Prng } from '../prng.ts'
 import { installProcessTime, realTime } from '../process-time.ts'

@@ -15,7 +15,7 @@ import {
 import type { Gateway } from '@base-kv/server/internal'
 import { openStorageOver, type Storage, type StorageDeps, type StorageOptions } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
-import type { Event } from '../event-heap.ts'
+import type { Event } from '@base-kv/test-kit/internal'
 import { LocalClock } from '../local-clock.ts'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'

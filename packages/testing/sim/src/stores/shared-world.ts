@@ -1,4 +1,4 @@
-import type { EventHeap } from '../event-heap.ts'
+import type { EventHeap } from '@base-kv/test-kit/internal'
 import type { Network } from '../network.ts'
 import type { Trace } from '../trace.ts'
 import type { StoreCoverage } from './coverage.ts'

@@ -4,8 +4,8 @@
  * Stores use promises, so the loop drains all microtasks between two events. A store waits only for microtasks and its
  * injected dependencies, so the next thing to happen is always an event from the heap.
  */
+import { EventHeap } from '@base-kv/test-kit/internal'
 import { Violation } from '../checkers/violation.ts'
-import { EventHeap } from '../event-heap.ts'
 import { LocalClock } from '../local-clock.ts'
 import { Network } from '../network.ts'
 import { Prng } from '../prng.ts'

@@ -8,7 +8,7 @@ export interface Event {
 
 /** Pending events, ordered by time and then by order of scheduling, so that simultaneous events run deterministically. */
 export class EventHeap {
-  /** Simulated milliseconds. Never goes back. */
+  /** Simulated milliseconds. Only an event with a negative delay sets it back. */
   now = 0
   /** How many events have run. */
   count = 0
