@@ -11,9 +11,8 @@ import type { BalancerControl } from '@base-kv/steering/internal'
 import type { ClusterLevel } from './cluster-level.ts'
 import { nodeMetrics, type MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
-import type { HealthMonitor } from './membership/health-monitor.ts'
 import { LifecycleControl } from './membership/lifecycle-control.ts'
-import type { Roster } from './membership/roster.ts'
+import type { Membership } from './membership/membership.ts'
 import { nodeHistory } from './node-history.ts'
 
 /** A range change may have to move data first. */
@@ -26,10 +25,8 @@ const SLOW_KEYS_WITHIN_MS = 25_000
 
 /** The components that exist only while the node serves. */
 export interface Serving extends MetricSources {
-  readonly balancers: BalancerControl
   readonly peers: NodePeers
-  readonly monitor: HealthMonitor
-  readonly roster: Roster
+  readonly membership: Membership
   readonly level: ClusterLevel
 }
 
@@ -102,10 +99,10 @@ export class AdminView implements AdminNode {
   }
 
   lifecycle(): LifecycleControl {
-    const { overlay, roster, monitor } = this.#serving
+    const { overlay, membership, monitor } = this.#serving
     return new LifecycleControl({
       overlay,
-      roster,
+      roster: membership.roster,
       monitor,
       openClient: (storeName, endpoints) => this.#openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS }),
     })
@@ -116,7 +113,7 @@ export class AdminView implements AdminNode {
   }
 
   steering(): BalancerControl {
-    return this.#serving.balancers
+    return this.#serving.balancing.control
   }
 
   /** The caller must have checked that the service exists. */

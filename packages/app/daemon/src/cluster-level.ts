@@ -19,8 +19,8 @@ interface ClusterLevelDeps {
   readonly identity: Pick<NodeIdentity, 'epochOf' | 'members'>
   readonly timers: Timers
   readonly log: Log
-  overlay(): Pick<Overlay, 'landscape' | 'members' | 'choices' | 'choose'>
-  roster(): Pick<Roster, 'members' | 'epochOf'>
+  readonly overlay: Pick<Overlay, 'landscape' | 'members' | 'choices' | 'choose'>
+  readonly roster: Pick<Roster, 'members' | 'epochOf'>
 }
 
 export class ClusterLevel {
@@ -38,7 +38,7 @@ export class ClusterLevel {
 
   /** An operator's request to raise every service, including those that are down. Durable when resolved. @throws KvError */
   async upgrade(level: number): Promise<void> {
-    const [overlay, roster] = [this.#deps.overlay(), this.#deps.roster()]
+    const { overlay, roster } = this.#deps
     const services = new Set(roster.members().map(({ service }) => service))
     const epochs = [...services].flatMap((service) => roster.epochOf(service) ?? [])
     await overlay.choose(new Map([upgradeRegister(level, epochs)])).catch((thrown: unknown) => {
@@ -78,17 +78,17 @@ export class ClusterLevel {
   }
 
   #epochOf(service: string): string | null {
-    return this.#deps.identity.epochOf(service) ?? this.#deps.roster().epochOf(service)
+    return this.#deps.identity.epochOf(service) ?? this.#deps.roster.epochOf(service)
   }
 
   #described(): DescribedStore[] {
-    const { stores } = this.#deps.overlay().landscape()
+    const { stores } = this.#deps.overlay.landscape()
     return stores.map(({ descriptor }) => descriptor)
   }
 
   /** This cluster's stores. A node with a store of another epoch does not count. Gossip may lag behind the local ones. */
   #ofThisCluster(): DescribedStore[] {
-    const { stores } = this.#deps.overlay().landscape()
+    const { stores } = this.#deps.overlay.landscape()
     const isForeign = ({ name, epoch }: DescribedStore): boolean =>
       Boolean(epoch) && epoch !== (this.#deps.identity.epochOf(name ?? '') ?? epoch)
     const foreign = new Set(stores.flatMap(({ host, descriptor }) => (isForeign(descriptor) ? host : [])))
@@ -108,7 +108,7 @@ export class ClusterLevel {
    */
   #levelOf(service: string): number {
     const enabled = highestLevel(this.#ofThisCluster().filter(({ name }) => name === service))
-    return Math.max(enabled, requestedLevel(this.#deps.overlay().choices(), this.#epochOf(service)))
+    return Math.max(enabled, requestedLevel(this.#deps.overlay.choices(), this.#epochOf(service)))
   }
 
   /** The service's level if a store knows it, or else the lowest of the other services. Null if none has one yet. */
@@ -137,7 +137,7 @@ export class ClusterLevel {
   }
 
   #knowsLiveHosts(): boolean {
-    const overlay = this.#deps.overlay()
+    const { overlay } = this.#deps
     const hosts = new Set(overlay.landscape().stores.map(({ host }) => host))
     return overlay.members().every(({ host, state }) => state !== 'alive' || hosts.has(host))
   }

@@ -17,7 +17,7 @@ export interface ServiceDeps {
   /** Counted by `inbox.store`. */
   readonly dropped: DroppedMessages
   /** Shared by the replicas of `kv.store`. */
-  readonly kv?: KvRuntime
+  readonly kv: KvRuntime
 }
 
 export interface HostedService {
@@ -25,7 +25,7 @@ export interface HostedService {
   readonly section: (typeof serviceSections)[number]['key']
   /** Its gRPC service. */
   readonly rpcName: string
-  calls(gateway: Gateway, clock: Clock, kv?: KvRuntime): ServiceTable
+  calls(gateway: Gateway, clock: Clock, kv: KvRuntime): ServiceTable
   /** How range leaders garbage-collect its expired data. Null if it needs no sweeper. */
   readonly sweeping: Pick<SweeperOptions, 'isAwaited' | 'scansFollowers'> | null
   /** Settles the service's unfinished work in a restored backup. */
@@ -38,7 +38,7 @@ export const hostedServices: Readonly<Record<string, HostedService>> = {
     section: 'kvStoreConfig',
     rpcName: 'basekv.v1.KV',
     planRestore,
-    calls: (gateway, clock, kv) => kvService(gateway, { clock, timers: realTimers }, kv?.watches),
+    calls: (gateway, clock, kv) => kvService(gateway, { clock, timers: realTimers }, kv.watches),
     sweeping: null,
     makeCoprocessor: ({ limits }, { kv }) => new KvCoprocessor(limits, kv),
   },

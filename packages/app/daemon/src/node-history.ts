@@ -5,15 +5,15 @@ import type { LandscapeView } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
-import type { Roster } from './membership/roster.ts'
+import type { Membership } from './membership/membership.ts'
 import { realClock } from './real-deps.ts'
 
 interface NodeHistoryDeps extends Pick<MetricSources, 'overlay' | 'gateway' | 'stores'> {
   readonly peers: NodePeers
-  readonly roster: Roster
+  readonly membership: Membership
 }
 
-export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, roster }: NodeHistoryDeps): History {
+export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, membership }: NodeHistoryDeps): History {
   let cached: { view: LandscapeView; links: string; source: PlacementSource } | undefined
   const source = (): PlacementSource => {
     const view = overlay.landscape()
@@ -22,7 +22,7 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, ros
     const links = [...reachable].join()
     if (cached?.view !== view || cached.links !== links) {
       const live = view.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
-      const next = { stores: live, members: roster.members(), landscapes: landscapesOf(view) }
+      const next = { stores: live, members: membership.roster.members(), landscapes: landscapesOf(view) }
       const previous = cached?.view.retired?.join() === view.retired?.join() ? cached?.source : undefined
       cached = { view, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
     }

@@ -9,10 +9,10 @@ import type { NodePeers } from '@base-kv/server/internal'
 import type { Sweeper } from '@base-kv/serving/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
+import type { Balancing } from './balancing.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import type { HealthMonitor } from './membership/health-monitor.ts'
 import { lastBackupMetric } from './last-backups.ts'
-import type { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { metric, ofEach } from './metrics/builders.ts'
 import { certificateMetric, type Certificates } from './metrics/certificate-metrics.ts'
 import type { ErrorCounts } from './metrics/error-counts.ts'
@@ -20,6 +20,7 @@ import { healthMetrics } from './metrics/health-metrics.ts'
 import { kvMetrics } from './metrics/kv-metrics.ts'
 import type { MeteredGateway } from './metrics/metered-gateway.ts'
 import { replicationMetrics } from './metrics/replication-metrics.ts'
+import { VERSION } from './version.ts'
 
 export interface MetricSources {
   readonly stores: ReadonlyMap<string, Store>
@@ -28,21 +29,20 @@ export interface MetricSources {
   readonly peers: Pick<NodePeers, 'frames'>
   readonly live: LiveHub
   readonly gateway: MeteredGateway
-  readonly kv?: Pick<KvRuntime, 'stats'>
+  readonly kv: Pick<KvRuntime, 'stats'>
   readonly clusterClock: Pick<ClusterClock, 'offsetMs'>
   readonly sweepers: ReadonlyMap<string, Sweeper>
   readonly dropped: DroppedMessages
   readonly monitor: HealthMonitor
-  readonly moves: BalancerMetrics
+  readonly balancing: Balancing
   readonly grpcErrors: ErrorCounts
-  readonly version: string
   /** The certificates in use now. */
   certificates(): Certificates | undefined
 }
 
 export const nodeMetrics = (sources: MetricSources): MetricFamily[] => [
   metric('base_kv_build_info', 'Always 1; the labels give the versions of base-kv and Node.js', 1, {
-    version: sources.version,
+    version: VERSION,
     nodejs: process.versions.node,
   }),
   ...processMetrics(),
@@ -66,8 +66,8 @@ export const nodeMetrics = (sources: MetricSources): MetricFamily[] => [
     readings: Object.entries(sources.peers.frames).map(([kind, value]) => ({ labels: { kind }, value })),
   },
   ...replicationMetrics(sources.stores),
-  sources.moves.metric(),
-  ...(sources.kv ? kvMetrics(sources.kv.stats()) : []),
+  sources.balancing.moves.metric(),
+  ...kvMetrics(sources.kv.stats()),
   ...componentMetrics(sources),
 ]
 

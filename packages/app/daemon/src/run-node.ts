@@ -5,7 +5,8 @@ import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'
 import { openLog } from './node-log.ts'
-import { type NodeDeps, type RunningNode, startNode } from './node.ts'
+import { type RunningNode, startNode } from './node.ts'
+import type { NodeDeps } from './start/context.ts'
 import { keepDataPrivate } from './security/private-data.ts'
 
 /** A graceful shutdown that takes longer is aborted. */

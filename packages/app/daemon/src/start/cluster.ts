@@ -1,0 +1,163 @@
+/** Connects the open stores to routing, gossip and membership. Nothing listens or dials yet. */
+import { join } from 'node:path'
+import { LiveHub } from '@base-kv/live/internal'
+import { type DescribedStore, Overlay, type OverlayOptions } from '@base-kv/overlay/internal'
+import { defaultGatewayOptions, describeStores } from '@base-kv/server/internal'
+import { type Balancing, withPlacementVersion } from '../balancing.ts'
+import { ClusterLevel } from '../cluster-level.ts'
+import { LandscapeDirectory } from '../landscape-directory.ts'
+import { LocalLifecycle } from '../membership/local-lifecycle.ts'
+import { Membership } from '../membership/membership.ts'
+import { RecoveryRecords } from '../membership/recovery-records.ts'
+import { MeteredGateway } from '../metrics/metered-gateway.ts'
+import { realClock, realRandom, realTimers } from '../real-deps.ts'
+import { VERSION } from '../version.ts'
+import type { NodeContext } from './context.ts'
+import type { ClusterHooks } from './core.ts'
+import type { Local } from './stores.ts'
+
+/** The service whose epoch identifies the cluster. Gossip packets with another epoch are dropped. */
+const IDENTITY_STORE = 'kv.store'
+
+type NodeFacts = Parameters<typeof describeStores>[0]
+
+export interface Cluster extends ClusterHooks {
+  readonly directory: LandscapeDirectory
+  readonly gateway: MeteredGateway
+  readonly about: NodeFacts
+  readonly live: LiveHub
+  readonly overlay: Overlay
+  readonly membership: Membership
+  readonly level: ClusterLevel
+  readonly lifecycle: LocalLifecycle
+  readonly recoveryRecords: RecoveryRecords
+  /** This node's stores, now. */
+  describe(): DescribedStore[]
+  stopMembership(): void
+}
+
+/** @param balancing returns null until the node has joined. Gossip runs before that. */
+export function createCluster(node: NodeContext, local: Local, balancing: () => Balancing | null): Cluster {
+  const { config, log, plan, view, stopSteps } = node
+  const { stores, storages, identity, peers, clusterClock } = local
+  const directory = new LandscapeDirectory(() => view.serving?.overlay.landscape() ?? null, realClock)
+  const gateway = new MeteredGateway(
+    { ...defaultGatewayOptions, ...(plan && { writeBytesMax: plan.writeBytes }) },
+    { stores, forwarder: peers, directory, clock: realClock, timers: realTimers },
+  )
+  const about: NodeFacts = {
+    version: VERSION,
+    adminAddress: config.admin.bind,
+    pid: process.pid,
+    disconnected: (service) => membership.disconnected(service),
+    uptimeMs: () => Math.round(realClock.monotonicMs() - node.startedMs),
+  }
+  const describe = (): DescribedStore[] => clusterClock.withOffset(describeStores(about, { stores, storages }))
+  const live = new LiveHub({ filtersMax: config.limits.liveFiltersMax }, { log, nodes: () => liveNodes(overlay) })
+  // Gossip and the peer handshake join one cluster: the one that either of them meets first.
+  const shareEpoch = (): void => {
+    const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epoch ?? overlay.epochOf(IDENTITY_STORE)
+    if (epoch !== null) overlay.setEpoch(BigInt(epoch))
+  }
+  const overlay: Overlay = new Overlay(
+    overlayOptions(node, local, (...first) => level.bootstrap(...first)),
+    {
+      clock: realClock,
+      timers: realTimers,
+      random: realRandom,
+      log,
+      openChannel: node.openChannel,
+      openDatagrams: node.io.openDatagrams,
+      describe: () => {
+        shareEpoch()
+        const described = withPlacementVersion(describe())
+        return balancing()?.withNodeStatistics(described) ?? described
+      },
+      retired: (gossiped) => membership.roster.retired(gossiped),
+      onChange: () => {
+        membership.changed()
+        live.nodesChanged()
+        level.landscapeChanged()
+        balancing()?.landscapeChanged()
+      },
+      onChoices: () => {
+        lifecycle.apply()
+        recoveryRecords.apply()
+        membership.changed()
+        balancing()?.registersChanged()
+      },
+      onBroken: node.onPoison,
+    },
+  )
+  shareEpoch()
+  const membership = new Membership(
+    { bootstrapsAlone: config.bootstrap.expect === 1, stores: [...stores.values()].map(({ id }) => id) },
+    { overlay, identity, peers, log, timers: realTimers, onReconciled: () => view.serving?.monitor.checkJoined() },
+  )
+  const level = new ClusterLevel({ stores, identity, overlay, roster: membership.roster, timers: realTimers, log })
+  stopSteps.add('feature level', () => level.stop())
+  const lifecycle = new LocalLifecycle({ node: config.node.name }, { overlay, stores, log, timers: realTimers })
+  const recoveryRecords = new RecoveryRecords({ overlay, stores, log })
+  const stopMembership = (): void => {
+    membership.stop()
+    lifecycle.stop()
+  }
+  // For a start that fails. A running node stops them earlier, before it transfers its leaderships.
+  stopSteps.add('membership', stopMembership)
+  return {
+    directory,
+    gateway,
+    about,
+    live,
+    overlay,
+    membership,
+    level,
+    lifecycle,
+    recoveryRecords,
+    describe,
+    stopMembership,
+    gossipEpoch: (service) => (service === IDENTITY_STORE ? overlay.epoch : null),
+    identityChanged() {
+      shareEpoch()
+      peers.admissionsChanged()
+      membership.changed()
+    },
+    routesChanged() {
+      gateway.retryParked()
+      overlay.changed()
+    },
+  }
+}
+
+function overlayOptions(node: NodeContext, local: Local, bootstrap: ClusterLevel['bootstrap']): OverlayOptions {
+  const { config, io, host, address, balancers } = node
+  const { stores, identity } = local
+  const { expect } = config.bootstrap
+  return {
+    host,
+    cluster: config.cluster.name,
+    address,
+    seeds: config.cluster.seeds,
+    secret: config.cluster.secret,
+    deadKeptMs: config.cluster.deadKeptMs,
+    proposalsFile: io.keptFile(join(config.dataDir, 'proposals.json')),
+    founding: {
+      expect,
+      isNewCluster: () => !identity.knowsAnyEpoch,
+      file: io.keptFile(join(config.dataDir, 'founding.json')),
+      services: [...stores].map(([service, store]) => ({
+        name: service,
+        store: store.id,
+        patienceMs: balancers.of.get(service)?.bootstrapDelayMs,
+        // A node that needs no agreement must not bootstrap a service that a member is known to have.
+        epoch: () => (expect === 1 ? identity.epochOf(service) : (store.epoch?.epoch ?? null)),
+        knownEpoch: () => identity.epochOf(service),
+        begin: ({ range, voters }) => bootstrap(store, range, voters),
+      })),
+    },
+    ...node.tlsOption,
+  }
+}
+
+const liveNodes = (overlay: Overlay): string[] =>
+  overlay.members().flatMap(({ address, state }) => (state === 'alive' || state === 'suspect' ? address : []))

@@ -1,0 +1,73 @@
+/** What all phases of a start share. Nothing here needs to be closed. */
+import { randomUUID } from 'node:crypto'
+import { type HostId, hostId, type KvError, type Log } from '@base-kv/base/internal'
+import type { ChannelOpener, TlsOptions } from '@base-kv/rpc/internal'
+import { AdminView } from '../admin-view.ts'
+import { chooseBalancers, type ChosenBalancers } from '../choose-balancers.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { type MemoryPlan, memoryPlan } from '../config/memory-plan.ts'
+import type { NodeIoDeps } from '../node-io.ts'
+import { realClock, realRandom, realTimers } from '../real-deps.ts'
+import { NodeSecurity } from '../security/node-security.ts'
+import { StopSteps } from '../stop-steps.ts'
+
+export interface NodeDeps {
+  readonly log: Log
+  /**
+   * Called after a storage write has failed. Nothing more is acknowledged; the process must exit at once with code 74.
+   */
+  onPoison(error: KvError): void
+  /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
+  readonly supportedLevel?: number | undefined
+}
+
+export interface NodeContext extends NodeDeps {
+  readonly config: NodeConfig
+  readonly io: NodeIoDeps
+  readonly startedMs: number
+  readonly host: HostId
+  /** The advertised address. */
+  readonly address: string
+  readonly security: NodeSecurity
+  /** To be spread into options. Empty without TLS. */
+  readonly tlsOption: { readonly tls?: TlsOptions }
+  /** Sends the node token. */
+  readonly openChannel: ChannelOpener
+  readonly balancers: ChosenBalancers
+  /** Null without a memory limit. */
+  readonly plan: MemoryPlan | null
+  readonly view: AdminView
+  readonly stopSteps: StopSteps
+}
+
+/** Loads the certificates, the users and the plugins. @throws KvError BadConfig */
+export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIoDeps): Promise<NodeContext> {
+  const startedMs = realClock.monotonicMs()
+  const log = deps.log.child({ node: config.node.name })
+  const host = hostId(randomUUID())
+  const address = config.rpc.advertise ?? config.rpc.bind
+  const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log })
+  for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
+  const tlsOption = security.tls ? { tls: security.tls } : {}
+  const token = config.auth?.nodeToken ?? null
+  return {
+    config,
+    io,
+    log,
+    onPoison: deps.onPoison,
+    supportedLevel: deps.supportedLevel,
+    startedMs,
+    host,
+    address,
+    security,
+    tlsOption,
+    openChannel: (to, options) => io.openChannel(to, token ? { ...options, token } : options),
+    balancers: await chooseBalancers(config, log),
+    plan: config.limits.memoryBytes ? memoryPlan(config.limits.memoryBytes) : null,
+    view: new AdminView(
+      { cluster: config.cluster.name, host, address, token, ...tlsOption },
+      { clock: realClock, timers: realTimers, random: realRandom, openChannel: io.openChannel },
+    ),
+    stopSteps: new StopSteps(),
+  }
+}

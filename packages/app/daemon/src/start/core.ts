@@ -1,0 +1,88 @@
+/** The components that the stores depend on. They are idle until later phases start them. */
+import { join } from 'node:path'
+import { withResolvers } from '@base-kv/base/internal'
+import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity/internal'
+import { KvRuntime } from '@base-kv/kv-store/internal'
+import { NodePeers } from '@base-kv/server/internal'
+import type { Store } from '@base-kv/store/internal'
+import { ClusterClock } from '../cluster-clock.ts'
+import { MainThread } from '../main-thread.ts'
+import { identifyPeer } from '../membership/identify-peer.ts'
+import { realClock, realTimers } from '../real-deps.ts'
+import type { NodeContext } from './context.ts'
+
+export interface Core {
+  /** Empty until `openStores` fills it. */
+  readonly stores: Map<string, Store>
+  readonly identity: NodeIdentity
+  readonly eviction: Promise<Eviction>
+  readonly clusterClock: ClusterClock
+  readonly peers: NodePeers
+  readonly kv: KvRuntime
+  readonly mainThread: MainThread
+  /** Call it when a replica or a link has changed. */
+  changed(): void
+}
+
+/** What the core needs from the cluster phase, which depends on it in turn. */
+export interface ClusterHooks {
+  gossipEpoch(service: string): string | null
+  identityChanged(): void
+  routesChanged(): void
+}
+
+/** @param cluster returns null until the stores are open */
+export function createCore(node: NodeContext, cluster: () => ClusterHooks | null): Core {
+  const { config, io, log, host, address, openChannel, plan, view, stopSteps } = node
+  const stores = new Map<string, Store>()
+  const changed = (): void => cluster()?.routesChanged()
+  const bootstrapsAlone = config.bootstrap.expect === 1
+  const eviction = withResolvers<Eviction>()
+  const identity = new NodeIdentity(
+    { host, node: config.node.name, address, bind: config.rpc.bind, dataDir: config.dataDir, bootstrapsAlone },
+    {
+      clock: realClock,
+      log,
+      stores,
+      file: io.keptFile(join(config.dataDir, MEMBERS_FILE)),
+      identify: (at) => identifyPeer(openChannel(at, { log, ...node.tlsOption })),
+      gossipEpoch: (service) => cluster()?.gossipEpoch(service) ?? null,
+      onChange: () => cluster()?.identityChanged(),
+      onEvicted: eviction.resolve,
+    },
+  )
+  const clusterClock = new ClusterClock({ clock: realClock, timers: realTimers })
+  stopSteps.add('clock samples', () => clusterClock.close())
+  const peers = new NodePeers(
+    {
+      cluster: config.cluster.name,
+      host,
+      node: config.node.name,
+      address,
+      peers: config.cluster.seeds,
+      ...(plan && { queueBytesMax: plan.peerQueueBytes }),
+      ...node.tlsOption,
+    },
+    {
+      log,
+      stores,
+      identity,
+      openChannel,
+      onChange: () => {
+        changed()
+        view.serving?.monitor.noteLinks()
+      },
+      onClock: (...sample) => clusterClock.sampled(...sample),
+    },
+  )
+  stopSteps.add('links to peers', () => peers.close())
+  const kv = new KvRuntime(plan ? { timersPerClassMax: plan.expiryTimersPerClass } : {}, {
+    clock: realClock,
+    clusterClock,
+    timers: realTimers,
+    log,
+  })
+  const mainThread = new MainThread(realTimers)
+  stopSteps.add('event-loop monitor', () => mainThread.close())
+  return { stores, identity, eviction: eviction.promise, clusterClock, peers, kv, mainThread, changed }
+}

@@ -1,0 +1,70 @@
+/** The last phases: the node meets its peers, and then starts its background work. */
+import { KV_STORE } from '@base-kv/kv-store/internal'
+import type { RpcServer } from '@base-kv/rpc/internal'
+import { Sweeper } from '@base-kv/serving/internal'
+import type { Serving } from '../admin-view.ts'
+import { Balancing } from '../balancing.ts'
+import { serviceOf } from '../hosted-services.ts'
+import { HealthMonitor } from '../membership/health-monitor.ts'
+import type { StartGate } from '../membership/start-gate.ts'
+import { realClock, realTimers } from '../real-deps.ts'
+import type { Cluster } from './cluster.ts'
+import type { NodeContext } from './context.ts'
+import { setServing } from './servers.ts'
+import type { Local } from './stores.ts'
+
+/** Timeouts of the two rounds of leadership transfers at shutdown. */
+const HAND_OVER_MS = 3_000
+const HAND_OVER_LATE_MS = 500
+
+export async function joinCluster(
+  { stopSteps }: NodeContext,
+  { stores, peers, kv }: Local,
+  { gateway, overlay, membership, lifecycle, recoveryRecords, stopMembership }: Cluster,
+  { server, gate }: { readonly server: RpcServer; readonly gate: StartGate },
+): Promise<void> {
+  // Reject parked operations while their connections are open, so that clients learn that they were not applied.
+  stopSteps.add('waiting operations', () => gateway.close())
+  const kvStore = stores.get(KV_STORE)
+  if (kvStore) kv.start(gateway, kvStore)
+  stopSteps.add('expiry and watches', () => kv.stop())
+  setServing(server, true)
+  peers.start()
+  await overlay.start(server.address)
+  lifecycle.apply()
+  recoveryRecords.apply()
+  membership.reconcile()
+  await gate.open()
+  const handOver = async (timeoutMs: number): Promise<void> => {
+    await Promise.all([...stores.values()].map((store) => store.handOver(timeoutMs)))
+  }
+  // A peer may have transferred a leadership here before it received the leave message.
+  stopSteps.add('remaining leaderships', () => handOver(HAND_OVER_LATE_MS))
+  stopSteps.add('gossip leave', () => overlay.leave())
+  stopSteps.add('leaderships', async () => {
+    stopMembership()
+    for (const store of stores.values()) store.leaves('pauses')
+    await handOver(HAND_OVER_MS)
+  })
+}
+
+export function startBackgroundWork(
+  { config, log, balancers, stopSteps }: NodeContext,
+  { stores, storages, peers, clusterClock, startedEmpty }: Local,
+  { gateway, overlay, membership, describe }: Cluster,
+): Pick<Serving, 'sweepers' | 'balancing' | 'monitor'> {
+  const sweepers = new Map<string, Sweeper>()
+  for (const [name, store] of stores) {
+    const { sweeping } = serviceOf(name)
+    const deps = { gateway, clock: clusterClock, timers: realTimers, log }
+    if (sweeping) sweepers.set(name, new Sweeper({ ...sweeping, store: name, ranges: () => store.ranges }, deps))
+  }
+  stopSteps.add('garbage collection', () => sweepers.forEach((sweeper) => sweeper.stop()))
+  const balancing = new Balancing(balancers, { config, overlay, stores, storages, peers, clusterClock, log })
+  stopSteps.add('balancers', () => balancing.stop())
+  const monitor = new HealthMonitor(
+    { node: config.node.name, startedEmpty },
+    { overlay, peers, roster: membership.roster, balancers: balancing.control, clock: realClock, describe },
+  )
+  return { sweepers, balancing, monitor }
+}

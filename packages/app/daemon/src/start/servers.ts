@@ -1,0 +1,96 @@
+/** The node's two servers: the admin API and gRPC. */
+import { BackupService } from '@base-kv/backup/internal'
+import { type AdminServer, adminService } from '@base-kv/http/internal'
+import { clusterService } from '@base-kv/overlay/internal'
+import { peerService, type RpcServer, type RpcServerOptions, type ServiceTable } from '@base-kv/rpc/internal'
+import { forwardService, storeService } from '@base-kv/server/internal'
+import { backupPlan } from '../backup-plan.ts'
+import type { Balancing } from '../balancing.ts'
+import { hostedServices } from '../hosted-services.ts'
+import { keyExposure } from '../key-exposure.ts'
+import { recordBackup } from '../last-backups.ts'
+import { ErrorCounts } from '../metrics/error-counts.ts'
+import { realClock, realTimers } from '../real-deps.ts'
+import { VERSION } from '../version.ts'
+import type { Cluster } from './cluster.ts'
+import type { NodeContext } from './context.ts'
+import type { Local } from './stores.ts'
+
+/** How long a shutdown waits for calls in flight. */
+const CALLS_END_MS = 2_000
+
+export async function listenHttp(node: NodeContext): Promise<AdminServer> {
+  const { config, log, plan } = node
+  const keys = { ...keyExposure(config), ...(plan && { bodyBytesMax: plan.requestBytes }) }
+  const admin = await node.io.startAdminServer(
+    { bind: config.admin.bind, keys, ...node.tlsOption },
+    { log, clock: realClock, node: node.view, access: node.security.access },
+  )
+  node.stopSteps.add('the admin API', () => admin.close())
+  return admin
+}
+
+export function createServices(
+  { config, log, address, stopSteps }: NodeContext,
+  { stores, storages, peers, clusterClock, kv }: Local,
+  { about, directory, gateway, live, overlay, membership, level, recoveryRecords }: Cluster,
+  { admin, balancing }: { readonly admin: AdminServer; balancing(): Balancing | null },
+): ServiceTable[] {
+  const backups = new BackupService({
+    stores,
+    timers: realTimers,
+    log,
+    plan: () => {
+      const known = [...config.stores, ...membership.roster.members().map(({ service }) => service)]
+      return { cluster: config.cluster.name, version: VERSION, address, ...backupPlan(overlay, known) }
+    },
+    record: (complete) => recordBackup(overlay, complete, clusterClock.wallMs()),
+  })
+  stopSteps.add('backups', () => backups.close())
+  return [
+    live.service,
+    ...Object.values(hostedServices).map(({ calls }) => calls(gateway, clusterClock, kv)),
+    storeService(about, {
+      stores,
+      storages,
+      peers,
+      directory,
+      pin: async (...pin) => balancing()?.pin(...pin) ?? 'the node is starting',
+      publishRecreation: async (service, record) => {
+        await level.prepareRecreation(service)
+        await recoveryRecords.publish(service, record)
+      },
+    }),
+    backups.table,
+    overlay.service,
+    clusterService(overlay),
+    adminService(admin),
+    peerService(peers.handlers, { log }),
+    forwardService(gateway, peers.frames),
+  ]
+}
+
+export async function listenGrpc(
+  { config, io, log, plan, security, tlsOption, stopSteps }: NodeContext,
+  options: Pick<RpcServerOptions, 'services' | 'admit'>,
+): Promise<{ readonly server: RpcServer; readonly grpcErrors: ErrorCounts }> {
+  const grpcErrors = new ErrorCounts()
+  const server = await io.startRpcServer({
+    ...options,
+    bind: config.rpc.bind,
+    ...(plan && { limits: { unreadBytesMax: plan.unreadBytes, bufferedRequestBytesMax: plan.requestBytes } }),
+    clientCertificate: security.access.isEnabled ? 'optional' : 'required',
+    onFailure: ({ code }) => grpcErrors.record(code),
+    log,
+    ...tlsOption,
+  })
+  stopSteps.add('calls and connections', () => server.close(CALLS_END_MS))
+  const stopWatching = security.watch(() => server.recheckPermits?.())
+  stopSteps.add('security file watcher', stopWatching)
+  return { server, grpcErrors }
+}
+
+export function setServing(server: RpcServer, on: boolean): void {
+  const services = Object.values(hostedServices).map(({ rpcName }) => rpcName)
+  for (const service of ['', 'basekv.v1.BaseKVStore', ...services]) server.setHealth(service, on)
+}
