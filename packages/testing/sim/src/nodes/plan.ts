@@ -11,7 +11,7 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
   const faults = new Set(plan.faults)
   for (const fault of drawsNever) faults.delete(fault)
   for (const fault of nodeFaults) if (prng.chance(0.4)) faults.add(fault)
-  // From their own stream, so that a seed which a test names keeps the rest of its plan.
+  // From their own stream, so that a mutant's recorded seed keeps the rest of its plan.
   const degrading = new Prng(~seed)
   for (const fault of degradations) if (degrading.chance(0.4)) faults.add(fault)
   const electionTimeoutMs = 500

@@ -46,7 +46,7 @@ export interface Plan extends LinkOptions {
   readonly mayDiverge?: boolean
 }
 
-/** Lower seeds reproduce bugs that predate the replica check, so it stays off for them. */
+/** The replica check stays off for lower seeds, so that the recorded seeds of mutants keep their runs. */
 const CHECKS_FROM_SEED = 1_000_000
 
 export function drawPlan(seed: number, prng: Prng): Plan {
