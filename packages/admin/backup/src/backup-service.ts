@@ -13,13 +13,13 @@ const EMPTY = new Uint8Array(0)
 
 export const backupPath = (method: string): string => `/basekv.v1.Backup/${method}`
 
-interface BackupServiceDeps {
+export interface BackupServiceDeps {
   readonly stores: ReadonlyMap<string, Store>
   readonly timers: Timers
   readonly log: Log
   plan(): v1.BackupPlanReply.$Properties
   /** Notes that a backup with all keys of these services has been written. */
-  record?(services: readonly string[]): Promise<void>
+  record(services: readonly string[]): Promise<void>
 }
 
 interface Session {
@@ -94,7 +94,7 @@ export class BackupService {
 
   async #record(services: readonly string[]): Promise<void> {
     const known = this.#deps.plan().services?.filter((service) => services.includes(service)) ?? []
-    if (known.length > 0) await this.#deps.record?.(known)
+    if (known.length > 0) await this.#deps.record(known)
   }
 
   async #read(

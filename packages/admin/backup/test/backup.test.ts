@@ -41,6 +41,7 @@ async function start() {
     },
     log: silentLog,
     plan: () => ({ cluster: 'test', address: ADDRESS, services, leaders: [ADDRESS] }),
+    record: async () => {},
   })
   /** Runs the service's session checks, which are due once a second. */
   const passSeconds = (seconds: number) => {

@@ -23,22 +23,22 @@ export interface AdminNode {
   /** The replicas that this node has yet to receive or catch up on, in words. */
   missingReplicas(): readonly string[]
   /** Whether this node was removed from the cluster, and holds no replica any more. */
-  isDecommissioned?(): boolean
+  isDecommissioned(): boolean
   lifecycle(): Lifecycle
   /** Null while the node starts or stops. */
-  history?(): History | null
+  history(): History | null
   /** The balancers of the whole cluster. */
   steering(): BalancerControl
   /** Durably enables a feature level in this node's stores. The other nodes follow through gossip. */
-  enableLevel?(level: number): Promise<void>
+  enableLevel(level: number): Promise<void>
   /** A shared client for range management. Do not close it. */
   client(service: string): KvClient
   /** A shared client for the key routes. Do not close it. */
-  keys?(): Client
+  keys(): Client
   /** Channels to all other reachable nodes. */
   others(): readonly RpcChannel[]
   /** The connection to the node of another store, if there is one. */
-  channelOf?(store: string): RpcChannel | undefined
+  channelOf(store: string): RpcChannel | undefined
   /** This node's current metrics. */
   figures(): readonly MetricFamily[]
   /** Time since the last message from any other member; 0 in a cluster of one, null while the node starts or stops. */

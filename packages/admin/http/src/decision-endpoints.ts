@@ -114,7 +114,7 @@ export const decisionEndpoints = [
       const logs = await Promise.all(
         nodes.map(async ({ name, store }): Promise<Decision[] | undefined> => {
           if (name === servedBy) return ownDecisions(node, store_name)
-          const channel = node.channelOf?.(store)
+          const channel = node.channelOf(store)
           return channel && (await askOthers<Decision[]>({ others: () => [channel] }, localLog(store_name)))[0]
         }),
       )

@@ -196,7 +196,7 @@ export const unknownRange = (id: string): KvError =>
 /** Null if the request must be forwarded, because balancers run only where the service is hosted. */
 function inspectorOf(node: AdminNode, service: string, local: string | undefined): Inspector | null {
   landscapeOf(node, service)
-  const inspector = node.steering().inspect?.(service) ?? null
+  const inspector = node.steering().inspect(service)
   if (!inspector && isOn(local)) throw new KvError('TryLater', `this node does not host ${service}`)
   return inspector
 }

@@ -42,7 +42,7 @@ export const healthEndpoints = [
           hint: 'a new cluster bootstraps once `bootstrap.expect` nodes are running; if the stores of a service were lost, run `base-kv cluster recover --dry-run`',
         })
       }
-      if (node.isDecommissioned?.()) {
+      if (node.isDecommissioned()) {
         throw new KvError('TryLater', 'this node is decommissioned', {
           hint: 'stop it, or return it to service with `base-kv node undrain`',
         })

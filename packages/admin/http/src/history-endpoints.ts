@@ -249,7 +249,7 @@ export const historyEndpoints = [
 
 /** @throws KvError NotFound for an unknown service */
 export function historyOf(node: AdminNode, service: string): History {
-  const history = node.history?.()
+  const history = node.history()
   if (!history) throw new KvError('TryLater', 'this node is starting or stopping')
   if (!history.knows(service)) landscapeOf(node, service)
   return history

@@ -67,8 +67,7 @@ export const lifecycleEndpoints = [
       ),
     ),
     async handle(admin, { node }) {
-      const lifecycle = admin.lifecycle()
-      const check = (await lifecycle.checkStop?.(node)) ?? { reasons: await lifecycle.stopObstacles(node) }
+      const check = await admin.lifecycle().checkStop(node)
       return { node, canStop: check.reasons.length === 0, ...check, reasons: check.reasons.slice(0, REASONS_MAX) }
     },
   }),

@@ -14,7 +14,7 @@ export interface Lifecycle {
   /** Empty if every range keeps its quorum without the node. */
   stopObstacles(node: string): Promise<string[]>
   /** As `stopObstacles`, with the next step if there are any. */
-  checkStop?(node: string): Promise<StopCheck>
+  checkStop(node: string): Promise<StopCheck>
   /** Resolves when the ranges are recovered. */
   recover(request: RecoveryRequest): Promise<RecoveryReport>
 }

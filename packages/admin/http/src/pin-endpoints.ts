@@ -126,8 +126,4 @@ function refuseOutage(node: AdminNode, store: string, led: ReadonlySet<string>):
   if (outage) throw new KvError('TryLater', `cannot pin all ranges: ${outage.message}`, { hint: OUTAGE_HINT })
 }
 
-function pinsOf(node: AdminNode): PinBook {
-  const { pins } = node.steering()
-  if (pins) return pins
-  throw new KvError('NotFound', 'this node keeps no pins')
-}
+const pinsOf = (node: AdminNode): PinBook => node.steering().pins

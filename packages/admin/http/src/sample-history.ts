@@ -14,7 +14,7 @@ export function sampleHistory({ node, clock, log }: { node: AdminNode; clock: Cl
   let timer = schedule()
   function sample(): void {
     try {
-      node.history?.()?.sample()
+      node.history()?.sample()
     } catch (error) {
       warn('cannot sample the history', { error: String(error) })
     }

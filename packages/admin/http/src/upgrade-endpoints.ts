@@ -62,7 +62,6 @@ export const upgradeEndpoints = [
           hint: (before.nextSteps ?? []).join('; '),
         })
       }
-      if (!node.enableLevel) throw new KvError('Unimplemented', 'this node cannot start an upgrade')
       if (!before.started) await confirmMajority(node)
       await node.enableLevel(before.targetLevel)
       return { ...before, started: true }

@@ -25,6 +25,10 @@ export const store: StoreDescriptor = {
 
 const balancer = { className: 'a.b.Factory', shortName: 'b', aliases: [], rules: [], isEnabledByDefault: true }
 
+function noCluster(): never {
+  throw new KvError('TryLater', 'there is no cluster')
+}
+
 interface TestNode {
   /** What becomes of every change of a balancer. */
   readonly changed?: Changed['kind']
@@ -48,6 +52,10 @@ export function startTestServer({
     change: async () => ({ kind: changed }) as Changed,
     plan: () => plan,
     decided: () => [],
+    inspect: () => null,
+    get pins() {
+      return noCluster()
+    },
   }
   const node: AdminNode = {
     host: store.host,
@@ -57,16 +65,17 @@ export function startTestServer({
     joined: () => new Set(),
     health: () => assessHealth({ stores: [], members: [] }),
     missingReplicas: () => [],
-    lifecycle: () => {
-      throw new KvError('TryLater', 'there is no cluster')
-    },
+    lifecycle: noCluster,
     others: () => others.map(channelTo),
     figures: () => [],
     steering: () => steering,
     pictureAgeMs: () => 0,
-    client: () => {
-      throw new KvError('TryLater', 'there is no cluster')
-    },
+    client: noCluster,
+    keys: noCluster,
+    enableLevel: noCluster,
+    isDecommissioned: () => false,
+    history: () => null,
+    channelOf: () => undefined,
     ...overrides,
   }
   return startAdminServer({ bind: '127.0.0.1:0' }, { log: silentLog, clock, node })

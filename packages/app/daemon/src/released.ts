@@ -1,5 +1,10 @@
+import type { startAdminServer } from '@base-kv/http'
 import type { SettingSpec, SettingType } from './config/setting-spec.ts'
-import type { NodeIoDeps } from './node-io.ts'
+import type { NodeIoDeps as WorkingIoDeps } from './node-io.ts'
+
+export interface NodeIoDeps extends WorkingIoDeps {
+  readonly startAdminServer: typeof startAdminServer
+}
 
 /** @deprecated Use `SettingSpec`. */
 export type Knob = SettingSpec

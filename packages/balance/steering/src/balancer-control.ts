@@ -31,9 +31,9 @@ export interface BalancerControl {
   plan(store: string): Plan | null
   /** This node's decision log, oldest first. */
   decided(store: string): readonly Decided[]
-  readonly pins?: PinBook
+  readonly pins: PinBook
   /** Null if this node does not host the service. */
-  inspect?(store: string): Inspector | null
+  inspect(store: string): Inspector | null
 }
 
 /** Read-only questions about the balancing of one service. */

@@ -1,6 +1,9 @@
-import type { BalancerControl } from './balancer-control.ts'
+import type { BalancerControl as WorkingControl } from './balancer-control.ts'
 import { type BalancedStore, NodeBalancers, type NodeBalancersDeps } from './node-balancers.ts'
 import { type Registers, ruleRegisters } from './override-registers.ts'
+
+type Added = 'pins' | 'inspect'
+export interface BalancerControl extends Omit<WorkingControl, Added>, Partial<Pick<WorkingControl, Added>> {}
 
 /** @deprecated Use `BalancerControl`. */
 export type Steering = BalancerControl

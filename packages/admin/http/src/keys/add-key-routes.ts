@@ -105,7 +105,6 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
           authorize(isAllowed) {
             const refusal = guard.checkKeys(request, isAllowed)
             if (refusal) throw refusal
-            if (!node.keys) throw new KvError('Unimplemented', 'this node does not serve keys')
             return node.keys()
           },
         })
