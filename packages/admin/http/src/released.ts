@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { KvError, withMembers } from '@base-kv/base/internal'
 import type { BalancerControl } from '@base-kv/steering'
 import type { BalancerControl as WorkingControl } from '@base-kv/steering/internal'
 import type { MetricFamily, AdminNode as WorkingNode } from './admin-node.ts'
@@ -31,39 +31,30 @@ export const startLocalAdminServer = (deps: AdminServerDeps): Promise<working.Lo
   working.startLocalAdminServer({ ...deps, node: completeNode(deps.node) })
 
 const completeNode = (node: AdminNode): WorkingNode =>
-  override(node, {
-    isDecommissioned: () => node.isDecommissioned?.() ?? false,
-    history: () => node.history?.() ?? null,
-    channelOf: (store: string) => node.channelOf?.(store),
-    keys: () => node.keys?.() ?? fail('Unimplemented', 'this node does not serve keys'),
-    enableLevel: (level: number) =>
-      node.enableLevel?.(level) ?? fail('Unimplemented', 'this node cannot start an upgrade'),
-    lifecycle: () => completeLifecycle(node.lifecycle()),
-    steering: () => completeControl(node.steering()),
-  })
+  withMembers<WorkingNode>(
+    node,
+    {
+      isDecommissioned: () => false,
+      history: () => null,
+      channelOf: () => undefined,
+      keys: () => fail('Unimplemented', 'this node does not serve keys'),
+      enableLevel: () => fail('Unimplemented', 'this node cannot start an upgrade'),
+    },
+    { lifecycle: () => completeLifecycle(node.lifecycle()), steering: () => completeControl(node.steering()) },
+  )
 
 const completeLifecycle = (lifecycle: Lifecycle): WorkingLifecycle =>
-  override(lifecycle, {
-    checkStop: async (node: string) => lifecycle.checkStop?.(node) ?? { reasons: await lifecycle.stopObstacles(node) },
+  withMembers<WorkingLifecycle>(lifecycle, {
+    checkStop: async (node) => ({ reasons: await lifecycle.stopObstacles(node) }),
   })
 
 const completeControl = (control: BalancerControl): WorkingControl =>
-  override(control, {
-    inspect: (store: string) => control.inspect?.(store) ?? null,
+  withMembers<WorkingControl>(control, {
+    inspect: () => null,
     get pins() {
-      return control.pins ?? fail('NotFound', 'this node keeps no pins')
+      return fail('NotFound', 'this node keeps no pins')
     },
   })
-
-/** Unlike a spread, it keeps the inherited members of a class instance, and their `this`. */
-function override<Base extends object, Own extends object>(base: Base, own: Own): Omit<Base, keyof Own> & Own {
-  return new Proxy(own, {
-    get(_own, key): unknown {
-      const member: unknown = Reflect.get(key in own ? own : base, key)
-      return typeof member === 'function' ? member.bind(base) : member
-    },
-  }) as Omit<Base, keyof Own> & Own
-}
 
 function fail(code: 'Unimplemented' | 'NotFound', message: string): never {
   throw new KvError(code, message)

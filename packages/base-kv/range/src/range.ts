@@ -47,9 +47,9 @@ export class Range extends RangeAliases {
 
   /**
    * Replicates one command and calls `done` with the coprocessor's result or an error; TryLater if this is not the
-   * leader. A command with a request ID (`stamp`) is deduplicated, so it can be retried after an unknown outcome.
+   * leader. A command with a request ID is deduplicated, so it can be retried after an unknown outcome.
    */
-  propose(kind: number, body: Uint8Array, done: Done, stamp?: RequestId | null): void {
+  propose(kind: number, body: Uint8Array, done: Done, requestId?: RequestId | null): void {
     const context = this.#context
     const { proposals } = context
     const { service } = context.machine
@@ -62,13 +62,13 @@ export class Range extends RangeAliases {
     const refusal =
       context.refuseWrite(freesSpace) ??
       (lowVoter === null || freesSpace ? null : noSpaceAt(lowVoter, context.host.nodeOf(lowVoter))) ??
-      (stamp ? validateRequestId(stamp) : null) ??
+      (requestId ? validateRequestId(requestId) : null) ??
       service.check(kind, body)
     if (refusal) {
       done(refusal, null)
       return
     }
-    const command = { kind, body: service.complete(kind, body), stamp: stamp ?? null }
+    const command = { kind, body: service.complete(kind, body), requestId: requestId ?? null }
     if (!proposals.collect(command, done, service.weight(kind, command.body))) return
     if (service.isUrgent(kind)) proposals.markUrgent()
     // While an entry is in flight, its commit triggers the next Ready cycle.

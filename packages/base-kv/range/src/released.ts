@@ -1,7 +1,8 @@
+import { withMembers } from '@base-kv/base/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
 import type { FoundRange } from '@base-kv/storage/internal'
 import { divergedReason } from './check/replica-verdict.ts'
-import { needsOwnEntry } from './log/command-batch.ts'
+import * as batch from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { type RequestId, validateRequestId } from './log/request-id.ts'
 import { NewReplicaFailed } from './membership/replica-change.ts'
@@ -14,11 +15,16 @@ import { throwUncaught } from './throw-uncaught.ts'
 
 type Added =
   'levels' | 'counters' | 'checkLeader' | 'voterLowOnSpace' | 'nodeOf' | 'hasReplica' | 'mayInstall' | 'hasOutdatedCopy'
-export interface RangeDeps extends Omit<WorkingDeps, Added>, Partial<Pick<WorkingDeps, Added>> {}
+export interface RangeDeps
+  extends Omit<WorkingDeps, Added | 'corrupted' | 'sendMergeMessage'>, Partial<Pick<WorkingDeps, Added>> {
+  damaged: WorkingDeps['corrupted']
+  tell: WorkingDeps['sendMergeMessage']
+}
 
-/** `deps` may be frozen or have private fields, so it is neither changed nor copied. */
-function withDefaults(deps: RangeDeps): WorkingDeps {
-  const defaults: Pick<WorkingDeps, Added> = {
+const withDefaults = (deps: RangeDeps): WorkingDeps =>
+  withMembers<WorkingDeps>(deps, {
+    corrupted: (...args) => deps.damaged(...args),
+    sendMergeMessage: (...args) => deps.tell(...args),
     levels: { admits: () => true, delaysBootstrap: () => false },
     counters: new ReplicaCounters(),
     // Each range confirms its reads with its own ReadIndex round.
@@ -28,14 +34,7 @@ function withDefaults(deps: RangeDeps): WorkingDeps {
     hasReplica: () => false,
     mayInstall: () => true,
     hasOutdatedCopy: () => false,
-  }
-  return new Proxy(defaults as WorkingDeps, {
-    get(target, name: keyof WorkingDeps) {
-      const member = deps[name] ?? target[name]
-      return typeof member === 'function' ? member.bind(deps) : member
-    },
   })
-}
 
 type RangeArguments = [found: FoundRange, options: RangeOptions, deps: RangeDeps]
 export type Range = WorkingRange
@@ -43,7 +42,15 @@ export type Range = WorkingRange
 export const Range = new Proxy(WorkingRange, {
   construct: (target, [found, options, deps]: RangeArguments, newTarget) =>
     Reflect.construct(target, [found, options, withDefaults(deps)], newTarget),
-}) as new (...args: RangeArguments) => Range
+}) as unknown as new (...args: RangeArguments) => Range
+
+export interface Command extends Omit<batch.Command, 'requestId'> {
+  readonly stamp: RequestId | null
+}
+const toWorking = ({ kind, body, stamp }: Command): batch.Command => ({ kind, body, requestId: stamp })
+export const commandBytes = (command: Command): number => batch.commandBytes(toWorking(command))
+export const encodeCommands = (commands: readonly Command[], bytesMax: number): Uint8Array =>
+  batch.encodeCommands(commands.map(toWorking), bytesMax)
 
 /** A state without `level` and `floor` is at the first level. */
 export const encodeState = (state: Omit<ReplicatedState, 'level' | 'floor'> & Partial<ReplicatedState>): Uint8Array =>
@@ -66,4 +73,4 @@ export type NewcomerFailed = NewReplicaFailed
 /** @deprecated Use `divergedReason`. */
 export const oddOneOut = divergedReason
 /** @deprecated Use `needsOwnEntry`. */
-export const ridesAlone = needsOwnEntry
+export const ridesAlone = batch.needsOwnEntry

@@ -122,12 +122,12 @@ export class ReplicaContext {
 
   /** Permanently takes this replica out of service. */
   markCorrupt(reason: string): void {
-    this.host.damaged(this.handle, reason)
+    this.host.corrupted(this.handle, reason)
   }
 
   /** Replicates a `RangeCommand`, which the range applies itself instead of passing it to the coprocessor. */
   proposeRangeCommand(kind: number, body: Uint8Array, done: Done = () => {}): void {
-    this.proposals.collect({ kind, body, stamp: null }, done)
+    this.proposals.collect({ kind, body, requestId: null }, done)
     this.schedule()
   }
 

@@ -53,7 +53,7 @@ interface ReplicaLifecycle<R> {
   /** The leader applied a configuration without `member`, which may now be notified. */
   dismissed(range: R, member: Member): void
   /** The replica's stored data is corrupt; it must stop voting and serving. */
-  damaged(range: R, reason: string): void
+  corrupted(range: R, reason: string): void
 }
 
 interface SplitMergeHost<R> {
@@ -64,7 +64,7 @@ interface SplitMergeHost<R> {
   /** Whether the store has an open replica of the range, with or without data. */
   hasReplica(id: RangeId): boolean
   /** Sends a merge message to the replicas of range `to` on `stores`. */
-  tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void
+  sendMergeMessage(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void
   /**
    * Whether the local mergee has applied its freeze entry. If not, `left` is scheduled when the mergee advances.
    * @throws KvError Corrupt if the mergee can never reach that entry

@@ -10,7 +10,7 @@ import {
 } from '@base-kv/range/internal'
 
 const client = fc.integer({ min: 0, max: 3 }).map((n) => String.fromCharCode(n, 255 - n, 128, 0).repeat(4) as ClientId)
-const stamp: fc.Arbitrary<RequestId> = fc.record({
+const requestId: fc.Arbitrary<RequestId> = fc.record({
   client,
   sequence: fc.maxSafeNat(),
   seen: fc.maxSafeNat(),
@@ -19,7 +19,7 @@ const stamp: fc.Arbitrary<RequestId> = fc.record({
 const command: fc.Arbitrary<Command> = fc.record({
   kind: fc.integer({ min: 0, max: 255 }),
   body: fc.uint8Array({ maxLength: 40 }),
-  stamp: fc.option(stamp),
+  requestId: fc.option(requestId),
 })
 
 const encode = (commands: readonly Command[]) =>
@@ -30,7 +30,7 @@ const encode = (commands: readonly Command[]) =>
 
 const decode = (data: Uint8Array) => {
   const out: Command[] = []
-  decodeCommands(data, (kind, body, found) => out.push({ kind, body: Uint8Array.from(body), stamp: found }))
+  decodeCommands(data, (kind, body, found) => out.push({ kind, body: Uint8Array.from(body), requestId: found }))
   return out
 }
 

@@ -28,15 +28,15 @@ const [left, right] = [rangeId(1n, 0n), rangeId(1n, 7n)]
 const place = { index: logIndex(9), term: term(2) }
 const bytes = (text: string): Uint8Array => Buffer.from(text)
 const client = 'sixteen bytes id' as ClientId
-const stamp = (sequence: number) => ({ client, sequence, seen: 1, isRetry: false })
+const requestId = (sequence: number) => ({ client, sequence, seen: 1, isRetry: false })
 
 test('entries of the log', async () => {
   const commands = [
-    { kind: 1, body: bytes('a put'), stamp: null },
-    { kind: 2, body: bytes('another'), stamp: stamp(5) },
-    { kind: 1, body: bytes(''), stamp: stamp(6) },
+    { kind: 1, body: bytes('a put'), requestId: null },
+    { kind: 2, body: bytes('another'), requestId: requestId(5) },
+    { kind: 1, body: bytes(''), requestId: requestId(6) },
   ]
-  const corpus = [commands, commands.slice(1), [{ kind: RangeCommand.split, body: bytes('k'), stamp: null }]]
+  const corpus = [commands, commands.slice(1), [{ kind: RangeCommand.split, body: bytes('k'), requestId: null }]]
   const take = (data: Uint8Array): number => {
     let count = 0
     decodeCommands(data, () => count++)

@@ -45,7 +45,7 @@ class Mergee {
         return mergee.state
       },
       proposeRangeCommand: (kind: number, _body: Uint8Array, done: Done) => void this.proposed.push({ kind, done }),
-      host: { tell: (_to: unknown, _stores: unknown, { kind }: MergeMessage) => void this.sent.push(kind) },
+      host: { sendMergeMessage: (_to: unknown, _stores: unknown, { kind }: MergeMessage) => void this.sent.push(kind) },
     } as never)
   }
 }

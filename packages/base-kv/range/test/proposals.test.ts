@@ -11,7 +11,7 @@ beforeEach(() => void (proposals = new Proposals()))
 /** Collects one command and notes its answers. */
 function put(): { answers: string[] } {
   const answers: string[] = []
-  proposals.collect({ kind: 1, body, stamp: null }, (error: KvError | null) => answers.push(error?.code ?? 'Ok'))
+  proposals.collect({ kind: 1, body, requestId: null }, (error: KvError | null) => answers.push(error?.code ?? 'Ok'))
   return { answers }
 }
 
@@ -100,7 +100,7 @@ describe('the queue is bounded', () => {
 
   test('what commands make replicas write is bounded too, but one of them may have more', () => {
     const weights = [2, 0.4, 0.5, 0.2, 0.8, 0].map((share) => share * limits.entryWeightMax)
-    for (const weight of weights) proposals.collect({ kind: 1, body, stamp: null }, () => {}, weight)
+    for (const weight of weights) proposals.collect({ kind: 1, body, requestId: null }, () => {}, weight)
     const sizes = [1, 2, 3].map(() => proposals.take()?.commands.length)
     expect(sizes).toEqual([1, 2, 3])
     expect(proposals.take()).toBeNull()

@@ -14,7 +14,7 @@ const half = (start: string, high = 5) => ({ ver: { high, low: 0 }, boundary: { 
 /** A log whose entries after the first nine are splits at these keys. */
 function replica(...splits: string[]) {
   const entries = splits.map((at, i): Entry => {
-    const command = { kind: RangeCommand.split, body: encodeSplit({ ver: before, key: key(at) }), stamp: null }
+    const command = { kind: RangeCommand.split, body: encodeSplit({ ver: before, key: key(at) }), requestId: null }
     return { index: logIndex(10 + i), term: 1 as Term, type: EntryType.command, data: encodeCommands([command], 64) }
   })
   const log: LogReader = { entries: (from) => entries.slice(from - 10), term: () => 1 as Term, outline: () => entries }

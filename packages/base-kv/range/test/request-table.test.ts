@@ -42,18 +42,22 @@ const text = (answer: Uint8Array | KvError | null): string | null =>
   answer instanceof KvError ? answer.code : answer && Buffer.from(answer).toString()
 
 /** One entry with these writes, as a state machine does it. */
-function apply(table: RequestTable, ids: readonly RequestId[], answer = (stamp: RequestId) => `a${stamp.sequence}`) {
-  const results = ids.map((stamp) => {
-    const known = table.judge(stamp)
+function apply(
+  table: RequestTable,
+  ids: readonly RequestId[],
+  answer = (requestId: RequestId) => `a${requestId.sequence}`,
+) {
+  const results = ids.map((requestId) => {
+    const known = table.judge(requestId)
     if (known) return text(known)
-    table.record(stamp, answerOf(answer(stamp)))
-    return `new ${answer(stamp)}`
+    table.record(requestId, answerOf(answer(requestId)))
+    return `new ${answer(requestId)}`
   })
   table.settle()
   return results
 }
 
-const retry = (stamp: RequestId): RequestId => ({ ...stamp, isRetry: true })
+const retry = (requestId: RequestId): RequestId => ({ ...requestId, isRetry: true })
 
 describe('the request table', () => {
   test('gives the first answer again, also within one entry, after a restart and from a page long closed', () => {
@@ -75,10 +79,10 @@ describe('the request table', () => {
     const table = new RequestTable(data.asRange)
     for (let at = 1; at <= 20_000; at++) apply(table, [requestIdOf(at, { seen: table.position })])
     expect(data.pairs.size).toBeGreaterThan(50)
-    const readsOf = (stamp: RequestId) => {
+    const readsOf = (requestId: RequestId) => {
       table.rest()
       data.reads = 0
-      return { results: apply(table, [stamp]), reads: data.reads }
+      return { results: apply(table, [requestId]), reads: data.reads }
     }
     expect(readsOf(requestIdOf(20_001, { seen: table.position }))).toEqual({ results: ['new a20001'], reads: 1 })
     // The search for a retry goes back only as far as its first attempt can be.
@@ -225,18 +229,21 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
 })
 
 test('replicas that hibernate at different times agree, even about a misbehaving client', () => {
-  const stamp = fc.record({ sequence: fc.integer({ min: 1, max: 60 }), seen: fc.integer({ min: 0, max: 200 }) })
+  const requestId = fc.record({ sequence: fc.integer({ min: 1, max: 60 }), seen: fc.integer({ min: 0, max: 200 }) })
   fc.assert(
     fc.property(
-      fc.array(fc.record({ stamp, isRetry: fc.boolean(), rests: fc.boolean() }), { minLength: 100, maxLength: 250 }),
+      fc.array(fc.record({ requestId, isRetry: fc.boolean(), rests: fc.boolean() }), {
+        minLength: 100,
+        maxLength: 250,
+      }),
       (writes) => {
         // More pages than are read back at once.
         const bounds = { requestsMax: 160, bytesMax: 256 * 1024 }
         const [data, otherData] = [new LocalData(), new LocalData()]
         const [table, other] = [new RequestTable(data.asRange, bounds), new RequestTable(otherData.asRange, bounds)]
-        for (const [at, { stamp, isRetry, rests }] of writes.entries()) {
+        for (const [at, { requestId, isRetry, rests }] of writes.entries()) {
           if (rests) other.rest()
-          const one = requestIdOf(stamp.sequence, { seen: Math.min(stamp.seen, table.position), isRetry })
+          const one = requestIdOf(requestId.sequence, { seen: Math.min(requestId.seen, table.position), isRetry })
           const answer = () => `${at}`.padEnd(1_000, 'x')
           assert.deepEqual(apply(other, [one], answer), apply(table, [one], answer))
         }

@@ -44,7 +44,7 @@ test('of an entry with a command that only a later release knows nothing reaches
     changed: () => {},
     mergee: () => ({ records: () => [], end: () => {}, absorbed: () => {} }),
   })
-  const command = (kind: number) => ({ kind, body: Buffer.from('k'), stamp: null })
+  const command = (kind: number) => ({ kind, body: Buffer.from('k'), requestId: null })
   const data = encodeCommands([command(1), command(2)], 64)
   const entry = { index: logIndex(2), term: term(1), type: EntryType.command, data }
   expect(() => machine.apply(entry)).toThrow(expect.objectContaining({ code: 'BadConfig' }))

@@ -2,7 +2,18 @@
 import { expect, test } from '@jest/globals'
 import { hostId, logIndex, rangeId, replicaId, silentLog, term, wholeKeySpace } from '@base-kv/base'
 import { defaultRaftOptions, initialConfig } from '@base-kv/raft'
-import { type Coprocessor, decodeState, defaultCompactionOptions, encodeState, firstState, Range } from '@base-kv/range'
+import {
+  clientIdAt,
+  commandBytes,
+  type Coprocessor,
+  decodeCommands,
+  decodeState,
+  defaultCompactionOptions,
+  encodeCommands,
+  encodeState,
+  firstState,
+  Range,
+} from '@base-kv/range'
 import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
 import { Store } from '@base-kv/store'
 import { seededRandom, until, VirtualTime } from '@base-kv/test-kit/internal'
@@ -32,6 +43,14 @@ test('encodeState puts a state without a level at the first level', async () => 
   const { deps, state } = await setUp()
   expect(decodeState(encodeState(state))).toMatchObject({ level: 1, floor: 0 })
   await deps.storage.close()
+})
+
+test('encodeCommands takes the request ID from `stamp`', () => {
+  const stamp = { client: clientIdAt(Buffer.alloc(16, 1), 0), sequence: 7, seen: 3, isRetry: true }
+  const command = { kind: 1, body: Buffer.from('a'), stamp }
+  const decoded = []
+  decodeCommands(encodeCommands([command], commandBytes(command)), (_kind, _body, found) => decoded.push(found))
+  expect(decoded).toEqual([stamp])
 })
 
 test('a Range writes and reads with a frozen host that has private fields and no later member', async () => {

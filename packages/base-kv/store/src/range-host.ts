@@ -87,7 +87,7 @@ export class RangeHost implements RangeDeps {
     this.#parts.gc.notifyRemoved(range, member)
   }
 
-  damaged(range: Range, reason: string): void {
+  corrupted(range: Range, reason: string): void {
     this.#parts.replicas.markCorrupt(range, reason)
   }
 
@@ -103,7 +103,7 @@ export class RangeHost implements RangeDeps {
     return this.#context.ranges.has(id)
   }
 
-  tell(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
+  sendMergeMessage(to: RangeId, stores: readonly StoreId[], message: MergeMessage): void {
     this.#parts.merges.send(to, stores, message)
   }
 

@@ -82,9 +82,9 @@ describe('commit hooks', () => {
     const { node, range } = await c.leaderOf('a')
     expect(await setAt(range, 'no', '1', SET_REFUSED)).toMatchObject({ code: 'BadRequest' })
     const client = clientIdFromBytes(Buffer.alloc(16, 7))!
-    const stamp: RequestId = { client, sequence: 1, seen: 0, isRetry: false }
+    const requestId: RequestId = { client, sequence: 1, seen: 0, isRetry: false }
     const once = () =>
-      new Promise<KvError | null>((resolve) => range.propose(SET, setCommand('yes', '1'), (e) => resolve(e), stamp))
+      new Promise<KvError | null>((resolve) => range.propose(SET, setCommand('yes', '1'), (e) => resolve(e), requestId))
     expect(await once()).toBeNull()
     expect(await once()).toBeNull()
     expect(hookIds(eventsAt(node)[0]!)).toEqual(['yes'])

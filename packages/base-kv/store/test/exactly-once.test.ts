@@ -71,14 +71,14 @@ interface Answer {
 }
 
 /** Proposes through the node, so that a crash ends the call as a broken connection would. */
-async function send({ node, range }: Replica, kind: number, body: Uint8Array, stamp: RequestId): Promise<Answer> {
+async function send({ node, range }: Replica, kind: number, body: Uint8Array, requestId: RequestId): Promise<Answer> {
   const call = () =>
     new Promise<Answer>((resolve) =>
       range.propose(
         kind,
         body,
         (error, reply, position) => resolve({ code: error?.code, reply: text(reply), position }),
-        stamp,
+        requestId,
       ),
     )
   return node.run(call).catch(({ code }: KvError) => ({ code, reply: undefined, position: undefined }))
@@ -86,11 +86,11 @@ async function send({ node, range }: Replica, kind: number, body: Uint8Array, st
 
 /** Retries until the state machine of a leader answers. */
 function ask(find: () => Promise<Replica>, kind: number, body: Uint8Array, first: RequestId): Promise<Answer> {
-  let stamp = first
+  let requestId = first
   return until('an answer', async () => {
-    const answer = await send(await find(), kind, body, stamp)
+    const answer = await send(await find(), kind, body, requestId)
     if (answer.position !== undefined) return answer
-    if (answer.code === 'OutcomeUnknown') stamp = asRetry(stamp)
+    if (answer.code === 'OutcomeUnknown') requestId = asRetry(requestId)
     return answer.code === 'OutcomeUnknown' || answer.code === 'TryLater' ? undefined : answer
   })
 }
@@ -111,24 +111,24 @@ class Writer {
 
   /** Retries until the write is answered or its outcome cannot be known. */
   async write(find: () => Promise<Replica>, kind: number, body: Uint8Array): Promise<Answer> {
-    let stamp = this.next()
+    let requestId = this.next()
     return until('the answer to a write', async () => {
-      const answer = await send(await find(), kind, body, stamp)
+      const answer = await send(await find(), kind, body, requestId)
       const { code, position } = answer
       if (position !== undefined) this.seen = Math.max(this.seen, position)
       if (code === undefined) return answer
       if (code === 'OutcomeUnknown') {
-        stamp = { ...stamp, isRetry: true }
+        requestId = { ...requestId, isRetry: true }
         return position === undefined ? undefined : answer
       }
-      if (!stamp.isRetry) stamp = { ...stamp, seen: this.seen }
+      if (!requestId.isRetry) requestId = { ...requestId, seen: this.seen }
       return code === 'TryLater' ? undefined : answer
     })
   }
 }
 
 const append = (key: string, value: string) => commands.put(key, value)
-const asRetry = (stamp: RequestId): RequestId => ({ ...stamp, isRetry: true })
+const asRetry = (requestId: RequestId): RequestId => ({ ...requestId, isRetry: true })
 const leading =
   (c: StoreCluster, key = '') =>
   () =>
@@ -169,9 +169,9 @@ async function writeEach(c: StoreCluster) {
   ]
   const writer = new Writer('each')
   const ids = writes.map(() => writer.next())
-  const askEach = (change: (stamp: RequestId) => RequestId) =>
+  const askEach = (change: (requestId: RequestId) => RequestId) =>
     Promise.all(writes.map(({ kind, body }, i) => ask(leading(c), kind, body, change(ids[i]!))))
-  const first = await askEach((stamp) => stamp)
+  const first = await askEach((requestId) => requestId)
   expect(first.map(({ code }) => code)).toEqual(writes.map(() => undefined))
   expect(first[4]!.reply).toBe('was ')
   // Another client overwrites the keys.
@@ -264,9 +264,9 @@ describe('the retry of an applied write gets the first answer', () => {
     const writer = new Writer('merger')
     await splitAt(c, 'm')
 
-    const writes = ['a', 'z'].flatMap((key) => [1, 2, 3].map((i) => ({ key, stamp: writer.next(), value: `${i}` })))
-    for (const { key, stamp, value } of writes) {
-      expect((await ask(leading(c, key), APPEND, append(key, value), stamp)).code).toBe(undefined)
+    const writes = ['a', 'z'].flatMap((key) => [1, 2, 3].map((i) => ({ key, requestId: writer.next(), value: `${i}` })))
+    for (const { key, requestId, value } of writes) {
+      expect((await ask(leading(c, key), APPEND, append(key, value), requestId)).code).toBe(undefined)
     }
     // A write that a frozen range refuses is neither applied nor recorded.
     const right = await c.leaderOf('z')
@@ -277,29 +277,29 @@ describe('the retry of an applied write gets the first answer', () => {
     expect(refused.code).toBe('TryLater')
     await merged
     expect((await ask(leading(c, 'z'), APPEND, append('z', '4'), asRetry(late))).reply).toBe('was 123')
-    for (const [i, { key, stamp, value }] of writes.entries()) {
+    for (const [i, { key, requestId, value }] of writes.entries()) {
       const before = '123'.slice(0, i % 3)
-      expect((await ask(leading(c, key), APPEND, append(key, value), asRetry(stamp))).reply).toBe(`was ${before}`)
+      expect((await ask(leading(c, key), APPEND, append(key, value), asRetry(requestId))).reply).toBe(`was ${before}`)
     }
     expect((await ask(leading(c, 'a'), APPEND, append('a', '4'), writer.next())).reply).toBe('was 123')
     await sameRequestTables(c)
     for (const node of c.nodes) node.crash()
     for (const node of c.nodes) await node.start()
     const [first] = writes
-    expect((await ask(leading(c, 'a'), APPEND, append('a', '1'), asRetry(first!.stamp))).reply).toBe('was ')
+    expect((await ask(leading(c, 'a'), APPEND, append('a', '1'), asRetry(first!.requestId))).reply).toBe('was ')
   })
 
   test('if the first leader was deposed before it learned the outcome', async () => {
     const c = await serve(3)
     const old = await c.leader()
-    const stamp = new Writer('deposed').next()
+    const requestId = new Writer('deposed').next()
     await converged(c)
     // The entry reaches the followers, but their acknowledgements are lost.
     for (const node of c.nodes) if (node !== old) c.partitionOneWay(node, old)
-    const first = send({ node: old, range: old.range }, APPEND, append('a', 'x'), stamp)
+    const first = send({ node: old, range: old.range }, APPEND, append('a', 'x'), requestId)
     expect((await first).code).toBe('OutcomeUnknown')
     await until('the next leader has applied it', async () => (await get(c, 'a')) === 'x')
-    const second = await ask(() => c.leaderOf('', c.others(old)), APPEND, append('a', 'x'), asRetry(stamp))
+    const second = await ask(() => c.leaderOf('', c.others(old)), APPEND, append('a', 'x'), asRetry(requestId))
     expect(second.reply).toBe('was ')
     c.heal()
     await converged(c)
@@ -311,7 +311,7 @@ test('a full request table evicts the same oldest records on all replicas, and r
   const c = await serve(3)
   const writer = new Writer('many')
   const first: RequestId = { ...writer.next(), client: new Writer('first').client }
-  const once = (stamp: RequestId, value: string) => ask(leading(c), APPEND, append('a', value), stamp)
+  const once = (requestId: RequestId, value: string) => ask(leading(c), APPEND, append('a', value), requestId)
   expect((await once(first, 'x')).code).toBe(undefined)
   // `writer` keeps up with the table position; `idle` does not.
   const idle = new Writer('idle').next()

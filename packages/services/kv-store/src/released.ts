@@ -1,5 +1,5 @@
 /** Released signatures that the working code no longer has. */
-import type { Clock, KvError, Timers } from '@base-kv/base/internal'
+import { type Clock, type KvError, type Timers, withMembers } from '@base-kv/base/internal'
 import type { ServiceTable } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { commands } from './commands/table.ts'
@@ -43,18 +43,8 @@ export class KvCoprocessor extends WorkingCoprocessor {
       quorumClock: () => ({ now: () => START, extrapolate: () => START, sampled: () => null }),
       counterAges: () => undefined,
     }
-    super(kvLimits, withDefaults(deps, defaults))
+    super(kvLimits, withMembers(deps, defaults))
   }
-}
-
-/** Unlike a spread, this keeps the methods and getters of a class instance. */
-function withDefaults<T extends object>(given: Partial<T>, defaults: T): T {
-  return new Proxy(defaults, {
-    get(_, name) {
-      const member = given[name as keyof T] ?? defaults[name as keyof T]
-      return typeof member === 'function' ? member.bind(given) : member
-    },
-  })
 }
 
 export const kvService = (gateway: Gateway, time = STAND_ALONE, watches?: WatchStats): ServiceTable =>

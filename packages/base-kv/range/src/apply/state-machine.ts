@@ -124,10 +124,10 @@ export class StateMachine {
     try {
       if (entry.type === EntryType.command) {
         const begun = this.service.beginEntry()
-        decodeCommands(entry.data, (kind, body, stamp) => {
-          if (stamp && requests.isOld(stamp.seen)) (needsPosition ??= new Set()).add(answers.length)
+        decodeCommands(entry.data, (kind, body, requestId) => {
+          if (requestId && requests.isOld(requestId.seen)) (needsPosition ??= new Set()).add(answers.length)
           if (kind < RangeCommand.confirmEpoch) {
-            answers.push(isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, stamp))
+            answers.push(isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, requestId))
             return
           }
           const change = changeRange(this.#id, state, kind, body, entry)
@@ -214,16 +214,16 @@ export class StateMachine {
    * Applies a command unless it is a duplicate. A rejected command changes nothing and is not recorded, so it can be
    * retried.
    */
-  #mutateOnce(kind: number, body: Uint8Array, stamp: RequestId | null): Uint8Array | KvError {
-    if (stamp === null) return this.service.mutate(kind, body)
+  #mutateOnce(kind: number, body: Uint8Array, requestId: RequestId | null): Uint8Array | KvError {
+    if (requestId === null) return this.service.mutate(kind, body)
     const requests = this.#readyRequests()
-    const known = requests.judge(stamp)
+    const known = requests.judge(requestId)
     if (known) return known
     const answer = this.service.mutate(kind, body)
     if (answer instanceof KvError) return answer
-    if (answer.length <= limits.requestAnswerBytesMax) requests.record(stamp, answer)
+    if (answer.length <= limits.requestAnswerBytesMax) requests.record(requestId, answer)
     // The result is too large to keep. If the command wrote nothing, a retry can simply run it again.
-    else if (this.service.wrote) requests.record(stamp, null)
+    else if (this.service.wrote) requests.record(requestId, null)
     return answer
   }
 

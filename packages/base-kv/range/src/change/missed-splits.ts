@@ -55,7 +55,7 @@ export function splitEntries(
     // Ends a membership change or a merge in progress, either of which would reject the split.
     if (state.state !== 'Normal')
       append(EntryType.config, encodeConfig({ ...state.config, nextVoters: [], nextLearners: [] }))
-    const command = { kind: RangeCommand.split, body: encodeSplit({ ver: state.ver, key }), stamp: null }
+    const command = { kind: RangeCommand.split, body: encodeSplit({ ver: state.ver, key }), requestId: null }
     append(EntryType.command, encodeCommands([command], commandBytes(command)))
     if (!isInside(state.boundary, key)) continue
     return new KvError('BadRequest', `this replica of range ${id} has missed a split, and cannot repeat it`, {

@@ -79,7 +79,7 @@ export function planRecovery(
   if (splits instanceof KvError) return splits
   const index = lastIndex + splits.length + 1
   const self: Member = { store, replica: replicaIdOf(generationOf(found.replica) + 1, index) }
-  const command = { kind: RangeCommand.recover, body: encodeFloor(floor), stamp: null }
+  const command = { kind: RangeCommand.recover, body: encodeFloor(floor), requestId: null }
   return {
     replica: self.replica,
     hardState: { term: at, vote: null, commit: hardState.commit },

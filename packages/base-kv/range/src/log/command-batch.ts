@@ -49,12 +49,12 @@ export const onlyBody = (data: Uint8Array): Uint8Array => data.subarray(1 + COMM
 export interface Command {
   readonly kind: number
   readonly body: Uint8Array
-  readonly stamp: RequestId | null
+  readonly requestId: RequestId | null
 }
 
 /** Bytes that a command takes in an entry, at most. */
-export const commandBytes = ({ body, stamp }: Command): number =>
-  COMMAND_HEAD + body.length + (stamp === null ? 0 : REQUEST_ID_BYTES + CLIENT_ID_BYTES)
+export const commandBytes = ({ body, requestId }: Command): number =>
+  COMMAND_HEAD + body.length + (requestId === null ? 0 : REQUEST_ID_BYTES + CLIENT_ID_BYTES)
 
 /** @param bytesMax the sum of `commandBytes` of the commands */
 export function encodeCommands(commands: readonly Command[], bytesMax: number): Uint8Array {
@@ -63,22 +63,22 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
   out[0] = VERSION
   let at = 1
   let clients: Map<ClientId, number> | null = null
-  for (const { kind, body, stamp } of commands) {
+  for (const { kind, body, requestId } of commands) {
     out[at] = kind
-    out[at + 1] = stamp === null ? 0 : stamp.isRetry ? HAS_REQUEST_ID | RETRY : HAS_REQUEST_ID
+    out[at + 1] = requestId === null ? 0 : requestId.isRetry ? HAS_REQUEST_ID | RETRY : HAS_REQUEST_ID
     view.setUint32(at + 2, body.length, true)
     at += COMMAND_HEAD
-    if (stamp !== null) {
+    if (requestId !== null) {
       clients ??= new Map()
-      const known = clients.get(stamp.client)
+      const known = clients.get(requestId.client)
       view.setUint16(at, known ?? clients.size, true)
       at += 2
       if (known === undefined) {
-        clients.set(stamp.client, clients.size)
-        at += out.write(stamp.client, at, CLIENT_ID_BYTES, 'latin1')
+        clients.set(requestId.client, clients.size)
+        at += out.write(requestId.client, at, CLIENT_ID_BYTES, 'latin1')
       }
-      writeWide(view, at, stamp.sequence)
-      writeWide(view, at + 8, stamp.seen)
+      writeWide(view, at, requestId.sequence)
+      writeWide(view, at + 8, requestId.seen)
       at += 16
     }
     out.set(body, at)
@@ -91,7 +91,7 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
 /** Calls `each` per command, in order; bodies are views on `data`. @throws KvError Corrupt, BadConfig for another version */
 export function decodeCommands(
   data: Uint8Array,
-  each: (kind: number, body: Uint8Array, stamp: RequestId | null) => void,
+  each: (kind: number, body: Uint8Array, requestId: RequestId | null) => void,
 ): void {
   if (data[0] !== VERSION) {
     throw otherFormat('a log entry', data[0] ?? 0, VERSION)
@@ -106,7 +106,7 @@ export function decodeCommands(
     const flags = bytes[at + 1] as number
     const length = view.getUint32(at + 2, true)
     at += COMMAND_HEAD
-    let stamp: RequestId | null = null
+    let requestId: RequestId | null = null
     if (flags !== 0) {
       if (at + REQUEST_ID_BYTES > bytes.length) throw cutOff()
       const number = view.getUint16(at, true)
@@ -118,7 +118,7 @@ export function decodeCommands(
       }
       const client = clients[number]
       if (client === undefined) throw new KvError('Corrupt', 'a log entry has an invalid client index')
-      stamp = {
+      requestId = {
         client,
         sequence: readWide(view, at),
         seen: readWide(view, at + 8),
@@ -127,7 +127,7 @@ export function decodeCommands(
       at += 16
     }
     if (at + length > bytes.length) throw cutOff()
-    each(kind, data.subarray(at, at + length), stamp)
+    each(kind, data.subarray(at, at + length), requestId)
     at += length
   }
 }

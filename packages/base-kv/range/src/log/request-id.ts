@@ -1,6 +1,6 @@
 /**
- * A request ID identifies a write by client and sequence number, so that the range can deduplicate retries. Fields that
- * hold one are named `stamp`. A write without one is never retried after an unknown outcome.
+ * A request ID identifies a write by client and sequence number, so that the range can deduplicate retries. A write without one
+ * is never retried after an unknown outcome.
  */
 import { KvError } from '@base-kv/base/internal'
 

@@ -296,7 +296,7 @@ export class MergeCoordinator {
     // Both ranges have the same members during a merge, so this reaches any leader of the other range.
     const stores = new Set(configMembers(raft.status(this.#context.nowMs()).config).map(({ store }) => store))
     if (this.#sender !== null) stores.add(this.#sender)
-    this.#context.host.tell(to, [...stores], {
+    this.#context.host.sendMergeMessage(to, [...stores], {
       ver: NO_VERSION,
       at: NOWHERE,
       durable: false,

@@ -104,7 +104,7 @@ export class Proposals {
       return false
     }
     if (!this.hasCollected) this.#isMarkedUrgent = false
-    this.#collected.push({ kind: command.kind, body: command.body, stamp: command.stamp, done, weight })
+    this.#collected.push({ kind: command.kind, body: command.body, requestId: command.requestId, done, weight })
     this.#collectedBytes += bytes
     this.#collectedWeight += weight
     if (needsOwnEntry(command.kind)) this.#aloneCount++
