@@ -2,7 +2,7 @@
  * Decides which feature level this node's stores enable. A level spreads by itself only within a service. Across services
  * it needs an operator's request, because a node can join with a service that reached its level outside this cluster.
  */
-import { KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base/internal'
+import { KvError, type Log, type RangeId, sleep, type StoreId, type Timers } from '@base-kv/base/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import { commonLevel, FIRST_LEVEL, highestLevel, levelOf } from '@base-kv/landscape/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
@@ -124,7 +124,7 @@ export class ClusterLevel {
       voters.every((voter) => voter === store.id || this.#described().some(({ id }) => id === voter))
     const isInformed = (): boolean => knowsVoters() && this.#knowsLiveHosts() && !this.#hasUnseenRanges()
     for (let waitedMs = 0; waitedMs < GOSSIP_WAIT_MS && !isInformed(); waitedMs += GOSSIP_POLL_MS) {
-      await new Promise<void>((resolve) => void this.#deps.timers.after(GOSSIP_POLL_MS, resolve))
+      await sleep(this.#deps.timers, GOSSIP_POLL_MS)
       if (this.#isStopped) return
     }
     // Adding a service to an existing cluster must not take away its rollback.

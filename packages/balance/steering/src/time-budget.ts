@@ -1,5 +1,5 @@
 /** The time limit of a long computation on the main thread, which must leave the node time to serve requests. */
-import type { Clock, Timers } from '@base-kv/base/internal'
+import { type Clock, sleep, type Timers, withTimeout } from '@base-kv/base/internal'
 
 /** The pause after a step, as a share of its duration. */
 const PAUSE_SHARE = 0.5
@@ -29,21 +29,15 @@ export class TimeBudget {
   async pause(): Promise<void> {
     const { clock, timers } = this.#deps
     const pauseMs = Math.min(PAUSE_SHARE * (clock.monotonicMs() - this.#resumedMs), this.#leftMs())
-    await new Promise<void>((resolve) => timers.after(Math.max(0, Math.floor(pauseMs)), resolve))
+    await sleep(timers, Math.max(0, Math.floor(pauseMs)))
     this.#resumedMs = clock.monotonicMs()
   }
 
   /** Waits for work on another thread, but only until the budget is spent. */
   async waitFor(work: Promise<void>): Promise<void> {
     const { clock, timers } = this.#deps
-    let cancel = (): void => {}
-    const timeout = new Promise<void>((resolve) => {
-      cancel = timers.after(Math.max(0, this.#leftMs()), () => {
-        this.#hasTimedOut = true
-        resolve()
-      })
-    })
-    await Promise.race([work, timeout]).finally(cancel)
+    const done = work.then(() => true)
+    if (!(await withTimeout(timers, Math.max(0, this.#leftMs()), done))) this.#hasTimedOut = true
     this.#resumedMs = clock.monotonicMs()
   }
 

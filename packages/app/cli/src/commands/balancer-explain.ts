@@ -114,9 +114,9 @@ function simulate(flags: ClientFlags, scenario: object): Promise<Projection> {
     const timeLimitMs = Math.ceil(admin.leftMs() - Math.min(REPLY_MS, admin.leftMs() / 3))
     if (timeLimitMs >= SIMULATION_MAX_MS) return post(scenario)
     return post({ ...scenario, timeLimitMs }).catch((thrown: unknown) => {
-      const { code, message } = toKvError(thrown)
+      const { code, reason } = toKvError(thrown)
       // Older nodes reject the field.
-      if (code === 'BadRequest' && message.includes('timeLimitMs')) return post(scenario)
+      if (code === 'BadRequest' && reason === 'timeLimitRejected') return post(scenario)
       throw thrown
     })
   })

@@ -1,7 +1,7 @@
 /** What happens to the data directory of a node that must stop serving. */
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { KvError } from '@base-kv/base/internal'
+import { type KvError, pollUntil } from '@base-kv/base/internal'
 import type { Eviction, NodeIdentity } from '@base-kv/identity/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
@@ -55,11 +55,9 @@ export async function abandonStores(dataDir: string, services: readonly string[]
 /** False unless the store certainly holds no key and has recorded no client write. */
 async function isUnused(store: Store | undefined, storage: Storage | undefined): Promise<boolean> {
   if (!store || !storage) return false
-  const deadlineMs = realClock.monotonicMs() + APPLY_TIMEOUT_MS
-  while (store.describe().ranges.some(({ applied, lastIndex }) => applied < lastIndex)) {
-    if (realClock.monotonicMs() > deadlineMs) return false
-    await new Promise<void>((resolve) => realTimers.after(POLL_MS, resolve))
-  }
+  const isApplied = (): boolean => store.describe().ranges.every(({ applied, lastIndex }) => applied >= lastIndex)
+  const polling = { intervalMs: POLL_MS, timeoutMs: APPLY_TIMEOUT_MS }
+  if (!(await pollUntil(isApplied, polling, { clock: realClock, timers: realTimers }))) return false
   for (const { id, damage, requestPosition } of store.describe().ranges) {
     if (damage !== '' || requestPosition > 0) return false
     await using view = storage.data.range(id).readView()

@@ -3,7 +3,7 @@
  * replica elects itself at once, before a handshake can tell it that its keys were recovered or re-created elsewhere.
  * Replicas with other voters need no gate, because no node grants a vote for an election timeout after its start.
  */
-import { KvError, type Timers } from '@base-kv/base/internal'
+import { KvError, sleep, type Timers } from '@base-kv/base/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { Store } from '@base-kv/store/internal'
@@ -42,9 +42,8 @@ export class StartGate {
   async open(): Promise<void> {
     const { peers, timers } = this.#deps
     const hasMetAll = (): boolean => this.#awaited.every((id) => peers.known().some(({ store }) => store === id))
-    for (let waitedMs = 0; waitedMs < this.#timeoutMs && !hasMetAll(); waitedMs += POLL_MS) {
-      await new Promise<void>((resolve) => void timers.after(POLL_MS, resolve))
-    }
+    // Counts polls: with a deadline, a process that was paused would open the gate without having met its peers.
+    for (let waitedMs = 0; waitedMs < this.#timeoutMs && !hasMetAll(); waitedMs += POLL_MS) await sleep(timers, POLL_MS)
     this.#awaited = []
   }
 }
