@@ -8,7 +8,7 @@ import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { historyOf } from './history-endpoints.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { base64, boundaryJson, boundarySchema, keyText, rangeJson, rangeSchema } from './range-json.ts'
-import { integer, listOf, named, orNull, record, text } from './schema.ts'
+import { integer, listOf, named, orNull, record, text, word } from './schema.ts'
 
 const PLAN = '/store/balancer/plan'
 const LOG = '/store/balancer/log'
@@ -19,7 +19,7 @@ export const commandSchema = named(
   'BalancerCommand',
   record(
     {
-      kind: text('changeReplicas, transferLeader, split or merge'),
+      kind: word<Command['kind']>('changeReplicas, transferLeader, split or merge'),
       store: text('ID of the store that executes the command: the leader of the range'),
       range: text('Range ID'),
       ver: integer('Version that the range must have'),

@@ -52,10 +52,18 @@ export interface Endpoint<Needed extends ArgumentName = ArgumentName, Body exten
   handle(node: AdminNode, given: Given<Needed>, body: Static<Body>, bodyError?: Error): unknown
 }
 
-/** Infers the types of the handler's arguments and body. */
-export const endpoint = <Needed extends ArgumentName = never, Body extends TSchema = TSchema>(
-  declared: Endpoint<Needed, Body>,
-): Endpoint => declared as Endpoint
+type Route<Method, Path, Answers> = { readonly method: Method; readonly path: Path; readonly answers: Answers }
+
+/** Infers the types of the handler's arguments and body, and keeps those of the route for `AdminResponses`. */
+export const endpoint = <
+  Method extends Endpoint['method'],
+  Path extends Endpoint['path'],
+  Answers extends TSchema,
+  Needed extends ArgumentName = never,
+  Body extends TSchema = TSchema,
+>(
+  declared: Endpoint<Needed, Body> & Route<Method, Path, Answers>,
+): Endpoint & Route<Method, Path, Answers> => declared as Endpoint & Route<Method, Path, Answers>
 
 /** Reads a switch such as `?local`, which is on unless it is absent, `false` or `0`. */
 export const isOn = (value: string | undefined): boolean => value !== undefined && !/^(false|0)$/i.test(value)

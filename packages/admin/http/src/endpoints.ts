@@ -1,3 +1,4 @@
+import type { Static } from '@sinclair/typebox'
 import { balancerEndpoints } from './balancer-endpoints.ts'
 import { decisionEndpoints } from './decision-endpoints.ts'
 import type { Endpoint } from './endpoint.ts'
@@ -11,8 +12,7 @@ import { pinEndpoints } from './pin-endpoints.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
 import { upgradeEndpoints } from './upgrade-endpoints.ts'
 
-/** Every route except GET /openapi.json, which the server adds. */
-export const endpoints: readonly Endpoint[] = [
+const declared = [
   ...landscapeEndpoints,
   ...balancerEndpoints,
   ...decisionEndpoints,
@@ -25,3 +25,11 @@ export const endpoints: readonly Endpoint[] = [
   ...healthEndpoints,
   metricsEndpoint,
 ]
+
+/** Every route except GET /openapi.json, which the server adds. */
+export const endpoints: readonly Endpoint[] = declared
+
+/** The response of each route, such as `GET /stores`, by its schema. A node of an earlier release omits later fields. */
+export type AdminResponses = {
+  [One in (typeof declared)[number] as `${One['method']} ${One['path']}`]: Static<One['answers']>
+}

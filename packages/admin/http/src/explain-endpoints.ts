@@ -10,7 +10,7 @@ import { commandJson, commandSchema } from './decision-endpoints.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { boundaryJson, boundarySchema } from './range-json.ts'
-import { flag, integer, listOf, mapOf, named, number, orNull, record, requestBody, text } from './schema.ts'
+import { flag, integer, listOf, mapOf, named, number, orNull, record, requestBody, text, word } from './schema.ts'
 
 const LOAD = '/store/load'
 const WHY = '/store/balancer/why'
@@ -66,7 +66,9 @@ const explanationSchema = named(
   record({
     ...decision,
     shortName: text('Short name of the balancer'),
-    status: text('move, ok, waiting, blocked, disabled or suspended'),
+    status: word<'move' | 'ok' | 'waiting' | 'blocked' | 'disabled' | 'suspended'>(
+      'move, ok, waiting, blocked, disabled or suspended',
+    ),
     rule: orNull(text('The rule or criterion that decided')),
     measured: orNull(number('The measured value')),
     limit: orNull(number('The value it was compared with')),

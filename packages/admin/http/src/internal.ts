@@ -8,6 +8,7 @@ export {
   startAdminServer,
   startLocalAdminServer,
 } from './admin-server.ts'
+export type { AdminResponses } from './endpoints.ts'
 export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
 export { HttpError } from './problem.ts'
 export type { KeyRoutesOptions } from './keys/exposure.ts'

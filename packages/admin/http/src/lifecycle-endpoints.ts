@@ -2,7 +2,8 @@
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base/internal'
 import { endpoint } from './endpoint.ts'
-import { flag, integer, listOf, named, record, requestBody, text } from './schema.ts'
+import type { LifecycleProgress } from './lifecycle.ts'
+import { flag, integer, listOf, named, record, requestBody, text, word } from './schema.ts'
 
 const REASONS_MAX = 100
 
@@ -13,7 +14,7 @@ const progress = named(
   'NodeProgress',
   record({
     node: nodeName,
-    lifecycle: text('active, drained, decommissioning or decommissioned'),
+    lifecycle: word<LifecycleProgress['lifecycle']>('active, drained, decommissioning or decommissioned'),
     leaders: integer('Ranges that the node leads, in all services'),
     replicas: integer('Ranges that have the node as a member, in all services'),
     done: flag('Whether the latest request has taken full effect'),

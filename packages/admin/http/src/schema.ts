@@ -26,6 +26,8 @@ export function named<T extends TSchema>(name: string, schema: T): TUnsafe<Stati
 export const dereference = (schema: TSchema): TSchema => registry.get(schema.$ref as string) ?? schema
 
 export const text = (description: string) => Type.String({ description })
+/** Text that is one of `Words` in this release. The document does not list them, so that a later one can add more. */
+export const word = <Words extends string>(description: string) => Type.Unsafe<Words>(text(description))
 export const integer = (description: string) => Type.Integer({ description })
 export const number = (description: string) => Type.Number({ description })
 export const flag = (description: string) => Type.Boolean({ description })

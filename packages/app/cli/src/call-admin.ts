@@ -1,5 +1,6 @@
 /** Calls the admin API over gRPC, so that `--endpoints` and certificates apply. */
 import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
+import type { AdminResponses } from '@base-kv/http/internal'
 import { askEndpoint, withLiveEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
 
@@ -12,7 +13,17 @@ export interface AdminCall {
 
 const ADMIN_PATH = '/basekv.v1.Admin/Call'
 
-/** @returns the decoded response @throws KvError the error in the response */
+/** The response of each GET route, by path. */
+export type Read = {
+  [Route in keyof AdminResponses as Route extends `GET ${infer Path}` ? Path : never]: AdminResponses[Route]
+}
+
+/** @throws KvError the error in the response */
+export function callAdmin<Path extends keyof Read>(
+  flags: ClientFlags,
+  call: AdminCall & { path: Path; method?: 'GET' },
+): Promise<Read[Path]>
+export function callAdmin<Json>(flags: ClientFlags, call: AdminCall): Promise<Json>
 export async function callAdmin<Json>(flags: ClientFlags, call: AdminCall): Promise<Json> {
   const isChange = call.method === 'PUT' || call.method === 'DELETE'
   return decode<Json>(await askEndpoint(flags, { path: ADMIN_PATH, request: await encode(flags, call), isChange }))

@@ -21,7 +21,7 @@ const probing = ({ timeout }: ClientFlags): { probeMs: number } => ({
 
 /** The cluster's services; empty if no node answers in time. */
 export const servicesOf = (flags: ClientFlags): Promise<readonly string[]> =>
-  callAdmin<string[]>(flags, { path: '/stores' }).catch(() => [])
+  callAdmin(flags, { path: '/stores' }).catch(() => [])
 
 export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> =>
   withClient({ ...flags, store }, async (client) => clusterView(await client.describe()))

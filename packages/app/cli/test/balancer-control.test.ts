@@ -146,3 +146,24 @@ test('the log is also read from a node that cannot name the silent ones', async 
   })
   expect(JSON.parse(await ok(c, 'balancer log'))).toContainEqual(expect.objectContaining({ what: 'idle' }))
 })
+
+test('the log shows the decisions of a node that no longer has a store', async () => {
+  const c = await startReady(1)
+  const open = c.wiring.openChannel.bind(c.wiring)
+  jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address) => {
+    const channel = open(caller, address)
+    const unary = channel.unary.bind(channel)
+    channel.unary = async (path, request, options) => {
+      const bytes = await unary(path, request, options)
+      if (!path.endsWith('Admin/Call') || !v1.AdminRequest.decode(request).path.includes('decisions')) return bytes
+      const reply = v1.AdminReply.decode(bytes)
+      reply.body = Buffer.from(
+        String(Buffer.from(reply.body)).replaceAll(/"store":"[^"]+","balancer"/g, '"store":null,"balancer"'),
+      )
+      return Buffer.from(v1.AdminReply.encode(reply).finish())
+    }
+    return channel
+  })
+  expect(JSON.parse(await ok(c, 'balancer log'))[0]).toMatchObject({ store: null })
+  expect(await ok(c, 'balancer log -o table')).toContain('idle')
+})

@@ -32,11 +32,12 @@ export function CommandText({ command }: { command: Command }) {
   const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? id.slice(0, 8)
   const names = (ids: readonly string[]) => ids.map(name).sort(compareNames).join(', ')
   const range = <RangeLink id={command.range} />
+  const { key = '', target = '', voters = [], learners = [] } = command
   switch (command.kind) {
     case 'split':
       return (
         <>
-          Split {range} at <Key value={command.key} />
+          Split {range} at <Key value={key} />
         </>
       )
     case 'merge':
@@ -44,14 +45,14 @@ export function CommandText({ command }: { command: Command }) {
     case 'transferLeader':
       return (
         <>
-          Transfer leadership of {range} to {name(command.target)}
+          Transfer leadership of {range} to {name(target)}
         </>
       )
     case 'changeReplicas':
       return (
         <>
-          Place {range} on {names(command.voters)}
-          {command.learners.length > 0 && `; learners: ${names(command.learners)}`}
+          Place {range} on {names(voters)}
+          {learners.length > 0 && `; learners: ${names(learners)}`}
         </>
       )
   }

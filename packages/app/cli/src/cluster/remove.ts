@@ -59,7 +59,7 @@ export async function remove(folder: string, name: string, say: (text: string) =
     })
   }
   const endpoints = others.map(({ rpc }) => rpc)
-  const services = await callAdmin<string[]>({ endpoints: endpoints.join() }, { path: '/stores' })
+  const services = await callAdmin({ endpoints: endpoints.join() }, { path: '/stores' })
   const credentials = await clientCredentials({})
   const clients = [...new Set([...services, ...ownStores(folder, name)])].map((storeName) => ({
     storeName,

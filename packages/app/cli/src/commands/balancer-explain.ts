@@ -1,5 +1,6 @@
 /** balancer why and what-if. */
 import { KvError, toKvError } from '@base-kv/base/internal'
+import type { AdminResponses } from '@base-kv/http/internal'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
@@ -7,7 +8,7 @@ import { parseFormat, print } from '../output/print.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { parseRules } from '../parse-rules.ts'
-import { type CommandJson, commandText, fetchNamed, nodeNames, withNames } from './balancer.ts'
+import { commandText, fetchNamed, nodeNames, withNames } from './balancer.ts'
 
 /** Rows of each list in the table format. */
 const ROWS_MAX = 20
@@ -16,48 +17,15 @@ const SIMULATION_MAX_MS = 20_000
 /** The part of the timeout, at most a third, that is kept for building and sending the result. */
 const REPLY_MS = 5_000
 
-interface Explanation {
-  readonly shortName: string
-  readonly status: string
-  readonly reason: string
-  readonly rule: string | null
-  readonly measured: number | null
-  readonly limit: number | null
-  readonly nextAttemptInMs: number | null
-  readonly command: CommandJson | null
-}
-
-export interface NodeLoad {
-  readonly node: string
-  readonly store: string
-  readonly zone: string | null
-  /** Absent from the replies of older nodes. */
-  readonly machine?: string | null
-  readonly leaders: number
-  readonly replicas: number
-  readonly bytes: number
-  readonly load: number
-}
-
-interface Projection {
-  readonly converged: boolean
-  readonly lostQuorums: readonly { id: string; voters: string[]; liveVoters: string[] }[]
-  readonly moveCount: number
-  readonly bytesMoved: number
-  readonly moves: readonly { command: CommandJson; reason: string; bytes: number }[]
-  readonly blocked: readonly { range: string; reason: string }[]
-  readonly caveats?: readonly string[]
-  readonly before: readonly NodeLoad[]
-  readonly nodes: readonly NodeLoad[]
-}
+type WhatIfResult = AdminResponses['POST /store/balancer/what-if']
+/** Older nodes omit `caveats`. */
+type Projection = Omit<WhatIfResult, 'caveats'> & Partial<WhatIfResult>
+export type NodeLoad = Projection['nodes'][number]
 
 export async function why(flags: ClientFlags & { range?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   const query = flags.range ? { range: flags.range } : {}
-  const json = await callAdmin<{ ranges: { id: string; balancers: Explanation[] }[] }>(flags, {
-    path: '/store/balancer/why',
-    query,
-  })
+  const json = await callAdmin(flags, { path: '/store/balancer/why', query })
   const nodes = await nodeNames(flags)
   const rows = json.ranges.flatMap(({ id, balancers }) =>
     balancers.map(({ shortName, status, rule, measured, limit, nextAttemptInMs: next, command, reason }): Cell[] => [

@@ -7,19 +7,11 @@ import { pinOption } from '../pin-option.ts'
 
 const path = '/store/balancer/pins'
 
-interface Pin {
-  readonly kind: string
-  readonly range: string
-  readonly boundary: { readonly startKey: string | null }
-  readonly node: string | null
-  readonly expiresAt: string | null
-}
-
 type PinFlags = ClientFlags & { range?: string; all?: boolean; kind?: string; for?: string }
 
 export async function pins(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const json = await callAdmin<Pin[]>(flags, { path })
+  const json = await callAdmin(flags, { path })
   const rows = json.map(({ kind, range, boundary, node, expiresAt }) => [
     kind,
     range,

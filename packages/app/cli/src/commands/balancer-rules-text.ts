@@ -1,14 +1,7 @@
 /** Shows balancer rules so that a rule that does not apply never looks effective. */
+import type { Read } from '../call-admin.ts'
 
-export interface BalancerState {
-  readonly disable: boolean
-  readonly loadRules: Readonly<Record<string, number>>
-  readonly hlc: string
-  readonly suspended?: string
-  /** Like `conflicts`, absent from the replies of older nodes. */
-  readonly inactiveRules?: Readonly<Record<string, { readonly value?: number; readonly reason: string }>>
-  readonly conflicts?: readonly { readonly winnerName: string }[]
-}
+export type BalancerState = Read['/store/balancer'][string][string]
 
 export const rulesText = (rules: Readonly<Record<string, number>>): string =>
   Object.entries(rules)

@@ -1,7 +1,7 @@
 /** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
 import { toKvError } from '@base-kv/base/internal'
 import { shortStore } from '@base-kv/client/internal'
-import { callAdmin } from '../call-admin.ts'
+import { callAdmin, type Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
@@ -10,45 +10,13 @@ import { parseRules } from '../parse-rules.ts'
 import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
 import { fetchStores } from './inspect.ts'
 
-interface Named {
-  readonly className: string
-  readonly shortName: string
-  readonly custom?: boolean
-  readonly rules: readonly { readonly key: string; readonly default: number; readonly allowed: string }[]
-}
+type States = Read['/store/balancer']
+type CommandJson = Read['/store/balancer/plan']['commands'][number]['command']
 
-type States = Readonly<Record<string, Readonly<Record<string, State>>>>
-
-export interface CommandJson {
-  readonly kind: string
-  readonly store: string
-  readonly range: string
-  readonly voters?: readonly string[]
-  readonly learners?: readonly string[]
-  readonly target?: string
-  readonly key?: string
-  readonly right?: { readonly range: string }
-}
-
-interface Plan {
-  readonly landscape: readonly { readonly id: string; readonly node: string }[]
-  readonly commands: readonly { readonly balancer: string; readonly reason: string; readonly command: CommandJson }[]
-  readonly idle: readonly { readonly balancer: string; readonly reason: string }[]
-}
-
-interface Decided {
-  readonly at: string
-  readonly store: string
-  readonly balancer: string
-  readonly what: string
-  readonly reason: string
-  readonly command: CommandJson | null
-}
-
-export const fetchNamed = (flags: ClientFlags) => callAdmin<Named[]>(flags, { path: '/store/balancers' })
+export const fetchNamed = (flags: ClientFlags) => callAdmin(flags, { path: '/store/balancers' })
 
 const stateOf = (flags: ClientFlags, name: string) =>
-  callAdmin<States>(flags, { path: '/store/balancer', query: { balancer_factory_class: name, details: '' } })
+  callAdmin(flags, { path: '/store/balancer', query: { balancer_factory_class: name, details: '' } })
 
 /** Fetches the balancer's states. They only annotate the output, so a failure is not an error. */
 async function statesIfKnown(flags: ClientFlags, name: string): Promise<State[]> {
@@ -151,7 +119,7 @@ const RULES = '/store/balancer/rules'
 
 export async function rulesGet(name: string, flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const rules = await callAdmin<Record<string, number>>(flags, { path: RULES, query: { balancer_factory_class: name } })
+  const rules = await callAdmin(flags, { path: RULES, query: { balancer_factory_class: name } })
   const states = isTable(format) ? await statesIfKnown(flags, name) : []
   const rows = Object.entries(rules).map(([rule, value]): Cell[] => [rule, value, whyInactive(states, rule, value)])
   const hasInactive = rows.some(([, , reason]) => reason !== undefined)
@@ -199,7 +167,7 @@ async function change(
 
 export async function plan(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const json = await callAdmin<Plan>(flags, { path: '/store/balancer/plan' })
+  const json = await callAdmin(flags, { path: '/store/balancer/plan' })
   // The plan's landscape has only live stores, but its reasons also name those that are down.
   const [known, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
   const nodes = new Map([...known, ...json.landscape.map(({ id, node }) => [id, node] as const)])
@@ -224,7 +192,7 @@ export async function log(flags: ClientFlags): Promise<void> {
   const [nodes, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
   const rows = json.map(({ at, store, balancer, what, reason, command }): Cell[] => [
     at.slice(0, -1).replace('T', ' '),
-    nodes.get(store) ?? shortStore(store),
+    store && (nodes.get(store) ?? shortStore(store)),
     shown(balancer),
     what,
     command && commandText(command, nodes),
@@ -247,7 +215,7 @@ export async function log(flags: ClientFlags): Promise<void> {
   if (unanswered.length > 0) printWarning(`no answer from ${unanswered.join(', ')}: decisions made there are missing`)
 }
 
-async function fetchDecisions(flags: ClientFlags): Promise<{ decisions: Decided[]; unanswered: string[] }> {
+async function fetchDecisions(flags: ClientFlags): Promise<Read['/store/history/decisions']> {
   try {
     return await callAdmin(flags, { path: '/store/history/decisions' })
   } catch (thrown) {

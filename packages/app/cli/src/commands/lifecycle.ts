@@ -95,7 +95,7 @@ export async function canStop(node: string, flags: LifecycleFlags): Promise<numb
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
   const check = async () =>
-    callAdmin<{ canStop: boolean; reasons: string[]; hint?: string }>(await chooseCoordinator(flags), {
+    callAdmin(await chooseCoordinator(flags), {
       path: '/node/can-stop',
       query: { node },
     })

@@ -64,7 +64,7 @@ export async function interruptible<T>(
 
 /** Null on failure: the workload continues even if the caller may not use the admin API. */
 export const storeLoad = (flags: ClientFlags): Promise<{ nodes: NodeLoad[]; ranges: unknown[] } | null> =>
-  callAdmin<{ nodes: NodeLoad[]; ranges: unknown[] }>(flags, { path: '/store/load' }).catch(() => null)
+  callAdmin(flags, { path: '/store/load' }).catch(() => null)
 
 /** @returns a function that stops it */
 function showProgress(workload: Workload, report: Report): () => void {
