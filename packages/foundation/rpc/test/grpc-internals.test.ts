@@ -372,7 +372,8 @@ describe('server', () => {
 test('the ADR names the installed version of grpc-js, and every experimental name in use', () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
   const adr = read('../../../../docs/adr/0004-grpc-on-grpc-js.md')
-  const sources = readdirSync(new URL('../src', import.meta.url))
+  const sources = readdirSync(new URL('../src', import.meta.url), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
     .map((name) => read(`../src/${name}`))
     .join('\n')
   const { dependencies } = JSON.parse(read('../package.json')) as { dependencies: Record<string, string> }
