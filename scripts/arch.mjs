@@ -76,6 +76,8 @@ for (const [folder, spec] of Object.entries(packages)) {
       scripts: hasUnitTests(dir)
         ? { test: `cd ../../.. && jest --selectProjects=unit --testPathPatterns=/packages/${folder}/test/` }
         : undefined,
+      // Without it, Jest stops at this manifest when it looks for a configuration.
+      jest: hasUnitTests(dir) ? '../../../jest.config.mjs' : undefined,
       dependencies,
       optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),
       peerDependencies: spec.peers,

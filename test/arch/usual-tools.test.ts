@@ -18,6 +18,12 @@ test('jest runs one file without a Node.js flag', () => {
   )
 })
 
+test('jest runs a file from the folder of its package', () => {
+  expect(run('jest', ['test/hybrid-clock.test.ts'], join(root, 'packages/foundation/hlc'))).toMatch(
+    /Suites: 1 passed[^]*exit 0$/,
+  )
+})
+
 test('the test script of a package, which Lerna calls, runs its tests', () => {
   expect(run('npm', ['test'], join(root, 'packages/foundation/hlc'))).toMatch(/Tests: +\d+ passed[^]*exit 0$/)
 })
