@@ -130,8 +130,11 @@ test('the log names the nodes that did not answer, on standard error', async () 
   expect(json).toEqual(expect.arrayContaining(decisions))
 })
 
-test('the log is also read from a node that cannot name the silent ones', async () => {
-  const c = await startReady(1)
+/** Lets `intercept` change the request or the reply of each admin call that a command makes. */
+function interceptAdmin(
+  c: NodeCluster,
+  intercept: (call: v1.AdminRequest, send: () => Promise<Buffer>) => Promise<Buffer>,
+) {
   const open = c.wiring.openChannel.bind(c.wiring)
   jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address) => {
     const channel = open(caller, address)
@@ -139,30 +142,28 @@ test('the log is also read from a node that cannot name the silent ones', async 
     channel.unary = (path, request, options) => {
       if (!path.endsWith('Admin/Call')) return unary(path, request, options)
       const call = v1.AdminRequest.decode(request)
-      call.path = call.path.replace('history/decisions', 'history/unknown')
-      return unary(path, v1.AdminRequest.encode(call).finish(), options)
+      return intercept(call, () => unary(path, v1.AdminRequest.encode(call).finish(), options))
     }
     return channel
+  })
+}
+
+test('the log is also read from a node that cannot name the silent ones', async () => {
+  const c = await startReady(1)
+  interceptAdmin(c, (call, send) => {
+    call.path = call.path.replace('history/decisions', 'history/unknown')
+    return send()
   })
   expect(JSON.parse(await ok(c, 'balancer log'))).toContainEqual(expect.objectContaining({ what: 'idle' }))
 })
 
 test('the log shows the decisions of a node that no longer has a store', async () => {
   const c = await startReady(1)
-  const open = c.wiring.openChannel.bind(c.wiring)
-  jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address) => {
-    const channel = open(caller, address)
-    const unary = channel.unary.bind(channel)
-    channel.unary = async (path, request, options) => {
-      const bytes = await unary(path, request, options)
-      if (!path.endsWith('Admin/Call') || !v1.AdminRequest.decode(request).path.includes('decisions')) return bytes
-      const reply = v1.AdminReply.decode(bytes)
-      reply.body = Buffer.from(
-        String(Buffer.from(reply.body)).replaceAll(/"store":"[^"]+","balancer"/g, '"store":null,"balancer"'),
-      )
-      return Buffer.from(v1.AdminReply.encode(reply).finish())
-    }
-    return channel
+  interceptAdmin(c, async (_call, send) => {
+    const reply = v1.AdminReply.decode(await send())
+    const json = String(Buffer.from(reply.body))
+    reply.body = Buffer.from(json.replaceAll(/"store":"[^"]+","balancer"/g, '"store":null,"balancer"'))
+    return Buffer.from(v1.AdminReply.encode(reply).finish())
   })
   expect(JSON.parse(await ok(c, 'balancer log'))[0]).toMatchObject({ store: null })
   expect(await ok(c, 'balancer log -o table')).toContain('idle')
