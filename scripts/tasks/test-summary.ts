@@ -17,6 +17,9 @@ export interface TimedFile {
   readonly durationMs: number
 }
 
+const FAILURES_MAX = 10
+const FAILURE_LINES = 12
+const FAILURE_LINE_LENGTH = 300
 const SLOWEST_FILES = 20
 
 export function formatDuration(ms: number): string {
@@ -51,6 +54,26 @@ export function skipReasons(stderr: string): string[] {
   return [...stripVTControlCharacters(stderr).matchAll(/^\s*skipp(?:ed[,:]|ing) (.+)$/gm)].map(
     (match) => match[1] ?? '',
   )
+}
+
+export interface Failure {
+  readonly file: string
+  /** Empty if the file could not be run. */
+  readonly name: string
+  readonly message: string
+}
+
+/** Repeats the start of each failure, because a CI service may keep only the end of a long log. */
+export function failureList(failures: readonly Failure[]): string {
+  const describe = ({ file, name, message }: Failure): string[] => [
+    `  ${file}${name && `: ${name}`}`,
+    ...stripVTControlCharacters(message)
+      .split('\n')
+      .filter((line) => line.trim() !== '')
+      .slice(0, FAILURE_LINES)
+      .map((line) => `    ${line.slice(0, FAILURE_LINE_LENGTH)}`),
+  ]
+  return ['Failed tests:', ...failures.slice(0, FAILURES_MAX).flatMap(describe)].join('\n')
 }
 
 export function skipList(tests: readonly SkippedTest[], reasons: readonly string[]): string {

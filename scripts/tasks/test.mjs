@@ -6,7 +6,7 @@ import { join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
-import { phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
+import { failureList, phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
 const TOTAL_MS = 60 * 60_000
@@ -29,6 +29,7 @@ const withLint = tier === 'default' && patterns.length === 0
 const phaseNames = ['build', ...TIERS[tier]]
 const phases = []
 const skippedTests = []
+const failures = []
 const reasons = []
 const files = []
 
@@ -46,6 +47,7 @@ async function main() {
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
   if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
+  if (failures.length > 0) console.log(`${failureList(failures)}\n`)
   console.log(`${phaseTable(phases, Date.now() - begun)}\n`)
   if (files.length === 0) {
     count.failed += 1
@@ -108,14 +110,17 @@ async function jest(name) {
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */
-function add({ name, status, assertionResults, startTime, endTime }) {
+function add({ name, status, message, assertionResults, startTime, endTime }) {
   const counted = { passed: 0, failed: 0, other: 0 }
   for (const test of assertionResults) counted[test.status in counted ? test.status : 'other'] += 1
   files.push({ file: relative(root, name), durationMs: endTime - startTime })
   count.passed += counted.passed
   count.failed += status === 'failed' ? Math.max(counted.failed, 1) : 0
   count.skipped += counted.other
+  if (status === 'failed' && counted.failed === 0) failures.push({ file: relative(root, name), name: '', message })
   for (const test of assertionResults) {
+    if (test.status === 'failed')
+      failures.push({ file: relative(root, name), name: test.fullName, message: test.failureMessages.join('\n') })
     if (!['passed', 'failed'].includes(test.status))
       skippedTests.push({ file: relative(root, name), name: test.fullName })
   }

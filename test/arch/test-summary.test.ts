@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { phaseTable, skipList, skipReasons, slowestFiles } from '../../scripts/tasks/test-summary.ts'
+import { failureList, phaseTable, skipList, skipReasons, slowestFiles } from '../../scripts/tasks/test-summary.ts'
 
 test('the table has a row for each phase and a total', () => {
   const phases = [
@@ -12,6 +12,15 @@ test('the table has a row for each phase and a total', () => {
     'e2e-serial    2 min 0 s  FAILED',
     'total         2 min 4 s  FAILED',
   ])
+})
+
+test('failures are repeated with the start of their messages', () => {
+  const lines = failureList([
+    { file: 'a.test.ts', name: 'puts', message: `\x1b[31mError: lost\x1b[39m\n\n${'at frame\n'.repeat(50)}` },
+    { file: 'b.test.ts', name: '', message: 'cannot find module' },
+  ]).split('\n')
+  expect(lines.slice(0, 4)).toEqual(['Failed tests:', '  a.test.ts: puts', '    Error: lost', '    at frame'])
+  expect(lines.slice(14)).toEqual(['  b.test.ts', '    cannot find module'])
 })
 
 test('the 20 slowest files are listed, the slowest first', () => {
