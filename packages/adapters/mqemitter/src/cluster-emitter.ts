@@ -82,6 +82,8 @@ export class ClusterEmitter {
   readonly #untried = new Set<string>()
   #whenTried: (() => void)[] = []
   readonly #gapListeners: (() => void)[] = []
+  // Nodes that have not acknowledged the last heartbeat.
+  readonly #heartbeatPending = new WeakSet<JoinedNode>()
 
   constructor(options: ClusterEmitterOptions) {
     const { endpoints, tls: _tls, token: _token, tenant: _tenant, ...local } = options
@@ -173,6 +175,21 @@ export class ClusterEmitter {
   onGap(run: () => void): this {
     this.#gapListeners.push(run)
     return this
+  }
+
+  /**
+   * Tells every connected node that an MQTT broker runs in this process. A node that has not acknowledged the previous
+   * heartbeat is skipped, unless this is the last one.
+   * @returns resolves when each of those nodes has acknowledged it or disconnected
+   */
+  async sendHeartbeat(heartbeat: v1.BrokerHeartbeat.$Properties): Promise<void> {
+    const send = async (node: JoinedNode): Promise<void> => {
+      this.#heartbeatPending.add(node)
+      await new Promise<void>((done) => node.send({ heartbeat }, { done, lost: done }))
+      this.#heartbeatPending.delete(node)
+    }
+    const open = [...this.#nodes.values()].filter(({ isOpen }) => isOpen && !this.closed)
+    await Promise.all(open.filter((node) => heartbeat.stopped || !this.#heartbeatPending.has(node)).map(send))
   }
 
   close(done: () => void = () => {}): this {

@@ -67,7 +67,7 @@ const services: Record<string, Record<string, Rule>> = {
     ...each({ needs: 'read', store: 'dist.worker' }, 'MatchTopics', 'ListRoutes'),
     ...each({ needs: 'write', store: 'dist.worker' }, 'AddRoutes', 'RemoveRoutes'),
   },
-  'basekv.v1.Live': { Join: { needs: 'write', store: 'dist.worker' } },
+  'basekv.v1.Live': { Join: { needs: 'write', store: 'dist.worker' }, ExchangeBrokers: NODE },
   'basekv.v1.InboxStore': {
     ...each({ needs: 'read', store: 'inbox.store' }, 'Fetch', 'GetIncoming', 'GetWill', 'ListWills'),
     ...each({ needs: 'read', store: 'inbox.store' }, 'GetSession', 'ListSessions'),

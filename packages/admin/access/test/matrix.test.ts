@@ -31,7 +31,7 @@ function weakestCaller(action: string): string {
   if (/^GET \/(healthz|readyz|openapi.json)$|\.Health\//.test(action)) return 'anonymous'
   if (/^GET \/(metrics|cluster|stores)$|Cluster\/Members|Admin\/Call|ServerReflection/.test(action)) return 'user'
   if (/^(GET|POST) |BaseKVStore\/Describe|Cluster\/Landscape/.test(action)) return 'read'
-  if (/\.(Peer|Gossip)\//.test(action)) return 'node'
+  if (/\.(Peer|Gossip)\/|ExchangeBrokers/.test(action)) return 'node'
   if (!/\.(KV|DistWorker|InboxStore|RetainStore|Live)\//.test(action)) return 'admin'
   return /\/(Get|List|Match|Fetch|Scan|Count|Watch|Pipeline|\w+Snapshot)/.test(action) ? 'read' : 'write'
 }

@@ -17,6 +17,7 @@ import type { Credentials } from './credentials.ts'
 import { leaveForbiddenGroups } from './forbidden-groups.ts'
 import { checkAddress, createListener, listen } from './listeners.ts'
 import { CONNECT_RESULTS, createMetrics } from './metrics.ts'
+import { reportStatus } from './status-reporter.ts'
 import { claimId } from './unique-id.ts'
 import { isLocalOrigin } from './websocket.ts'
 
@@ -49,6 +50,7 @@ export class Broker {
   readonly #notRestored = new WeakSet<Client>()
   #state: 'starting' | 'serving' | 'stopping' = 'starting'
   #stopWatching = (): void => {}
+  #reportStopped = async (): Promise<void> => {}
 
   constructor(config: BrokerConfig, deps: BrokerDeps) {
     this.#config = config
@@ -124,6 +126,7 @@ export class Broker {
       await this.#listen(server, `mqtt.${protocol}.bind`, bind)
     }
     this.#state = 'serving'
+    this.#reportStopped = reportStatus(config, { emitter: this.#emitter, clients: () => this.#aedes.connectedClients })
     const addresses = Object.fromEntries(config.listeners.map(({ protocol, bind }) => [protocol, bind]))
     log.info('serving', { id: config.id, ...addresses, admin: config.adminBind })
   }
@@ -131,6 +134,7 @@ export class Broker {
   /** Disconnects the clients, publishes what they had sent, and then their wills. The admin port stays open. */
   async stop(): Promise<void> {
     this.#state = 'stopping'
+    const reported = this.#reportStopped()
     this.#stopWatching()
     for (const server of this.#listeners) server.close()
     this.#admission.closePending()
@@ -138,6 +142,7 @@ export class Broker {
     // Clean sessions leave their shared subscriptions in the background. A round trip sends those requests.
     await this.#probe.problem()
     await this.#persistence.destroy()
+    await reported
   }
 
   async #listen(server: Server, key: string, bind: string): Promise<void> {

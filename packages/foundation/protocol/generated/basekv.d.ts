@@ -12474,6 +12474,9 @@ export namespace basekv {
             /** LiveRequest messages. */
             messages: basekv.v1.LiveMessage.$Properties[];
 
+            /** LiveRequest heartbeat. */
+            heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
+
             /**
              * Encodes the specified LiveRequest message. Does not implicitly {@link basekv.v1.LiveRequest.verify|verify} messages.
              * @param message LiveRequest message or plain object to encode
@@ -12507,12 +12510,256 @@ export namespace basekv {
                 /** LiveRequest messages */
                 messages?: (basekv.v1.LiveMessage.$Properties[]|null);
 
+                /** LiveRequest heartbeat */
+                heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a LiveRequest. */
             type $Shape = basekv.v1.LiveRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BrokerHeartbeat.
+         * @deprecated Use basekv.v1.BrokerHeartbeat.$Properties instead.
+         */
+        interface IBrokerHeartbeat extends basekv.v1.BrokerHeartbeat.$Properties {
+        }
+
+        /** Represents a BrokerHeartbeat. */
+        class BrokerHeartbeat {
+
+            /**
+             * Constructs a new BrokerHeartbeat.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BrokerHeartbeat.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrokerHeartbeat id. */
+            id: string;
+
+            /** BrokerHeartbeat startedMs. */
+            startedMs: number;
+
+            /** BrokerHeartbeat sequence. */
+            sequence: number;
+
+            /** BrokerHeartbeat version. */
+            version: string;
+
+            /** BrokerHeartbeat listeners. */
+            listeners: string[];
+
+            /** BrokerHeartbeat clients. */
+            clients: number;
+
+            /** BrokerHeartbeat stopped. */
+            stopped: boolean;
+
+            /**
+             * Encodes the specified BrokerHeartbeat message. Does not implicitly {@link basekv.v1.BrokerHeartbeat.verify|verify} messages.
+             * @param message BrokerHeartbeat message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BrokerHeartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrokerHeartbeat message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BrokerHeartbeat & basekv.v1.BrokerHeartbeat.$Shape} BrokerHeartbeat
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BrokerHeartbeat & basekv.v1.BrokerHeartbeat.$Shape;
+        }
+
+        namespace BrokerHeartbeat {
+
+            /** Properties of a BrokerHeartbeat. */
+            interface $Properties {
+
+                /** BrokerHeartbeat id */
+                id?: (string|null);
+
+                /** BrokerHeartbeat startedMs */
+                startedMs?: (number|null);
+
+                /** BrokerHeartbeat sequence */
+                sequence?: (number|null);
+
+                /** BrokerHeartbeat version */
+                version?: (string|null);
+
+                /** BrokerHeartbeat listeners */
+                listeners?: (string[]|null);
+
+                /** BrokerHeartbeat clients */
+                clients?: (number|null);
+
+                /** BrokerHeartbeat stopped */
+                stopped?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrokerHeartbeat. */
+            type $Shape = basekv.v1.BrokerHeartbeat.$Properties;
+        }
+
+        /** BrokerRecordState enum. */
+        enum BrokerRecordState {
+
+            /** BROKER_UP value */
+            BROKER_UP = 0,
+
+            /** BROKER_DOWN value */
+            BROKER_DOWN = 1,
+
+            /** BROKER_STOPPED value */
+            BROKER_STOPPED = 2,
+
+            /** BROKER_FORGOTTEN value */
+            BROKER_FORGOTTEN = 3
+        }
+
+        /**
+         * Properties of a BrokerRecord.
+         * @deprecated Use basekv.v1.BrokerRecord.$Properties instead.
+         */
+        interface IBrokerRecord extends basekv.v1.BrokerRecord.$Properties {
+        }
+
+        /** Represents a BrokerRecord. */
+        class BrokerRecord {
+
+            /**
+             * Constructs a new BrokerRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BrokerRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrokerRecord tenant. */
+            tenant: string;
+
+            /** BrokerRecord heartbeat. */
+            heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
+
+            /** BrokerRecord ageMs. */
+            ageMs: number;
+
+            /** BrokerRecord state. */
+            state: basekv.v1.BrokerRecordState;
+
+            /**
+             * Encodes the specified BrokerRecord message. Does not implicitly {@link basekv.v1.BrokerRecord.verify|verify} messages.
+             * @param message BrokerRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BrokerRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrokerRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BrokerRecord & basekv.v1.BrokerRecord.$Shape} BrokerRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BrokerRecord & basekv.v1.BrokerRecord.$Shape;
+        }
+
+        namespace BrokerRecord {
+
+            /** Properties of a BrokerRecord. */
+            interface $Properties {
+
+                /** BrokerRecord tenant */
+                tenant?: (string|null);
+
+                /** BrokerRecord heartbeat */
+                heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
+
+                /** BrokerRecord ageMs */
+                ageMs?: (number|null);
+
+                /** BrokerRecord state */
+                state?: (basekv.v1.BrokerRecordState|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrokerRecord. */
+            type $Shape = basekv.v1.BrokerRecord.$Properties;
+        }
+
+        /**
+         * Properties of a BrokerRecords.
+         * @deprecated Use basekv.v1.BrokerRecords.$Properties instead.
+         */
+        interface IBrokerRecords extends basekv.v1.BrokerRecords.$Properties {
+        }
+
+        /** Represents a BrokerRecords. */
+        class BrokerRecords {
+
+            /**
+             * Constructs a new BrokerRecords.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.BrokerRecords.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrokerRecords records. */
+            records: basekv.v1.BrokerRecord.$Properties[];
+
+            /**
+             * Encodes the specified BrokerRecords message. Does not implicitly {@link basekv.v1.BrokerRecords.verify|verify} messages.
+             * @param message BrokerRecords message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.BrokerRecords.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrokerRecords message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.BrokerRecords & basekv.v1.BrokerRecords.$Shape} BrokerRecords
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.BrokerRecords & basekv.v1.BrokerRecords.$Shape;
+        }
+
+        namespace BrokerRecords {
+
+            /** Properties of a BrokerRecords. */
+            interface $Properties {
+
+                /** BrokerRecords records */
+                records?: (basekv.v1.BrokerRecord.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrokerRecords. */
+            type $Shape = basekv.v1.BrokerRecords.$Properties;
         }
 
         /**
