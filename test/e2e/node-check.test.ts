@@ -24,6 +24,15 @@ test.each([
   expect(checked).toMatchObject({ code: 78, stderr: expect.stringMatching(error) })
 })
 
+test('node check warns about a comma in the access file', async () => {
+  using folder = temporaryFolder()
+  const file = join(folder.path, 'node.yaml')
+  writeFileSync(file, 'node: { name: n1 }\ndataDir: data\nauth: { file: access.yaml, nodeToken: 0123456789abcdef }')
+  writeFileSync(join(folder.path, 'access.yaml'), 'users:\n  nodes:\n    certificates: n1, n2\n')
+  const checked = await runCli(['node', 'check', '--config', file])
+  expect(checked).toMatchObject({ code: 0, stderr: expect.stringContaining('access.yaml:3: "n1, n2" is one item') })
+})
+
 test('a checked file starts a node that logs the same warning and returns exact bytes', async () => {
   const settings = { node: { name: 1 }, log: { level: 'INFO' }, stores: 'kv.store' }
   await using cluster = await TestCluster.reserve({ nodes: 1, env, settings })

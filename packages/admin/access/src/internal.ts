@@ -1,5 +1,6 @@
 export { AccessControl, type Credentials, credentialsOf } from './access-control.ts'
 export { hashToken, parsePolicy, type Policy } from './policy.ts'
 export { allowsTxn } from './kv-requests.ts'
-export { strictYaml } from './strict-yaml.ts'
+export { isBlank, strictYaml, yamlWarnings } from './strict-yaml.ts'
+export { parseToken } from './token-text.ts'
 export type { User } from './user.ts'

@@ -4,7 +4,7 @@ import { KV_STORE, STORES } from './rules.ts'
 import { strictYaml } from './strict-yaml.ts'
 import { type Grant, ROLES, User } from './user.ts'
 
-const { invalid, parse, contents, mapping, text } = strictYaml('docs/security.md')
+const { invalid, parse, contents, mapping, section, list, text } = strictYaml('docs/security.md')
 
 export interface Policy {
   /** By the common name of a verified client certificate. */
@@ -20,10 +20,11 @@ export const hashToken = (token: string): string => `sha256:${createHash('sha256
 export function parsePolicy(yaml: string, file: string): Policy {
   const root = mapping(contents(parse(yaml, file), file), file, ['users'])
   const policy = { byCertificate: new Map<string, User>(), byToken: new Map<string, User>() }
-  for (const [name, entry] of mapping(root.get('users'), `${file}: users`)) {
+  if (!root.has('users')) throw invalid(file, 'lacks the key "users"')
+  for (const [name, entry] of section(root.get('users'), `${file}: users`)) {
     const at = `${file}: users.${name}`
     const { certificates, tokens, grants } = Object.fromEntries(
-      mapping(entry, at, ['certificates', 'tokens', 'grants']),
+      section(entry, at, ['certificates', 'tokens', 'grants']),
     )
     const user = new User(name, list(grants, `${at}.grants`, readGrant))
     const assign = (users: Map<string, User>, credential: string): void => {
@@ -63,11 +64,6 @@ function readHash(value: unknown, at: string): string {
   // The value is not quoted: it may be a token pasted by mistake.
   if (typeof value === 'string' && /^sha256:[0-9a-f]{64}$/.test(value)) return value
   throw invalid(at, 'is not a token hash', 'use the sha256:… line that `base-kv token create` prints')
-}
-
-function list<T>(value: unknown, at: string, read: (item: unknown, at: string) => T): T[] {
-  if (value === undefined) return []
-  return Array.isArray(value) ? value.map((item, i) => read(item, `${at}[${i}]`)) : [read(value, at)]
 }
 
 function choice<T extends string>(value: unknown, at: string, allowed: readonly T[]): T {

@@ -1,18 +1,66 @@
 /** Reads the YAML files that grant access. Reading is strict, because an ignored key could widen a grant. */
 import { KvError, nearest } from '@base-kv/base/internal'
-import { type Document, LineCounter, parseDocument } from 'yaml'
+import { type Document, isPair, isScalar, LineCounter, parseDocument, type Scalar, visit } from 'yaml'
+
+/** A key whose entries are all commented out has no value, which the failsafe schema reads as an empty string. */
+export const isBlank = (value: unknown): boolean => value === undefined || value === null || value === ''
+
+/** Describes the unquoted values that YAML reads as one item, although they were probably meant as something else. */
+export function yamlWarnings(yaml: string, file: string): string[] {
+  return read(yaml).scalars.flatMap(({ type, key, source, line }) => {
+    // A password hash contains commas.
+    if (type !== 'PLAIN' || key === 'password') return []
+    const at = `${file}:${line}:`
+    if (source.includes('\n')) return `${at} several lines are read as one item; start each item with "- ", aligned`
+    if (source.includes(',')) return `${at} "${source}" is one item; write [a, b] for several, or quote it if it is one`
+    if (/^[\s\p{Cf}]|[\s\p{Cf}]$/u.test(source))
+      return `${at} "${source}" starts or ends with an invisible character; remove it, or quote the value`
+    return []
+  })
+}
+
+interface WrittenScalar {
+  readonly type: Scalar['type']
+  /** The key that it is the value of. */
+  readonly key: unknown
+  /** As in the file, with its quotes and escapes. */
+  readonly source: string
+  readonly line: number
+}
+
+function read(given: string): { document: Document; scalars: WrittenScalar[]; lineAt(offset: number): number } {
+  // The parser does not end a line at a lone CR, so a comment would hide the keys after it.
+  const yaml = given.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n')
+  const lineCounter = new LineCounter()
+  const lineAt = (offset: number): number => lineCounter.linePos(offset).line
+  // With the failsafe schema every scalar is a string, so the name or prefix 007 stays "007".
+  const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
+  const scalars: WrittenScalar[] = []
+  visit(document, {
+    Scalar(role, { type, range }, path) {
+      const parent = path.at(-1)
+      const key = role === 'value' && isPair(parent) && isScalar(parent.key) ? parent.key.value : undefined
+      if (range) scalars.push({ type, key, source: yaml.slice(range[0], range[1]), line: lineAt(range[0]) })
+    },
+  })
+  return { document, scalars, lineAt }
+}
 
 /** @param page the documentation for the default hint @returns functions that throw KvError BadConfig naming `at` */
 export function strictYaml(page: string) {
   const invalid = (at: string, problem: string, hint = `see ${page}`): KvError =>
     new KvError('BadConfig', `${at} ${problem}`, { hint })
 
+  /** @param yaml decoded as UTF-8, with U+FFFD for invalid bytes; those are harmless only in a comment */
   function parse(yaml: string, file: string): Document {
-    const lineCounter = new LineCounter()
-    // With the failsafe schema every scalar is a string, so the name or prefix 007 stays "007".
-    const document = parseDocument(yaml, { schema: 'failsafe', prettyErrors: false, lineCounter })
+    if (yaml.includes('\0')) throw invalid(file, 'is not UTF-8 text', 'it may be UTF-16; save it as UTF-8')
+    const { document, scalars, lineAt } = read(yaml)
     const [error] = document.errors
-    if (error) throw invalid(`${file}:${lineCounter.linePos(error.pos[0]).line}:`, error.message)
+    if (error) throw invalid(`${file}:${lineAt(error.pos[0])}:`, error.message)
+    const garbled = scalars.find(({ source }) => source.includes('\ufffd'))
+    if (garbled) {
+      throw invalid(`${file}:${garbled.line}:`, 'is not UTF-8 text', 'save the file as UTF-8, and retype any \ufffd')
+    }
     return document
   }
 
@@ -36,10 +84,19 @@ export function strictYaml(page: string) {
     return value
   }
 
+  /** A mapping that may be blank. */
+  const section: typeof mapping = (value, at, keys) => (isBlank(value) ? new Map() : mapping(value, at, keys))
+
+  /** A sequence, a single item, or blank. */
+  function list<T>(value: unknown, at: string, readItem: (item: unknown, at: string) => T): T[] {
+    if (isBlank(value)) return []
+    return Array.isArray(value) ? value.map((item, i) => readItem(item, `${at}[${i}]`)) : [readItem(value, at)]
+  }
+
   function text(value: unknown, at: string, hint?: string): string {
     if (typeof value === 'string' && value !== '') return value
     throw invalid(at, 'must be a non-empty string', hint)
   }
 
-  return { invalid, parse, contents, mapping, text }
+  return { invalid, parse, contents, mapping, section, list, text }
 }

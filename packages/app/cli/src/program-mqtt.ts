@@ -52,11 +52,16 @@ export function mqttCommand(): Command {
     .option('--subscribe <filter>', 'topics that the user may receive; repeatable', repeated)
     .option('--client-id <id>', 'client ID, or a prefix followed by *, to reserve for the user; repeatable', repeated)
     .action(async (name: string, flags) => (await users()).addUser(name, flags))
+  const remove = command('remove-user', 'Remove a user from a users file; exit code 3 if not found')
+    .argument('<name>', 'MQTT user name')
+    .requiredOption('--users <file>', 'users file; brokers reload it and disconnect the user')
+    .action(async (name: string, flags) => (await users()).removeUser(name, flags))
   const hash = command('hash-password', 'Print the hash of a password from standard input, for a users file').action(
     async () => (await users()).printPasswordHash(),
   )
   return withExamples(command('mqtt', 'Run an MQTT broker and manage its users'), 'mqtt start', addExample)
     .addCommand(start)
     .addCommand(withExamples(add, addExample))
+    .addCommand(withExamples(remove, 'mqtt remove-user alice --users users.yaml'))
     .addCommand(withExamples(hash, 'mqtt hash-password'))
 }

@@ -154,3 +154,13 @@ test.each([
   expect(settings).toEqual(load('').settings)
   expect(warnings).toEqual([expect.stringMatching(new RegExp(`:\\d+:\\d+: ${section}.splitHinterConfig is ignored; `))])
 })
+
+test('a list whose entries are commented out is empty, unless that would start a new cluster', () => {
+  expect(load('admin:\n  hostNames:\n    # - kv.example.com\n').settings['admin.hostNames']).toEqual([])
+  expect(() => load('cluster:\n  seeds:\n    # - a:1\n')).toThrow('cluster.seeds is')
+})
+
+test('a byte order mark is skipped, and UTF-16 is refused even without one', () => {
+  expect(load('\ufefflog: { level: warn }').settings['log.level']).toBe('warn')
+  expect(() => load(Buffer.from('log: { level: warn }', 'utf16le').toString())).toThrow('not UTF-8')
+})

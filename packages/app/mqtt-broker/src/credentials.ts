@@ -2,11 +2,12 @@
 import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
+import { parseToken } from '@base-kv/access/internal'
 import { KvError, type Log, toKvError } from '@base-kv/base/internal'
 import { realClock, realTimers, watchCertificate, watchFiles } from '@base-kv/daemon/internal'
 import { type ClientTlsOptions, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc/internal'
 import type { BrokerConfig, KeyPairPaths } from './config.ts'
-import { parseUsers } from './users-file.ts'
+import { parseUsers, usersWarnings } from './users-file.ts'
 import type { Users } from './users.ts'
 
 export interface Credentials {
@@ -32,8 +33,13 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
   const token = config.token ?? (tokenFile === null ? null : await readToken(tokenFile))
   const tls = clusterTls && (await readTls(clusterTls))
   const certificate = listenerTls && (await readKeyPair(listenerTls))
+  const loadUsers = (text: string, file: string): Users => {
+    const loaded = parseUsers(text, file)
+    for (const warning of usersWarnings(text, file, loaded)) log.warn('configuration warning', { warning })
+    return loaded
+  }
   let usersText = usersFile === null ? '' : await readUsersText(usersFile)
-  const users = usersFile === null ? null : parseUsers(usersText, `mqtt.usersFile ${usersFile}`)
+  const users = usersFile === null ? null : loadUsers(usersText, `mqtt.usersFile ${usersFile}`)
 
   const watch = (handlers: ReloadHandlers): (() => void) => {
     const stops: (() => void)[] = []
@@ -56,7 +62,7 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
       follow('mqtt.usersFile', [usersFile], async () => {
         const text = await readUsersText(usersFile)
         if (text === usersText) return false
-        handlers.usersChanged(parseUsers(text, usersFile))
+        handlers.usersChanged(loadUsers(text, usersFile))
         usersText = text
         return true
       })
@@ -97,13 +103,8 @@ const read = (setting: string, path: string): Promise<Buffer> =>
 
 const readUsersText = async (path: string): Promise<string> => String(await read('mqtt.usersFile', path))
 
-async function readToken(path: string): Promise<string> {
-  const token = String(await read('tokenFile', path)).trim()
-  if (/^[!-~]+$/.test(token)) return token
-  throw new KvError('BadConfig', `tokenFile "${path}" does not hold a token`, {
-    hint: 'name a file from `base-kv token create`',
-  })
-}
+const readToken = async (path: string): Promise<string> =>
+  parseToken(String(await read('tokenFile', path)), `tokenFile "${path}"`)
 
 async function readKeyPair(paths: KeyPairPaths): Promise<TlsOptions> {
   const [cert, key] = [await read('mqtt.tls.cert', paths.cert), await read('mqtt.tls.key', paths.key)]

@@ -2,4 +2,4 @@
 export { loadBrokerConfig } from './config.ts'
 export { hashPassword } from './password-hash.ts'
 export { runBroker } from './run-broker.ts'
-export { withUser } from './users-file.ts'
+export { usersWarnings, withoutUser, withUser } from './users-file.ts'

@@ -1,30 +1,48 @@
 /** The users file. Parsing is strict, because an ignored key could widen access. */
-import { strictYaml } from '@base-kv/access/internal'
+import { isDeepStrictEqual } from 'node:util'
+import { isBlank, strictYaml, yamlWarnings } from '@base-kv/access/internal'
+import { KvError } from '@base-kv/base/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
-import { type Document, isMap } from 'yaml'
+import { type Document, isMap, isScalar, type Node } from 'yaml'
 import { isPasswordHash } from './password-hash.ts'
 import { PAGE } from './schema.ts'
 import { type Account, type User, Users } from './users.ts'
 
-const { invalid, parse: parseText, contents, mapping, text } = strictYaml(PAGE)
+const { invalid, parse, contents, mapping, section, list, text } = strictYaml(PAGE)
 
 const ACCOUNT_KEYS = ['publish', 'subscribe', 'clientIds']
+const QUOTE_HINT = 'write a filter that starts with # in quotes'
+const EDIT_HINT = 'edit the file; `base-kv mqtt hash-password` prints a hash'
 const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user\`; see ${PAGE}`
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parseUsers(yaml: string, file: string): Users {
   const root = contents(parse(yaml, file), file, -1)
   if (!(root instanceof Map)) throw invalid(file, describeNonMapping(yaml, root), CREATE_HINT)
+  // YAML reads this # as a comment, which would leave the list empty.
+  const unquoted = /^[ \t]*(publish|subscribe):[ \t]+#[ \t]*$/m.exec(yaml)
+  if (unquoted) throw invalid(`${file}:`, `"${unquoted[1]}: #" must be a non-empty string or a list`, QUOTE_HINT)
   const top = mapping(root, file, ['users', 'anonymous'])
   const users = new Map<string, User>()
-  for (const [name, entry] of top.has('users') ? mapping(top.get('users'), `${file}: users`) : []) {
+  for (const [name, entry] of section(top.get('users'), `${file}: users`)) {
     const at = `${file}: users.${name}`
     if (name === '') throw invalid(`${file}: users`, 'has an empty user name')
     const given = mapping(entry, at, ['password', ...ACCOUNT_KEYS])
     users.set(name, { ...account(given, at), passwordHash: passwordHash(given.get('password'), `${at}.password`) })
   }
   const at = `${file}: anonymous`
-  return new Users(users, top.has('anonymous') ? account(mapping(top.get('anonymous'), at, ACCOUNT_KEYS), at) : null)
+  // Commenting out what anonymous clients may do must not leave them able to connect and take over sessions.
+  const anonymous = top.get('anonymous')
+  return new Users(users, isBlank(anonymous) ? null : account(mapping(anonymous, at, ACCOUNT_KEYS), at))
+}
+
+/** Describes what is valid, but probably not meant. @param users the result of `parseUsers` for this text */
+export function usersWarnings(yaml: string, file: string, users: Users = parseUsers(yaml, file)): string[] {
+  const accounts = [...users.byName].map(([name, user]): [string, Account | null] => [`users.${name}`, user])
+  const lockedOut = [...accounts, ['anonymous', users.anonymous] as const]
+    .filter(([, one]) => one?.clientIds?.length === 0)
+    .map(([at]) => `${file}: ${at}.clientIds is empty, so no client can connect; omit it to allow every unlisted ID`)
+  return [...yamlWarnings(yaml, file), ...lockedOut]
 }
 
 export interface UserChange {
@@ -38,24 +56,52 @@ export interface UserChange {
 
 /** Adds or updates a user, and keeps comments. @returns the new text @throws KvError BadConfig */
 export function withUser(yaml: string, file: string, { name, passwordHash: password, ...lists }: UserChange): string {
+  return editUser(yaml, file, name, (document) => {
+    if (isScalar(document.get('users', true))) replace(document, ['users'], document.createNode({}))
+    const users = document.get('users')
+    if (isMap(users)) users.flow = false
+    if (isMap(users) && users.has(name) && !isMap(users.get(name))) {
+      throw invalid(`${file}: users.${name}`, 'is an alias', EDIT_HINT)
+    }
+    document.setIn(['users', name, 'password'], password)
+    for (const [key, items] of Object.entries(lists)) {
+      if (items) replace(document, ['users', name, key], document.createNode(items, { flow: true }))
+    }
+  })
+}
+
+/** @returns the new text @throws KvError BadConfig, NotFound */
+export function withoutUser(yaml: string, file: string, name: string): string {
+  if (!parseUsers(yaml, file).byName.has(name)) {
+    throw new KvError('NotFound', `${file} has no user "${name}"`, { hint: 'names are case-sensitive' })
+  }
+  return editUser(yaml, file, name, (document) => void document.deleteIn(['users', name]))
+}
+
+/** Refuses an edit that would also change another account, or the bytes of a comment. */
+function editUser(yaml: string, file: string, name: string, edit: (document: Document) => void): string {
   const document = parse(yaml, file)
-  if (document.contents !== null) parseUsers(yaml, file)
-  const users = document.get('users')
-  if (isMap(users)) users.flow = false
-  if (isMap(users) && users.has(name) && !isMap(users.get(name))) {
-    throw invalid(
-      `${file}: users.${name}`,
-      'is an alias',
-      'edit the file, with a hash from `base-kv mqtt hash-password`',
-    )
+  if (yaml.includes('\ufffd')) throw invalid(file, 'has a comment that is not UTF-8 text', 'save the file as UTF-8')
+  const others = ({ byName, anonymous }: Users) => [anonymous, [...byName].filter(([other]) => other !== name)]
+  const before = document.contents === null ? new Users(new Map(), null) : parseUsers(yaml, file)
+  const shared = () => invalid(`${file}: users.${name}`, 'has an anchor that another account refers to', EDIT_HINT)
+  edit(document)
+  let changed: string
+  try {
+    changed = document.toString({ lineWidth: 0, flowCollectionPadding: false })
+  } catch {
+    // Only an alias without its anchor cannot be written.
+    throw shared()
   }
-  document.setIn(['users', name, 'password'], password)
-  for (const [key, list] of Object.entries(lists)) {
-    if (list) document.setIn(['users', name, key], document.createNode(list, { flow: true }))
-  }
-  const changed = document.toString({ lineWidth: 0, flowCollectionPadding: false })
-  parseUsers(changed, file)
-  return changed
+  if (!isDeepStrictEqual(others(parseUsers(changed, file)), others(before))) throw shared()
+  return yaml.includes('\r\n') ? changed.replaceAll('\n', '\r\n') : changed
+}
+
+/** Keeps the entries that were commented out under a blank key. */
+function replace(document: Document, path: readonly string[], node: Node): void {
+  const old = document.getIn(path, true)
+  if (isScalar(old) && isBlank(old.value)) node.commentBefore = old.comment ?? old.commentBefore ?? null
+  document.setIn(path, node)
 }
 
 function describeNonMapping(yaml: string, root: unknown): string {
@@ -63,23 +109,17 @@ function describeNonMapping(yaml: string, root: unknown): string {
   return /^[^:\n]+:\$[67]\$/m.test(yaml) ? 'is a Mosquitto password file, which is not supported' : 'must be a mapping'
 }
 
-function parse(yaml: string, file: string): Document {
-  if (yaml.includes('\0')) throw invalid(file, 'is not UTF-8 text', 'save it as UTF-8')
-  return parseText(yaml, file)
-}
-
 function account(given: ReadonlyMap<string, unknown>, at: string): Account {
-  const list = (key: string, read: (value: unknown, at: string) => string): string[] | null =>
-    given.has(key) ? [given.get(key)].flat().map((item, i) => read(item, `${at}.${key}[${i}]`)) : null
   return {
-    publish: list('publish', filter) ?? [],
-    subscribe: list('subscribe', filter) ?? [],
-    clientIds: list('clientIds', clientIdPattern),
+    publish: list(given.get('publish'), `${at}.publish`, filter),
+    subscribe: list(given.get('subscribe'), `${at}.subscribe`, filter),
+    // A blank list allows no ID. Only omitting the key allows the unlisted ones.
+    clientIds: given.has('clientIds') ? list(given.get('clientIds'), `${at}.clientIds`, clientIdPattern) : null,
   }
 }
 
 function filter(value: unknown, at: string): string {
-  const given = text(value, at, 'write a filter that starts with # in quotes')
+  const given = text(value, at, QUOTE_HINT)
   const refusal = checkFilter(given, passingTopicLimits)
   if (refusal) throw invalid(`${at}:`, refusal.message, refusal.hint)
   if (/^\$o?shared?\//.test(given)) {

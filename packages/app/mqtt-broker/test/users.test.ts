@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { PasswordChecks, WAITING_MAX } from '../src/password-checks.ts'
 import { DECOY_HASH, hashPassword, isPasswordHash, verifyPassword } from '../src/password-hash.ts'
 import { TopicSet } from '../src/topic-set.ts'
-import { parseUsers, withUser } from '../src/users-file.ts'
+import { parseUsers, usersWarnings, withoutUser, withUser } from '../src/users-file.ts'
 
 const names = { user: 'alice', clientId: 'phone' }
 const bytes = (text: string) => Buffer.from(text)
@@ -59,6 +59,9 @@ test.each([
   ['alice:$7$101$c2FsdA==$aGFzaA==\n', 'Mosquitto password file'],
   [Buffer.from('users: {}', 'utf16le').toString(), 'is not UTF-8'],
   ['anonymous: { publish: ["a/${username}"] }', 'unknown placeholder'],
+  [Buffer.from('\ufeffusers: {}', 'utf16le').toString(), 'is not UTF-8'],
+  [Buffer.from('anonymous:\n  publish: [küche/#]', 'latin1').toString(), 'f:2: is not UTF-8'],
+  ['anonymous:\n  publish:\n    - #', 'must be a non-empty string'],
   ['user: {}', 'unknown key "user"'],
   ['users: [', 'f:1:'],
   ['users: { a: { password: hunter2 } }', /^f: users.a.password is not a password hash$/],
@@ -81,6 +84,46 @@ test('adding a user keeps comments, other users and lists that are not named', a
   expect([...byName.keys()]).toEqual(['007', '__proto__', 'a: b\n#'])
   expect(byName.get('007')).toEqual({ passwordHash, publish: ['#'], subscribe: ['b'], clientIds: null })
   expect(() => withUser(text, 'f', { name: 'c', passwordHash, publish: ['a#'] })).toThrow('users.c.publish[0]')
+})
+
+const user = (name: string, ...lines: string[]): string =>
+  [`  ${name}`, `password: ${DECOY_HASH}`, ...lines].join('\n    ') + '\n'
+
+test('commenting out every entry of a key never widens access', () => {
+  const blank = user('a:', 'publish:', '  # - x', 'clientIds:', '  # - tv')
+  const yaml = `users:\n${blank}anonymous:\n  # subscribe: [x]\n`
+  const users = parseUsers(yaml, 'f')
+  expect(users.byName.get('a')).toMatchObject({ publish: [], clientIds: [] })
+  expect([users.mayUse(users.byName.get('a')!, 'any'), users.anonymous]).toEqual([false, null])
+  expect(usersWarnings(yaml, 'f')).toEqual([expect.stringContaining('users.a.clientIds is empty')])
+
+  const edited = withUser(yaml, 'f', { name: 'a', passwordHash: DECOY_HASH, publish: ['y'] })
+  expect(parseUsers(edited, 'f').byName.get('a')).toMatchObject({ publish: ['y'], clientIds: [] })
+  expect(edited.match(/# .*/g)).toEqual(['# - x', '# - tv', '# subscribe: [x]'])
+  const first = withUser('users:\n  # old: {}\n', 'f', { name: 'b', passwordHash: DECOY_HASH })
+  expect([[...parseUsers(first, 'f').byName.keys()], first.includes('# old')]).toEqual([['b'], true])
+})
+
+test('an edit keeps CRLF line ends, and refuses to rewrite bytes that are not UTF-8', () => {
+  const change = { name: 'b', passwordHash: DECOY_HASH }
+  const edited = withUser(`\ufeffusers:\n${user('a:')}`.replaceAll('\n', '\r\n'), 'f', change)
+  expect([parseUsers(edited, 'f').byName.size, /[^\r]\n/.test(edited)]).toEqual([2, false])
+  const latin = Buffer.from(`# Küche\nusers:\n${user('a:')}`, 'latin1').toString()
+  expect(parseUsers(latin, 'f').byName.size).toBe(1)
+  expect(() => withUser(latin, 'f', change)).toThrow('not UTF-8')
+})
+
+test('removing a user keeps the others', () => {
+  const text = withoutUser(`# ours\nusers:\n${user('007:')}${user('b:', 'publish: [x]')}`, 'f', '007')
+  expect(text).toBe(`# ours\nusers:\n${user('b:', 'publish: [x]')}`)
+  expect(() => withoutUser(text, 'f', '007')).toThrow('has no user "007"')
+  expect(parseUsers(withoutUser(text, 'f', 'b'), 'f').byName.size).toBe(0)
+})
+
+test('an edit never changes another user through an anchor', () => {
+  const yaml = `users:\n${user('a: &same')}  b: *same\n`
+  expect(() => withUser(yaml, 'f', { name: 'a', passwordHash: DECOY_HASH, publish: ['#'] })).toThrow('has an anchor')
+  expect(() => withoutUser(yaml, 'f', 'a')).toThrow('has an anchor')
 })
 
 test('hashes are salted and match only their password', async () => {

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { KvError } from '@base-kv/base/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { passwordOf } from '../security/read-password.ts'
 
 /** Where `cluster up --mqtt` starts them. */
 const DEFAULT_BROKERS = '127.0.0.1:1883,127.0.0.1:1884,127.0.0.1:1885'
@@ -71,12 +72,12 @@ async function credentialsOf({ mqttUser, mqttPasswordFile }: MqttFlags): Promise
   const password =
     mqttPasswordFile === undefined
       ? process.env.BASE_KV_MQTT_PASSWORD
-      : (await read(mqttPasswordFile)).replace(/\r?\n$/, '')
-  if (password && !username)
+      : passwordOf(await read(mqttPasswordFile), `"${mqttPasswordFile}"`)
+  if (password?.length && !username)
     throw new KvError('BadRequest', 'an MQTT password requires a user name', { hint: 'give --mqtt-user' })
   if ([username, password].some((text) => Buffer.byteLength(text ?? '') > FIELD_BYTES_MAX))
     throw new KvError('BadRequest', `an MQTT user name or password may have at most ${FIELD_BYTES_MAX} bytes`)
-  return { ...(username && { username }), ...(password && { password: Buffer.from(password) }) }
+  return { ...(username && { username }), ...(password?.length ? { password: Buffer.from(password) } : {}) }
 }
 
 async function secureContextOf(flags: MqttFlags): Promise<SecureContext> {
@@ -97,7 +98,7 @@ async function secureContextOf(flags: MqttFlags): Promise<SecureContext> {
   }
 }
 
-const read = (file: string): Promise<string> =>
-  readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+const read = (file: string): Promise<Buffer> =>
+  readFile(file).catch((cause: NodeJS.ErrnoException) => {
     throw new KvError('BadConfig', `cannot read "${file}": ${cause.code}`, { hint: 'check the path', cause })
   })

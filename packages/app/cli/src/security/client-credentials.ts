@@ -16,7 +16,7 @@ export async function clientCredentials(flags: CredentialFlags): Promise<Pick<Cl
   const cert = flags.tlsCert ?? env.BASE_KV_TLS_CERT
   const key = flags.tlsKey ?? env.BASE_KV_TLS_KEY
   const tokenFile = flags.tokenFile ?? (env.BASE_KV_TOKEN ? undefined : env.BASE_KV_TOKEN_FILE || undefined)
-  const token = tokenFile === undefined ? env.BASE_KV_TOKEN?.trim() : await readToken(tokenFile)
+  const token = tokenFile === undefined ? await tokenOfEnvironment() : await readToken(tokenFile)
   const isComplete = cert || key ? ca && cert && key : !ca || token
   if (!isComplete) {
     throw new KvError('BadRequest', 'TLS requires three files, or a CA and a token', {
@@ -27,10 +27,21 @@ export async function clientCredentials(flags: CredentialFlags): Promise<Pick<Cl
   return { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
 }
 
-async function readToken(file: string): Promise<string> {
-  const token = (await readFile(file, 'utf8').catch(() => '')).trim()
-  if (token !== '') return token
-  throw new KvError('BadConfig', `cannot read a token from "${file}"`, {
-    hint: 'name a file from `base-kv token create`',
-  })
+async function tokenOfEnvironment(): Promise<string | undefined> {
+  const text = process.env.BASE_KV_TOKEN?.trim()
+  return text ? tokenOf(text, 'BASE_KV_TOKEN') : undefined
 }
+
+async function readToken(file: string): Promise<string> {
+  const text = await readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+    throw new KvError('BadConfig', `cannot read a token from "${file}" (${cause.code})`, {
+      hint: 'name a file from `base-kv token create`',
+      cause,
+    })
+  })
+  return tokenOf(text.trim(), `the token file "${file}"`)
+}
+
+/** A generated token needs no parser, whose package is slow to load. */
+const tokenOf = async (text: string, source: string): Promise<string> =>
+  /^[\w-]+$/.test(text) ? text : (await import('@base-kv/access/internal')).parseToken(text, source)

@@ -19,9 +19,17 @@ async function readInput(): Promise<Buffer> {
   let bytes = Buffer.alloc(0)
   for await (const chunk of process.stdin) {
     bytes = Buffer.concat([bytes, chunk as Buffer])
-    if (bytes.length > BYTES_MAX + 2) break
+    if (bytes.length > BYTES_MAX + 5) break
   }
-  return Buffer.from(bytes.toString('latin1').replace(/\r?\n$/, ''), 'latin1')
+  return passwordOf(bytes, 'standard input')
+}
+
+/** The bytes of a file without what an editor adds: a byte order mark and a final newline. @throws KvError BadRequest */
+export function passwordOf(content: Buffer, source: string): Buffer {
+  const bytes = content.toString('latin1')
+  if (/^(?:\xff\xfe|\xfe\xff)/.test(bytes) && bytes.includes('\0'))
+    throw new KvError('BadRequest', `the password in ${source} is UTF-16 text`, { hint: 'save it as UTF-8' })
+  return Buffer.from(bytes.replace(/^\xef\xbb\xbf/, '').replace(/\r?\n$/, ''), 'latin1')
 }
 
 async function prompt(): Promise<Buffer> {

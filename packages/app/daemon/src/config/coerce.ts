@@ -4,6 +4,8 @@ import type { SettingSpec } from './setting-spec.ts'
 
 export function coerce({ key, type }: SettingSpec, value: unknown): unknown {
   if (type.kind === 'boolean' && (value === 0 || value === 1)) return value === 1
+  // A list whose entries are all commented out is null in YAML. Addresses are excluded: no seeds means a new cluster.
+  if (value === null && (type.kind === 'list' || type.kind === 'plugins')) return []
   if (typeof value !== 'string') return value
   const text = value.trim()
   switch (type.kind) {

@@ -35,7 +35,10 @@ function readText(file: string, page: string): string {
   try {
     const bytes = statSync(file).size
     if (bytes > FILE_BYTES_MAX) throw new Error(`it has ${bytes} bytes, the limit is ${FILE_BYTES_MAX}`)
-    return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(file))
+    const content = readFileSync(file)
+    // Without a byte order mark, UTF-16 can also be valid UTF-8.
+    if (content.includes(0)) throw new Error('it is not UTF-8 text')
+    return new TextDecoder('utf-8', { fatal: true }).decode(content)
   } catch (cause) {
     throw new KvError('BadConfig', `${file}: cannot be read: ${reason(cause)}`, {
       hint: `specify a readable UTF-8 YAML file; ${page} has an example`,

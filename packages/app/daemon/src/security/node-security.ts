@@ -1,7 +1,7 @@
 /** A node's certificates and access policy: loaded at start, and reloaded when their files change. */
 import { readFile, stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { AccessControl, parsePolicy, type Policy } from '@base-kv/access/internal'
+import { AccessControl, parsePolicy, type Policy, yamlWarnings } from '@base-kv/access/internal'
 import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
 import { certificateProblem, parseAddress, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc/internal'
 import { watchCertificate } from '../certificate-watch.ts'
@@ -26,15 +26,19 @@ export class NodeSecurity {
   readonly #deps: SecurityDeps
   #certificates: TlsOptions | undefined
   #policy: Policy | null
+  #policyWarnings: readonly string[] = []
   #stopExpiryWatch: (() => void) | undefined
 
   /** @throws KvError BadConfig */
   static async load({ tls, rpc, auth }: NodeConfig, deps: SecurityDeps): Promise<NodeSecurity> {
     const config = { tls, rpc, auth: auth ?? { file: null, nodeToken: null } }
     const certificates = config.tls ? await readTls(config.tls) : undefined
-    const policy = config.auth.file === null ? null : await readPolicy(config.auth.file)
+    const { file } = config.auth
+    const { policy, warnings } = file === null ? { policy: null, warnings: [] } : await readPolicy(file)
     requireNodeRole(config, certificates, policy)
-    return new NodeSecurity(config, certificates, policy, deps)
+    const security = new NodeSecurity(config, certificates, policy, deps)
+    security.#policyWarnings = warnings
+    return security
   }
 
   private constructor(
@@ -74,6 +78,7 @@ export class NodeSecurity {
       auth.file &&
         (await hasMode(auth.file, 0o002)) &&
         `auth.file: all users can write ${auth.file}; run chmod 600 on it`,
+      ...this.#policyWarnings,
     ].filter((warning) => typeof warning === 'string')
   }
 
@@ -103,8 +108,9 @@ export class NodeSecurity {
   async #reloadPolicy(onChanged: () => void): Promise<void> {
     const { file } = this.#config.auth
     if (file === null) return
-    const policy = await readPolicy(file)
+    const { policy, warnings } = await readPolicy(file)
     if (isDeepStrictEqual(policy, this.#policy)) return
+    for (const warning of warnings) this.#deps.log.warn('configuration warning', { warning })
     requireNodeRole(this.#config, this.#certificates, policy)
     this.#policy = policy
     this.access.setPolicy(policy)
@@ -140,11 +146,11 @@ export class NodeSecurity {
   }
 }
 
-async function readPolicy(file: string): Promise<Policy> {
+async function readPolicy(file: string): Promise<{ policy: Policy; warnings: string[] }> {
   const yaml = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new KvError('BadConfig', `cannot read auth.file "${file}"`, { hint: 'name a readable YAML file', cause })
   })
-  return parsePolicy(yaml, file)
+  return { policy: parsePolicy(yaml, file), warnings: yamlWarnings(yaml, file) }
 }
 
 /** Every node has the same file, so one that omits this node would cut it off from the cluster. */
