@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
 import { chart, hasTools, runTool } from '../harness/kubernetes/tools.ts'
 import { type TemporaryFolder, temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -48,10 +49,32 @@ function run([script, ...args]: string[], baseKv: string, env = {}) {
 
   describe('pre-stop', () => {
     const NEEDED = 'echo "a range would lose its quorum"; exit 3'
-    const preStop = async (seconds: number, baseKv: string) => {
-      const { ok } = await run(['pre-stop.sh', `${seconds}`], baseKv, { BASE_KV_NODE_NAME: 'db-0' })
+    const [SERVICE, API] = ['db-headless.kv.svc.example.test', 'kubernetes.default.svc.example.test']
+    const INSTALLED = { [SERVICE]: ['127.0.0.1'], [API]: ['127.0.0.1'] }
+    const preStop = async (seconds: number, baseKv: string, records: object = INSTALLED) => {
+      writeFileSync(path('dns.json'), JSON.stringify(records))
+      const { ok } = await run(['pre-stop.sh', `${seconds}`], baseKv, {
+        BASE_KV_NODE_NAME: 'db-0',
+        BASE_KV_RPC_ADVERTISE: `db-0.${SERVICE}:7701`,
+        NODE_OPTIONS: `--require ${JSON.stringify(join(root, 'test/harness/kubernetes/pod-dns.cjs'))}`,
+        POD_DNS_FILE: path('dns.json'),
+        POD_HOSTS: JSON.stringify({ [`db-0.${SERVICE}`]: ['127.0.0.1'] }),
+      })
       return { ok, calls: calls().length }
     }
+
+    test('stops waiting once an uninstall has deleted the headless Service', async () => {
+      const uninstall = `echo '${JSON.stringify({ [API]: INSTALLED[API] })}' >"$POD_DNS_FILE"`
+      const baseKv = `case $call in 2) ${uninstall};; 3) exit 0;; esac; ${NEEDED}`
+      expect(await preStop(600, baseKv)).toEqual({ ok: true, calls: 2 })
+    })
+
+    test.each([{}, { ...INSTALLED, [SERVICE]: 'EAI_AGAIN' }])(
+      'does not take the DNS failure %j for an uninstall',
+      async (records) => {
+        expect(await preStop(600, `[ $call = 2 ] || { ${NEEDED}; }`, records)).toEqual({ ok: true, calls: 2 })
+      },
+    )
 
     test('waits while the node is needed, also through failed checks', async () => {
       const baseKv = `case $call in 1|2|4|5) exit 69;; 9) exit 0;; *) ${NEEDED};; esac`

@@ -129,7 +129,11 @@ export class Kubelet implements AsyncDisposable {
     const ip = `127.${port >> 8}.${port & 255}.${this.history.length + 1}`
     const folder = join(this.podsFolder, pod.metadata.namespace, pod.metadata.name)
     rmSync(folder, { recursive: true, force: true })
-    const one = new PodProcess(this.#plane, { pod, ip, folder, env: this.podEnvironment })
+    // As in /etc/hosts, a pod's own name resolves without DNS.
+    const { hostname, subdomain } = pod.spec
+    const hosts = subdomain ? { [`${hostname}.${subdomain}.${pod.metadata.namespace}.svc.cluster.local`]: [ip] } : {}
+    const env = { ...this.podEnvironment, POD_HOSTS: JSON.stringify(hosts) }
+    const one = new PodProcess(this.#plane, { pod, ip, folder, env })
     this.history.push(one)
     return one
   }
@@ -140,6 +144,7 @@ export class Kubelet implements AsyncDisposable {
     const running = this.history.filter((one) => pods.some(({ metadata }) => metadata.uid === one.pod.metadata.uid))
     for (const { metadata, spec } of this.isDnsUp ? services : []) {
       const domain = `${metadata.name}.${metadata.namespace}.svc.cluster.local`
+      if (domain === 'kubernetes.default.svc.cluster.local') records[domain] = ['127.0.0.1']
       for (const { pod, ip, isReady, isTerminating } of spec.selector ? running : []) {
         const isSelected = Object.entries(spec.selector!).every(([key, value]) => pod.metadata.labels?.[key] === value)
         if (!isSelected || pod.metadata.namespace !== metadata.namespace) continue

@@ -6,6 +6,11 @@ set -u
 deadline=$(($(date +%s) + $1))
 inconclusive=0
 while :; do
+  # In an uninstall, the last pods would wait for each other until the deadline.
+  if node "${0%/*}/is-uninstalled.mjs" "$BASE_KV_RPC_ADVERTISE"; then
+    echo 'stopping: the release is uninstalled'
+    exit 0
+  fi
   answer=$(base-kv node can-stop "$BASE_KV_NODE_NAME" --timeout 10s -o json 2>&1) && exit 0
   case $answer in
     *'would lose its quorum'* | *'would need a voter'*) inconclusive=0 ;;
