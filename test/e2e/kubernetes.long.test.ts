@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import mqtt, { type IClientOptions } from 'mqtt'
 import { parse } from 'yaml'
 import { type ClusterHealth, openClient } from '@base-kv/client/internal'
 import { freePorts, until } from '@base-kv/test-kit/internal'
@@ -13,7 +14,9 @@ import { CONTROL_PLANE_TOOLS, ControlPlane } from '../harness/kubernetes/control
 import { Kubelet } from '../harness/kubernetes/kubelet.ts'
 import type { Claim } from '../harness/kubernetes/objects.ts'
 import { volumeFolder } from '../harness/kubernetes/pod-sandbox.ts'
+import { releasedChart } from '../harness/kubernetes/released-chart.ts'
 import { chart, hasTools, outputOf, runTool } from '../harness/kubernetes/tools.ts'
+import { hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
 import { startWriters } from '../harness/writers.ts'
 
 const STEP_TIMEOUT_MS = 300_000
@@ -27,10 +30,14 @@ const RESTRICTED = { 'pod-security.kubernetes.io/enforce': 'restricted' }
 let plane: ControlPlane
 let kubelet: Kubelet
 
-/** Reserved ports, one service, and no elections on a busy machine. */
-async function testValues() {
+/** Reserved ports, one service unless brokers need the others, and no elections on a busy machine. */
+async function testValues({ hasBrokers = false } = {}) {
   const [rpc, admin] = await freePorts(2)
-  const config = { stores: ['kv.store'], storage: { ballastBytes: 0 }, raft: { electionTimeoutMs: 5_000 } }
+  const config = {
+    ...(!hasBrokers && { stores: ['kv.store'] }),
+    storage: { ballastBytes: 0 },
+    raft: { electionTimeoutMs: 5_000 },
+  }
   return { ports: { rpc, admin }, minReadySeconds: 0, config }
 }
 
@@ -54,11 +61,11 @@ function useClusterDns() {
 }
 
 /** A release `db` of a plaintext cluster in its own namespace. */
-async function plaintextRelease(namespace: string) {
+async function plaintextRelease(namespace: string, options = { hasBrokers: false }) {
   await plane.call('POST', '/api/v1/namespaces', { metadata: { name: namespace, labels: RESTRICTED } })
   const home = join(plane.folder, namespace)
   const env = plane.userEnvironment(home, namespace)
-  const values = { ...(await testValues()), insecure: true, fullnameOverride: 'db' }
+  const values = { ...(await testValues(options)), insecure: true, fullnameOverride: 'db' }
   writeFileSync(join(home, 'values.yaml'), JSON.stringify(values))
   const pod = (ordinal: number) => kubelet.pod(namespace, `db-${ordinal}`)!
   const run = (...command: string[]) => runTool(command, { env, cwd: home })
@@ -69,7 +76,9 @@ async function plaintextRelease(namespace: string) {
     pod,
     run,
     health,
-    helm: (set: string) => run('helm', 'upgrade', '--install', 'db', chart, '-f', 'values.yaml', '--set', set),
+    home,
+    helm: (set: string) =>
+      run('helm', 'upgrade', '--install', 'db', chart, '-f', 'values.yaml', '--set', `image.repository=base-kv,${set}`),
     cli: async (...args: string[]) =>
       outputOf(await runTool(['base-kv', ...args, '--timeout', '60s'], { env: { ...pod(0).env } })),
     /** Switches the replica-count balancer, and waits until every node knows that all have done so. */
@@ -134,6 +143,20 @@ function expectPlacement(namespace: string, { stores }: { stores: Store[] }) {
     })
   }
   expect(new Set(stores.map(({ attributes }) => attributes.zone)).size).toBe(3)
+}
+
+/** Publishes on the first broker to a session that is offline, and resumes that session on the second. */
+async function expectDelivery([first, second]: string[], options: IClientOptions) {
+  const through = (host: string | undefined) => ({ ...options, host: host!, clientId: 'reader', clean: false })
+  const leaving = await mqtt.connectAsync(through(first))
+  await leaving.subscribeAsync('home/#', { qos: 1 }).finally(() => leaving.endAsync())
+  const publisher = await mqtt.connectAsync({ ...through(first), clientId: 'writer' })
+  await publisher.publishAsync('home/lamp', 'on', { qos: 1 }).finally(() => publisher.endAsync())
+
+  const received: string[] = []
+  const reader = mqtt.connect(through(second))
+  reader.on('message', (topic, payload) => received.push(`${topic} ${payload.toString()}`))
+  await waitFor('the message arrives', () => received.includes('home/lamp on')).finally(() => reader.endAsync())
 }
 
 const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', ...CONTROL_PLANE_TOOLS])
@@ -245,7 +268,7 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
   )
 
   test(
-    'rebuilds a seed that lost its volume, and resumes after an uninstall',
+    'rebuilds a seed that lost its volume, stops at once in an uninstall, and resumes after it',
     async () => {
       const { pod, helm, run, settled, health, client } = await plaintextRelease('volumes')
       const storeOfFirst = async () => (await health()).nodes.find(({ name }) => name === 'db-0')!.stores
@@ -263,12 +286,22 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       const rebuilt = await storeOfFirst()
       expect(rebuilt).not.toEqual(original)
 
+      // With db-1 down, the other two need each other for a quorum.
+      await waitFor('the range has three voters again', async () => (await health()).faultTolerance === 1)
+      kubelet.held.add('db-1')
+      outputOf(await run('kubectl', 'delete', 'pod', 'db-1'))
+      const remaining = [pod(0), pod(2)]
+      outputOf(await run('kubectl', 'delete', 'pod', 'db-2', '--wait=false'))
+      await waitFor('the preStop hook waits', () => pod(2).output.includes('would lose its quorum'))
+
       // `helm uninstall --wait` can return before the pods have stopped, or miss their deletion and time out.
       outputOf(await run('helm', 'uninstall', 'db'))
       outputOf(
         await run('kubectl', 'wait', '--for=delete', 'pod', '-l', 'app.kubernetes.io/instance=db', '--timeout=5m'),
       )
-      expect([0, 1, 2].map((i) => pod(i).exitCode)).toEqual([0, 0, 0])
+      const stopped = { preStopExitCode: 0, exitCode: 0, output: expect.stringContaining('the release is uninstalled') }
+      expect(remaining).toMatchObject([stopped, stopped])
+      kubelet.held.clear()
       outputOf(await helm('bootstrap.enabled=false'))
       await settled(3)
       expect(await storeOfFirst()).toContainEqual(rebuilt[0])
@@ -277,17 +310,58 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
     TEST_TIMEOUT_MS,
   )
 
+  ;(hasRelease(LEVEL_3_RELEASE) ? test : test.skip)(
+    'upgrades from the released chart, and adds brokers that keep their IDs',
+    async () => {
+      const { run, helm, home, settled } = await plaintextRelease('brokers', { hasBrokers: true })
+      const broker = (ordinal: number) => kubelet.pod('brokers', `db-mqtt-${ordinal}`)!
+      const install = (directory: string) => run('helm', 'install', 'db', directory, '-f', 'values.yaml')
+      expect((await install(chart)).stderr).toContain('no base-kv image is published')
+      outputOf(await install(releasedChart(home)))
+      await settled(3)
+      outputOf(await run('helm', 'upgrade', 'db', chart, '--reuse-values', '--dry-run=server'))
+      // These values name no image, but the nodes already run the default one.
+      outputOf(await run('helm', 'upgrade', 'db', chart, '-f', 'values.yaml'))
+      await settled(3)
+
+      const [port, adminPort] = await freePorts(2)
+      const zone =
+        'mqtt.placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0]'
+      const additions = [
+        `mqtt.enabled=true,mqtt.listeners.tcp.port=${port},mqtt.adminPort=${adminPort}`,
+        `${zone}.key=topology.kubernetes.io/zone,${zone}.operator=In,${zone}.values[0]=zone-b`,
+        'service.type=NodePort,mqtt.service.type=NodePort,networkPolicy.enabled=true',
+      ]
+      outputOf(await helm(additions.join()))
+      await waitFor('the brokers are ready', () => broker(0).isReady && broker(1).isReady)
+      expect([0, 1].map((i) => MACHINES.get(broker(i).pod.spec.nodeName!))).toEqual(['zone-b', 'zone-b'])
+
+      const original = broker(1)
+      outputOf(await run('kubectl', 'delete', 'pod', 'db-mqtt-1'))
+      await waitFor('a new broker is ready', () => broker(1) !== original && broker(1).isReady)
+      expect(original).toMatchObject({ preStopExitCode: 0, exitCode: 0 })
+      expect([broker(0), original, broker(1)].map(({ output }) => /db-mqtt-\d/.exec(output)?.[0])).toEqual([
+        'db-mqtt-0',
+        'db-mqtt-1',
+        'db-mqtt-1',
+      ])
+      await expectDelivery([broker(0).ip, broker(1).ip], { protocol: 'mqtt', port: port! })
+    },
+    TEST_TIMEOUT_MS,
+  )
+
   test(
-    'the commands in the guide install with TLS and tokens, back up and restore',
+    'the commands in the guide install with TLS and tokens, add brokers, back up and restore',
     async () => {
       const home = join(plane.folder, 'guide')
       const env = plane.userEnvironment(home)
       const blocks = [...readFileSync(join(root, 'docs/kubernetes.md'), 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms)]
       const commands = blocks.flatMap(([, language, text]) => (language === 'sh' ? text! : []))
-      const [values, claim] = blocks.flatMap(([, language, text]) => (language === 'yaml' ? text! : []))
+      const [values, claim, brokerValues] = blocks.flatMap(([, language, text]) => (language === 'yaml' ? text! : []))
       const given = parse(values!)
       const backup = { ...given.backup, keep: 1, suspend: true }
-      writeFileSync(join(home, 'values.yaml'), JSON.stringify({ ...given, ...(await testValues()), backup }))
+      const nodeValues = { ...given, ...(await testValues({ hasBrokers: true })), backup }
+      writeFileSync(join(home, 'values.yaml'), JSON.stringify(nodeValues))
       writeFileSync(join(home, 'backups.yaml'), claim!)
       symlinkSync(join(root, 'deploy'), join(home, 'deploy'))
       // `kubectl exec` needs a real kubelet.
@@ -304,15 +378,33 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       }
       const status = async (): Promise<ClusterHealth> =>
         JSON.parse(await ok('kubectl exec base-kv-0 -- base-kv status'))
-      const [secrets, install, upgrade, backUp, remove, restore, start, ...untested] = commands
+      const [secrets, install, brokerSecrets, upgrade, backUp, remove, restore, start, ...untested] = commands
       expect(untested).toEqual([])
 
       await ok(secrets!)
       await plane.call('PATCH', '/api/v1/namespaces/kv', { metadata: { labels: RESTRICTED } })
       await ok(install!)
       expectPlacement('kv', JSON.parse(await ok('kubectl exec base-kv-0 -- base-kv landscape --timeout 60s')))
-      expect(podsOf('kv').filter(({ output }) => output.includes('configuration warning'))).toEqual([])
+
+      const [port, adminPort] = await freePorts(2)
+      const brokers = parse(brokerValues!).mqtt
+      brokers.listeners.tls.port = port
+      // No load balancer would ever be provisioned.
+      brokers.service.type = 'NodePort'
+      writeFileSync(join(home, 'values.yaml'), JSON.stringify({ ...nodeValues, mqtt: { ...brokers, adminPort } }))
+      await ok('base-kv cert node mqtt --host mqtt.example.com && cp certs/mqtt.* .')
+      await ok(`{\n${brokerSecrets}} <<<'open sesame'`)
       await ok(upgrade!)
+      const brokerPods = () => [0, 1].map((i) => kubelet.pod('kv', `base-kv-mqtt-${i}`)!)
+      await waitFor('the brokers are ready', () => brokerPods().every(({ isReady }) => isReady))
+      const hosts = brokerPods().map(({ ip }) => ip)
+      const ca = readFileSync(join(home, 'certs/ca.crt'))
+      const login = { protocol: 'mqtts', port: port!, servername: 'mqtt.example.com', ca, username: 'alice' } as const
+      await expectDelivery(hosts, { ...login, password: 'open sesame' })
+      const intruder = mqtt.connectAsync({ ...login, host: hosts[0]!, password: 'wrong', reconnectPeriod: 0 })
+      await expect(intruder).rejects.toMatchObject({ code: 4 })
+      expect(podsOf('kv').filter(({ output }) => output.includes('configuration warning'))).toEqual([])
+
       const viaService = `--endpoints base-kv.kv.svc.cluster.local:${parse(readFileSync(join(home, 'values.yaml'), 'utf8')).ports.rpc}`
       await ok(`kubectl exec base-kv-0 -- base-kv put later value ${viaService} --timeout 60s`)
 
@@ -345,7 +437,8 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       // The empty nodes start first and find each other.
       kubelet.held.add('base-kv-0')
       const started = ok(start!)
-      const empty = () => podsOf('kv').filter(({ exitCode }) => exitCode === undefined)
+      const empty = () =>
+        [1, 2].map((i) => kubelet.pod('kv', `base-kv-${i}`)!).filter(({ exitCode }) => exitCode === undefined)
       await waitFor(
         'two empty nodes have met',
         () => empty().filter(({ output }) => output.includes('a member joined')).length === 2,

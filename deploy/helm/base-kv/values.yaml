@@ -1,19 +1,24 @@
-# docs/kubernetes.md is the guide. Set either tls.secretName or insecure.
+# docs/kubernetes.md is the guide. Set image.repository, and either tls.secretName or insecure.
+
+# For the `condition` of a parent chart's dependency.
+enabled: true
 
 # Number of nodes, at least bootstrap.voters. Changing it restarts no pod.
 replicaCount: 3
 
 image:
-  # Built from the project's Dockerfile.
-  repository: base-kv
+  # No image is published: build the project's Dockerfile. With a tag, a digest or pullPolicy Never, the default is base-kv.
+  repository: ''
   # Default: the chart's appVersion.
   tag: ''
   # sha256:...; takes precedence over the tag.
   digest: ''
   pullPolicy: IfNotPresent
-  # Names of Secrets.
+  # Names of Secrets, in addition to global.imagePullSecrets.
   pullSecrets: []
 
+# Replaces "base-kv" in names and selectors, so it cannot change. Each alias of this chart in one release needs its own.
+nameOverride: ''
 # Name of the StatefulSet and prefix of all other names. Default: the release name, followed by "-base-kv" unless it contains that.
 fullnameOverride: ''
 # DNS domain of the Kubernetes cluster.
@@ -50,8 +55,12 @@ ports:
   rpc: 7701
   admin: 8091
 
+# Leads to ports.rpc and ports.admin of any ready node.
 service:
+  # ClusterIP, NodePort or LoadBalancer. Set auth.secretName before you expose the nodes.
+  type: ClusterIP
   annotations: {}
+  # externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges may be added, as in a Service's spec.
 
 # The volume of each node. Kubernetes does not allow changes to these in a StatefulSet.
 persistence:
@@ -69,6 +78,8 @@ placement:
   # These two also apply to the Jobs.
   nodeSelector: {}
   tolerations: []
+  # As in a pod's spec; onePodPerMachine adds its own term. nodeAffinity also applies to the Jobs.
+  affinity: {}
 
 disruptionBudget:
   enabled: true
@@ -88,6 +99,9 @@ podLabels: {}
 podAnnotations: {}
 # Environment variables of the nodes, as in a container's `env`.
 extraEnv: []
+# As in a pod's `volumes` and a container's `volumeMounts`. The restore Job gets them too, because it reads `config`.
+extraVolumes: []
+extraVolumeMounts: []
 
 # For all pods. 1000 is the image's user "node".
 podSecurityContext:
@@ -134,3 +148,65 @@ jobs:
     limits: { memory: 2Gi }
   podLabels: {}
   podAnnotations: {}
+
+# MQTT brokers, as the StatefulSet NAME-mqtt without volumes. A broker's ID is its pod's name.
+mqtt:
+  enabled: false
+  replicaCount: 2
+  # A listener may also have a servicePort (default: its port) and a nodePort.
+  listeners:
+    tcp: { enabled: true, port: 1883 }
+    tls: { enabled: false, port: 8883 }
+    ws: { enabled: false, port: 8083 }
+    wss: { enabled: false, port: 8884 }
+  # Probes and metrics, over HTTP without authentication. It is not in the Service.
+  adminPort: 2273
+  # Secret with tls.crt and tls.key for the tls and wss listeners.
+  certificateSecretName: ''
+  # Secret whose key "users.yaml" lists MQTT users and their permissions. Required unless insecure is set.
+  usersSecretName: ''
+  # How brokers authenticate to the nodes: a Secret with ca.crt, tls.crt and tls.key, or one with the key "token".
+  # Required with auth.secretName. Default: the nodes' certificate.
+  credentials:
+    tlsSecretName: ''
+    tokenSecretName: ''
+  # Settings of docs/mqtt-broker.md, except those that the chart sets, such as { mqtt: { sessionExpiryMs: 7d } }.
+  config: {}
+  # Overrides keys of the nodes' placement, except zoneFrom.
+  placement: {}
+  # The rest are for the brokers what the values of the same names are for the nodes.
+  service:
+    type: ClusterIP
+    annotations: {}
+  disruptionBudget:
+    enabled: true
+  resources:
+    requests: { cpu: 500m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  priorityClassName: ''
+  podLabels: {}
+  podAnnotations: {}
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Has the Prometheus Operator scrape the nodes and the brokers.
+podMonitor:
+  enabled: false
+  # Labels by which your Prometheus selects PodMonitors.
+  labels: {}
+  interval: 15s
+  # Credentials of any user, required with auth.secretName: a Secret with tls.crt and tls.key, or one with the key "token".
+  tlsSecretName: ''
+  tokenSecretName: ''
+
+# Admits the release's own traffic and these peers, written as in a NetworkPolicy's `from`. An empty list admits none.
+# Outgoing traffic is not restricted.
+networkPolicy:
+  enabled: false
+  # To ports.rpc. `podSelector: {}` is every pod in the namespace.
+  clients: [{ podSelector: {} }]
+  # To the brokers' listeners. Behind a load balancer, add an ipBlock.
+  mqttClients: [{ podSelector: {} }]
+  # To the admin ports of nodes and brokers, such as Prometheus.
+  admin: []

@@ -1,5 +1,11 @@
+{{/* Ignores an alias: adding one must not rename the StatefulSet or change its selector. */}}
+{{- define "base-kv.appName" -}}
+{{- .Values.nameOverride | default "base-kv" -}}
+{{- end }}
+
 {{- define "base-kv.name" -}}
-{{- .Values.fullnameOverride | default (contains "base-kv" .Release.Name | ternary .Release.Name (printf "%s-base-kv" .Release.Name)) -}}
+{{- $app := include "base-kv.appName" . -}}
+{{- .Values.fullnameOverride | default (contains $app .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $app)) -}}
 {{- end }}
 
 {{/* Shortened with a hash to the 64 characters that cluster.name allows. */}}
@@ -22,7 +28,7 @@
 
 {{/* Takes (list $ COMPONENT), like the next two. */}}
 {{- define "base-kv.selector" -}}
-app.kubernetes.io/name: base-kv
+app.kubernetes.io/name: {{ include "base-kv.appName" (first .) | quote }}
 app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
@@ -42,21 +48,31 @@ metadata:
   annotations: {{ toJson $root.Values.jobs.podAnnotations }}
 spec:
   restartPolicy: Never
-  {{- include "base-kv.podDefaults" $root | nindent 2 }}
+  {{- include "base-kv.podDefaults" (list $root $root.Values.placement) | nindent 2 }}
+  {{- with ($root.Values.placement.affinity).nodeAffinity }}
+  affinity: { nodeAffinity: {{ toJson . }} }
+  {{- end }}
 {{- end }}
 
+{{/* Takes (list $ PLACEMENT). */}}
 {{- define "base-kv.podDefaults" -}}
+{{- $values := (first .).Values -}}
 automountServiceAccountToken: false
 # The variables of a Service named base-kv would look like settings.
 enableServiceLinks: false
-securityContext: {{ toJson .Values.podSecurityContext }}
-{{- with .Values.placement.nodeSelector }}
+securityContext: {{ toJson $values.podSecurityContext }}
+{{- with (last .).nodeSelector }}
 nodeSelector: {{ toJson . }}
 {{- end }}
-{{- with .Values.placement.tolerations }}
+{{- with (last .).tolerations }}
 tolerations: {{ toJson . }}
 {{- end }}
-{{- with .Values.image.pullSecrets }}
+{{- /* Parent charts list either names or objects with a name. */}}
+{{- $secrets := $values.image.pullSecrets }}
+{{- range ($values.global).imagePullSecrets }}
+  {{- if kindIs "map" . }}{{ $secrets = append $secrets .name }}{{ else }}{{ $secrets = append $secrets . }}{{ end }}
+{{- end }}
+{{- with uniq $secrets }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
@@ -64,9 +80,44 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{/* The affinity and spreading of a StatefulSet's pods. Takes (list SELECTOR PLACEMENT). */}}
+{{- define "base-kv.spread" -}}
+{{- $selector := dict "matchLabels" (first .) }}
+{{- $placement := last . }}
+{{- $affinity := deepCopy ($placement.affinity | default dict) }}
+{{- if $placement.onePodPerMachine }}
+  {{- $anti := $affinity.podAntiAffinity | default dict }}
+  {{- $key := "requiredDuringSchedulingIgnoredDuringExecution" }}
+  {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
+  {{- $_ := set $affinity "podAntiAffinity" (set $anti $key (prepend (get $anti $key | default list) $term)) }}
+{{- end -}}
+topologySpreadConstraints:
+  - topologyKey: kubernetes.io/hostname
+    maxSkew: 1
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector: {{ toJson $selector }}
+  {{- if ne $placement.zoneSpread "none" }}
+  - topologyKey: topology.kubernetes.io/zone
+    maxSkew: 1
+    whenUnsatisfiable: {{ eq $placement.zoneSpread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+    labelSelector: {{ toJson $selector }}
+  {{- end }}
+{{- with $affinity }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* Continues a YAML list with the items of a list from the values. Takes (list ITEMS INDENT). */}}
+{{- define "base-kv.items" -}}
+{{- range first . }}
+  {{- printf "- %s" (toJson .) | nindent (last $) }}
+{{- end }}
+{{- end }}
+
 {{- define "base-kv.containerDefaults" -}}
 {{- with .Values.image -}}
-image: {{ empty .digest | ternary (printf "%s:%s" .repository (.tag | default $.Chart.AppVersion)) (printf "%s@%s" .repository .digest) | quote }}
+{{- $repository := .repository | default "base-kv" -}}
+image: {{ empty .digest | ternary (printf "%s:%s" $repository (.tag | default $.Chart.AppVersion)) (printf "%s@%s" $repository .digest) | quote }}
 imagePullPolicy: {{ .pullPolicy }}
 {{- end }}
 securityContext: {{ toJson .Values.securityContext }}
@@ -101,12 +152,13 @@ storageClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
-{{/* The next three connect a Job to the cluster. */}}
+{{/* The next three connect a Job or a broker to the cluster. This one and the last take (list $ CREDENTIALS). */}}
 {{- define "base-kv.clientEnv" -}}
-- { name: BASE_KV_ENDPOINTS, value: {{ include "base-kv.seeds" . | quote }} }
-{{- if .Values.tls.secretName }}
+{{- $root := first . -}}
+- { name: BASE_KV_ENDPOINTS, value: {{ include "base-kv.seeds" $root | quote }} }
+{{- if $root.Values.tls.secretName }}
 - { name: BASE_KV_TLS_CA, value: /etc/base-kv/client/ca.crt }
-{{- if .Values.jobs.tokenSecretName }}
+{{- if (last .).tokenSecretName }}
 - { name: BASE_KV_TOKEN_FILE, value: /etc/base-kv/client/token }
 {{- else }}
 - { name: BASE_KV_TLS_CERT, value: /etc/base-kv/client/tls.crt }
@@ -123,17 +175,27 @@ storageClassName: {{ quote . }}
 {{- end }}
 
 {{- define "base-kv.clientVolumes" -}}
-{{ include "base-kv.commonVolumes" . }}
-{{- if .Values.tls.secretName }}
+{{- $credentials := last . -}}
+{{ include "base-kv.commonVolumes" (first .) }}
+{{- with (first .).Values.tls.secretName }}
 - name: client
   projected:
     defaultMode: 288 # 0440
     sources:
-      {{- if .Values.jobs.tokenSecretName }}
-      - secret: { name: {{ quote .Values.tls.secretName }}, items: [{ key: ca.crt, path: ca.crt }] }
-      - secret: { name: {{ quote .Values.jobs.tokenSecretName }}, items: [{ key: token, path: token }] }
+      {{- if $credentials.tokenSecretName }}
+      - secret: { name: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] }
+      - secret: { name: {{ quote $credentials.tokenSecretName }}, items: [{ key: token, path: token }] }
       {{- else }}
-      - secret: { name: {{ .Values.jobs.tlsSecretName | default .Values.tls.secretName | quote }} }
+      - secret: { name: {{ $credentials.tlsSecretName | default . | quote }} }
       {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The enabled MQTT listeners by name, as JSON. */}}
+{{- define "base-kv.listeners" -}}
+{{- $enabled := dict }}
+{{- range $name, $listener := .Values.mqtt.listeners }}
+  {{- if $listener.enabled }}{{ $_ := set $enabled $name $listener }}{{ end }}
+{{- end }}
+{{- toJson $enabled }}
 {{- end }}

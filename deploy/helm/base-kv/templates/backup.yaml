@@ -24,13 +24,13 @@ spec:
               {{- include "base-kv.containerDefaults" . | nindent 14 }}
               command: [sh, /etc/base-kv/chart/backup.sh, /backups/{{ $name }}, "{{ int .Values.backup.keep }}"]
               env:
-                {{- include "base-kv.clientEnv" . | nindent 16 }}
+                {{- include "base-kv.clientEnv" (list . .Values.jobs) | nindent 16 }}
               resources: {{ toJson .Values.jobs.resources }}
               volumeMounts:
                 {{- include "base-kv.clientMounts" . | nindent 16 }}
                 - { name: backups, mountPath: /backups }
           volumes:
-            {{- include "base-kv.clientVolumes" . | nindent 12 }}
+            {{- include "base-kv.clientVolumes" (list . .Values.jobs) | nindent 12 }}
             - name: backups
               persistentVolumeClaim: { claimName: {{ quote .Values.backup.claimName }} }
 {{- end }}

@@ -9,4 +9,8 @@ data:
   # JSON, because Helm and base-kv read different versions of YAML.
   node.yaml: |
     {{- toPrettyJson .Values.config | nindent 4 }}
+  {{- if (.Values.mqtt).enabled }}
+  broker.yaml: |
+    {{- toPrettyJson .Values.mqtt.config | nindent 4 }}
+  {{- end }}
   {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}

@@ -45,10 +45,12 @@ spec:
             {{- include "base-kv.commonMounts" . | nindent 12 }}
             - { name: data, mountPath: /data }
             - { name: backups, mountPath: /backups, readOnly: true }
+            {{- include "base-kv.items" (list .Values.extraVolumeMounts 12) }}
       volumes:
         {{- include "base-kv.commonVolumes" . | nindent 8 }}
         - name: data
           persistentVolumeClaim: { claimName: data-{{ $name }}-0 }
         - name: backups
           persistentVolumeClaim: { claimName: {{ quote .Values.backup.claimName }}, readOnly: true }
+        {{- include "base-kv.items" (list .Values.extraVolumes 8) }}
 {{- end }}

@@ -32,10 +32,10 @@ spec:
           command: [sh, /etc/base-kv/chart/scale.sh, {{ lt $target $current | ternary "down" "up" }}]
           args: {{ toJson $nodes }}
           env:
-            {{- include "base-kv.clientEnv" . | nindent 12 }}
+            {{- include "base-kv.clientEnv" (list . .Values.jobs) | nindent 12 }}
           resources: {{ toJson .Values.jobs.resources }}
           volumeMounts:
             {{- include "base-kv.clientMounts" . | nindent 12 }}
       volumes:
-        {{- include "base-kv.clientVolumes" . | nindent 8 }}
+        {{- include "base-kv.clientVolumes" (list . .Values.jobs) | nindent 8 }}
 {{- end }}

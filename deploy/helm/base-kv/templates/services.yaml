@@ -28,6 +28,7 @@ metadata:
     {{- include "base-kv.labels" (list . "node") | nindent 4 }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:
+  {{- with omit .Values.service "annotations" }}{{ toYaml . | nindent 2 }}{{ end }}
   selector:
     {{- include "base-kv.selector" (list . "node") | nindent 4 }}
   ports:

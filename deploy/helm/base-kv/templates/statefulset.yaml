@@ -27,29 +27,12 @@ spec:
       annotations: {{ merge (dict "checksum/config" (toJson .Values.config | sha256sum)) .Values.podAnnotations | toJson }}
     spec:
       serviceAccountName: {{ quote $name }}
-      {{- include "base-kv.podDefaults" . | nindent 6 }}
+      {{- include "base-kv.podDefaults" (list . .Values.placement) | nindent 6 }}
       terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
-      {{- if .Values.placement.onePodPerMachine }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector: { matchLabels: {{ toJson $selector }} }
-      {{- end }}
-      topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector: { matchLabels: {{ toJson $selector }} }
-        {{- if ne .Values.placement.zoneSpread "none" }}
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: {{ eq .Values.placement.zoneSpread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
-          labelSelector: { matchLabels: {{ toJson $selector }} }
-        {{- end }}
+      {{- include "base-kv.spread" (list $selector .Values.placement) | nindent 6 }}
       {{- if $readsNodeLabel }}
       initContainers:
         - name: zone
@@ -97,9 +80,7 @@ spec:
             {{- if .Values.auth.secretName }}
             - { name: BASE_KV_AUTH_FILE, value: /etc/base-kv/auth/access.yaml }
             {{- end }}
-            {{- range .Values.extraEnv }}
-            - {{ toJson . }}
-            {{- end }}
+            {{- include "base-kv.items" (list .Values.extraEnv 12) }}
           ports:
             - { name: rpc, containerPort: {{ int .Values.ports.rpc }}, protocol: TCP }
             - { name: gossip, containerPort: {{ int .Values.ports.rpc }}, protocol: UDP }
@@ -139,6 +120,7 @@ spec:
             {{- if .Values.auth.secretName }}
             - { name: auth, mountPath: /etc/base-kv/auth, readOnly: true }
             {{- end }}
+            {{- include "base-kv.items" (list .Values.extraVolumeMounts 12) }}
       volumes:
         {{- include "base-kv.commonVolumes" . | nindent 8 }}
         {{- with .Values.tls.secretName }}
@@ -156,6 +138,7 @@ spec:
               - serviceAccountToken: { path: token, expirationSeconds: 600 }
               - configMap: { name: kube-root-ca.crt }
         {{- end }}
+        {{- include "base-kv.items" (list .Values.extraVolumes 8) }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
