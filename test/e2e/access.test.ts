@@ -164,11 +164,16 @@ test('keys over HTTP need the same grants as over gRPC', async () => {
   expect(await https('PUT', '/kv/shop/http', as(token))).toBe(200)
   expect(await https('GET', '/kv/shop/http')).toBe(401)
   expect(await https('PUT', '/kv/shop/http', as('watcher-token'))).toBe(403)
+  expect(await https('DELETE', '/kv/shop/http?recurse', as('watcher-token'))).toBe(403)
+  expect(await https('DELETE', '/kv/shop/http?recurse', as(token))).toBe(200)
   for (const line of [
     'GET /kv/other',
     'HEAD /kv/other',
     'PUT /kv/other',
     'DELETE /kv/other',
+    'DELETE /kv/shop?recurse',
+    'DELETE /kv/?recurse&all',
+    'GET /kv?delimiter=/',
     'PUT /kv/shop/a?lease=other',
     'GET /kv',
     'GET /kv?start=shop/',

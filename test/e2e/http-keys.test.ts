@@ -159,6 +159,39 @@ test.each([false, true])('a list is paged across ranges (reverse: %s)', async (r
   ).toHaveLength(9)
 })
 
+test('a delimiter groups keys into folders, across ranges and in a snapshot', async () => {
+  const keys = ['tree/', 'tree/a/1', 'tree/a/2/x', 'tree/a0', 'tree/b/1', 'tree/c']
+  await cluster.kv.batch(keys.map((key) => ({ put: { key, value: 'four' } })))
+  await cluster.kv.split({ key: 'tree/a/2' })
+  const { snapshot } = (await call('POST', '/snapshot?prefix=tree/')).json
+  await cluster.kv.delete('tree/b/1')
+  const list = async (query: string) => (await call('GET', `/kv?prefix=tree/&delimiter=/&${query}`)).json
+  const first = await list('limit=2&sizes&keys_only')
+  expect(first.items).toEqual([{ key: 'tree/', revision: expect.any(Number), bytes: 4 }])
+  expect(first.folders).toEqual([{ prefix: 'tree/a/', keys: 2, moreKeys: false, bytes: 8, moreBytes: false }])
+  const items = ['tree/a0', 'tree/c'].map((key) => ({ key, value: 'four' }))
+  expect(await list(`cursor=${first.cursor}`)).toMatchObject({ items, folders: [], cursor: null })
+  const folders = [{ prefix: 'tree/b/' }]
+  expect(await list(`cursor=${first.cursor}&snapshot=${snapshot}`)).toMatchObject({ items, folders, cursor: null })
+  expect((await list(`reverse&cursor=${first.cursor}`)).items).toMatchObject([{ key: 'tree/' }])
+})
+
+test('recurse deletes a prefix across ranges, and every key only with all', async () => {
+  const keys = Array.from({ length: 600 }, (_, index) => `gone/${index}`)
+  await cluster.kv.batch([...keys, 'gone', 'gone0'].map((key) => ({ put: { key, value: 'v' } })))
+  await cluster.kv.split({ key: 'gone/3' })
+  for (const path of ['?recurse', '?recurse&key=', '?recurse&key=hex:', '?recurse&all=0', '?all', 'gone/?recurse&all'])
+    expect([path, (await call('DELETE', `/kv/${path}`)).json]).toMatchObject([path, { status: 400, applied: 'no' }])
+  expect((await call('DELETE', '/kv/gone/?recurse', undefined, { 'if-match': '*' })).status).toBe(400)
+  expect((await call('DELETE', '/kv/gone/?recurse=false')).status).toBe(204)
+  expect((await call('DELETE', '/kv/gone/?recurse', undefined, { 'idempotency-key': 'proxy' })).json).toEqual({
+    deleted: 600,
+  })
+  expect(await cluster.kv.count({ prefix: 'gone' })).toBe(2)
+  expect((await call('DELETE', '/kv/?recurse&all')).status).toBe(200)
+  expect(await cluster.kv.count()).toBe(0)
+})
+
 test.each<[string, string, string | Buffer | undefined, object, number]>([
   ['PUT', '/kv/bad?nx=1', 'v', {}, 400],
   ['PUT', '/kv/bad?ttl_ms=5000&ttl_ms=6000', 'v', {}, 400],
@@ -189,6 +222,8 @@ test.each<[string, string, string | Buffer | undefined, object, number]>([
   ['POST', '/increment', '{"key":"bad"}', { 'if-match': '"2"' }, 400],
   ['POST', '/increment', '', {}, 400],
   ['GET', '/kv?cursor=null', undefined, {}, 400],
+  ['GET', '/kv?delimiter=', undefined, {}, 400],
+  ['GET', '/kv?sizes', undefined, {}, 400],
   ['GET', '/kv?end=', undefined, {}, 400],
   ['GET', '/watch?key=bad&cursor=nonsense', undefined, {}, 400],
 ])('%s %s is refused, and says that nothing was written (%#)', async (method, path, body, headers, status) => {

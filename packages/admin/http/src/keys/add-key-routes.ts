@@ -198,6 +198,7 @@ function schemaOf({
   headers = {},
   body,
   answers,
+  mayBeEmpty = !answers,
   type,
 }: KeyRoute): FastifySchema {
   const content = (media: string, schema: TSchema) => ({ content: { [media]: { schema } } })
@@ -213,9 +214,8 @@ function schemaOf({
     headers: described(Object.entries(headers)),
     ...(body && { body: body === 'bytes' ? content(BYTES_TYPE, bytesSchema) : body }),
     response: {
-      ...(answers
-        ? { 200: { description: 'Success', ...content(type ?? 'application/json', answers) } }
-        : { 204: { description: 'Success', type: 'null' } }),
+      ...(answers && { 200: { description: 'Success', ...content(type ?? 'application/json', answers) } }),
+      ...(mayBeEmpty && { 204: { description: 'Success', type: 'null' } }),
       '4xx': {
         description: 'Invalid request, absent key or failed condition',
         ...content(PROBLEM_TYPE, problemSchema),

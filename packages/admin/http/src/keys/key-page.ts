@@ -23,7 +23,7 @@ export interface KeyPage {
 }
 
 /** A page stops growing at this size. */
-const PAGE_BYTES = 1024 * 1024
+export const PAGE_BYTES = 1024 * 1024
 /** Nodes keep room for snapshots of up to this age. */
 const PAGE_AGE_MAX_MS = 10_000
 

@@ -37,6 +37,8 @@ export interface KeyRoute<Body = unknown> {
   readonly body?: TSchema | 'bytes'
   /** The schema of the 200 response; without one, the status is 204. */
   readonly answers?: TSchema
+  /** Whether the status can be 204 although there is such a schema. */
+  readonly mayBeEmpty?: boolean
   /** Its content type, if it is not JSON. */
   readonly type?: string
   /** @returns the response body, or undefined if there is none or it has been streamed @throws KvError */

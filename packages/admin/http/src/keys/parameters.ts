@@ -11,6 +11,11 @@ export const parametersAbout = {
   cursor: 'Continues after the page or event that had this cursor.',
   keys_only: 'Omit values.',
   reverse: 'List in descending order.',
+  delimiter:
+    'Group the keys that have this text after the prefix, usually `/`, into `folders`. Each counts once in `limit`.',
+  sizes: 'With `delimiter`: measure values and folders, up to a bound. A page then has at most 100 keys and folders.',
+  recurse: 'Delete every key that begins with the given one. Not atomic, and a repeat is executed again.',
+  all: 'With `recurse` and an empty key: delete every key.',
   consistency: 'linearizable (default), lease or stale.',
   snapshot: 'The ID of a snapshot, from POST /snapshot. The keys must lie within its span.',
   max_age: 'The snapshot ends at this age, written like `ttl`. Default 5m; at most 24h.',
@@ -65,11 +70,16 @@ export class Parameters {
 
   /** From the path, or else from `key`: clients remove `.` and `..` from a path. */
   get key(): Uint8Array {
+    const key = this.keyOrEmpty
+    if (key.length > 0 || this.#values.has('key')) return key
+    throw badRequest('the key is empty', 'use /kv/KEY, or GET /kv to list keys')
+  }
+
+  get keyOrEmpty(): Uint8Array {
     // The router also accepts an absolute URL, and escapes in the prefix.
     if (!this.#path.startsWith(KEY_PREFIX)) throw badRequest('the path is not in its usual form', 'use /kv/KEY')
     const [inPath, inQuery] = [percentDecode(this.#path.slice(KEY_PREFIX.length)), this.bytes('key')]
     if (inPath.length > 0 && inQuery) throw badRequest('the key is given twice', 'use /kv/KEY or /kv/?key=KEY')
-    if (inPath.length === 0 && !inQuery) throw badRequest('the key is empty', 'use /kv/KEY, or GET /kv to list keys')
     return inQuery ?? inPath
   }
 

@@ -15,6 +15,7 @@ import {
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError } from '../problem.ts'
 import { integer, named, record } from '../schema.ts'
+import { deletePrefix } from './delete-prefix.ts'
 import { IDEMPOTENCY_HEADER } from './idempotency-key.ts'
 import { type KeyRequest, keyRoute } from './key-route.ts'
 import { badRequest, KEY_PATH } from './parameters.ts'
@@ -105,15 +106,21 @@ export const valueRoutes = [
     method: 'DELETE',
     path: KEY_PATH,
     operationId: 'deleteKey',
-    about: 'Delete a key. Succeeds even if it does not exist.',
-    parameters: ['key'],
+    about: 'Delete a key. Succeeds even if it does not exist. With `recurse`, delete a prefix and count its keys.',
+    parameters: ['key', 'recurse', 'all'],
     headers: { ...CONDITIONS, ...IDEMPOTENCY_HEADER },
+    answers: named('DeleteResult', record({ deleted: integer('The number of keys that `recurse` deleted') })),
+    mayBeEmpty: true,
     async handle(request) {
+      if (request.parameters.flag('recurse')) return deletePrefix(request)
+      if (request.parameters.flag('all'))
+        throw badRequest('all needs recurse', 'use /kv/?recurse&all to delete every key')
       const { key } = request.parameters
       const checks = checksOf(key, request)
       const client = request.authorize((user) => user.hasKey('write', DEFAULT_STORE, key))
       const writer = request.idempotent ?? client
       await (checks.length > 0 ? write(writer, checks, { delete: { key } }) : writer.delete(key))
+      return undefined
     },
   }),
 ]
