@@ -216,19 +216,20 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await Promise.all(Array.from({ length: 60 }, (_, i) => nodes.kv.put(`page/${100 + i}`, 'v')))
     await signInAsAdmin()
     await open('keys?prefix=page/')
-    await shows('Keys', 'page/149')
+    await shows('Keys', /^149$/)
     await click('Next')
-    await shows('Keys', 'page/150')
-    expect(await panel('Keys').getByRole('link').count()).toBe(10)
+    await shows('Keys', /^150$/)
+    expect(await panel('Keys').getByRole('table').getByRole('link').count()).toBe(10)
     await click('Previous')
-    await shows('Keys', 'page/100')
+    await shows('Keys', /^100$/)
 
     const key = `page/../${MARKUP}\u202e+%`
     await click('New key…')
     await page.getByRole('textbox', { name: 'Key', exact: true }).fill(key)
     await valueField().fill(`${MARKUP}\n\u202e`)
     await confirm('Create')
-    await shows('Keys', `${MARKUP}\\u{202e}+%`)
+    await shows('Keys', '../')
+    await shows('Key', `${MARKUP}\\u{202e}+%`)
     await shows('Key', `${MARKUP} \\u{202e}`)
     expect(await page.locator('body script').count()).toBe(0)
     expect(await entry(key)).toMatchObject({ key, value: `${MARKUP}\n\u202e` })
@@ -236,7 +237,6 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await click('Edit…')
     await valueField().fill('mine')
     await nodes.kv.put(key, 'theirs')
-    await shows('Keys', 'live updates')
     await shows('Key', 'theirs')
     await click('Save')
     await page.getByRole('dialog').getByText('was changed while you edited it').waitFor()
@@ -252,19 +252,73 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect(await entry(key)).toBeUndefined()
   })
 
-  test('shows a change from the watch, without polling', async () => {
+  const row = (name: string) =>
+    panel('Keys')
+      .getByRole('row')
+      .filter({ has: page.getByRole('link', { name, exact: true }) })
+  const follow = (name: string) => panel('Keys').getByRole('link', { name, exact: true }).click()
+  const putAll = (keys: string[]) => nodes.kv.batch(keys.map((key) => ({ put: { key, value: 'four' } })))
+
+  test('groups keys into folders with their totals, and tells similar names apart', async () => {
+    await putAll(Array.from({ length: 3_000 }, (_, i) => `tree/app/${i}`))
+    await putAll(Array.from({ length: 60 }, (_, i) => `tree/zoo/${100 + i}/name`))
+    await putAll(['tree/', 'tree/a', 'tree/a ', 'tree/a\u00a0', 'tree/<img src=x>/b'])
     await signInAsAdmin()
-    // Drops the timers of all polls, but not the short one that batches changes.
-    await page.addInitScript(`{
-      const set = setTimeout
-      window.setTimeout = (run, ms) => (ms >= 1000 ? 0 : set(run, ms))
-    }`)
-    await open('keys?prefix=live/')
-    await shows('Keys', 'live updates')
-    for (const key of ['live/1', 'live/2']) {
-      await nodes.kv.put(key, 'v')
-      await shows('Keys', key)
+    await open('keys')
+    await follow('tree/')
+    await row('zoo/').getByText('240 B').waitFor()
+    expect(
+      (await panel('Keys').locator('tbody tr').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim()),
+    ).toEqual([
+      '(the folder’s own key) 4 B –',
+      '<img src=x>/ 1 4 B',
+      'a 4 B –',
+      'a␣ 4 B –',
+      'app/ 1,000+ 3.91 KiB+',
+      'a\\u{a0} 4 B –',
+      'zoo/ 60 240 B',
+    ])
+    await follow('zoo/')
+    await click('Next')
+    await row('150/').waitFor()
+    await click('Previous')
+    await follow('100/')
+    await follow('name')
+    await shows('Key', 'tree/zoo/100/name')
+    await follow('tree/')
+    await nodes.kv.put('tree/new/key', 'seven b')
+    await row('new/').getByText('7 B').waitFor()
+  })
+
+  test('formats JSON without changing it, and keeps mixed line ends through typing', async () => {
+    const stored = '{"id":12345678901234567890,\r\n"id":2,\n"c":3,\r\n"d":4}\r\n'
+    await put('json', stored)
+    await signInAsAdmin()
+    await open('keys?key=json')
+    const shown = () => panel('Key').locator('pre').textContent()
+    expect(await shown()).toBe('{\n  "id": 12345678901234567890,\n  "id": 2,\n  "c": 3,\n  "d": 4\n}')
+    await page.getByLabel('Format JSON').uncheck()
+    expect(await shown()).toBe(stored.replaceAll('\r', ''))
+    await click('Edit…')
+    await page.getByText('The text has mixed line ends').waitFor()
+    for (const key of ['Control+Home', 'End', 'Enter']) await valueField().press(key)
+    await valueField().pressSequentially('"b":1,')
+    await confirm('Save')
+    expect(await entry('json')).toMatchObject({ value: stored.replace('\r\n', '\r\n"b":1,\r\n') })
+  })
+
+  test('follows a key in more windows than the browser has connections', async () => {
+    await put('windows/key', 'before')
+    await using context = await browser.newContext()
+    await context.addInitScript((token) => sessionStorage.setItem('base-kv.token', token), ADMIN)
+    context.setDefaultTimeout(60_000)
+    for (let count = 0; count < 7; count++) {
+      const window = await context.newPage()
+      await window.goto(`${origin()}/ui/#/keys?prefix=windows/&key=windows/key`)
+      await window.getByText('before').waitFor()
     }
+    await put('windows/key', 'after')
+    for (const window of context.pages()) await window.getByText('after').waitFor()
   })
 
   test('keeps the TTL, the lease and the bytes of an edited key', async () => {
@@ -280,7 +334,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       await confirm('Save')
     }
     expect(await entry('edit/ttl')).toMatchObject({ value: 'hex:ff0041', ttlMs: expect.any(Number) })
-    expect(await entry('edit/attached')).toMatchObject({ value: 'a\r\nA', lease: { key: 'edit/lease' } })
+    expect(await entry('edit/attached')).toMatchObject({ value: 'a\r\n 41', lease: { key: 'edit/lease' } })
   })
 
   test('lets a user browse only the keys of a grant, and says why it refuses the rest', async () => {
@@ -289,7 +343,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await signIn(TENANT)
     await panel('Keys').getByRole('alert').locator('small').getByText(/\w/).first().waitFor()
     await page.getByLabel('Prefix').fill('tenant/')
-    await panel('Keys').getByRole('link', { name: 'tenant/a' }).click()
+    await panel('Keys').getByRole('link', { name: 'a', exact: true }).click()
     await click('Delete…')
     await click('Delete')
     await page.getByRole('dialog').getByRole('alert').waitFor()

@@ -1,13 +1,17 @@
 /** The key routes. Keys and values are in the API's notation, and travel in the query so that any key is reachable. */
+import { DELIMITER } from '../browser/key-names.ts'
 import { bytesOf, hexOf } from '../browser/value-text.ts'
+import { keyBytes } from '../keys.ts'
 import { ApiError, READ_TIMEOUT_MS, request } from './request.ts'
 
-const PAGE_KEYS = 50
+const PAGE_ROWS = 50
 const TTL_MIN_MS = 1_000
 
 export interface Entry {
   readonly key: string
   readonly value?: string
+  /** The size of the value, if it was measured. */
+  readonly bytes?: number | undefined
   /** Absent at feature level 1. */
   readonly revision?: number
   /** The time left. */
@@ -17,9 +21,25 @@ export interface Entry {
 
 export type Lifetime = Pick<Entry, 'ttlMs' | 'lease'>
 
+/** It has totals if it was measured. The flags mark them as lower bounds. */
+export interface Folder {
+  readonly prefix: string
+  readonly keys?: number
+  readonly moreKeys?: boolean
+  readonly bytes?: number | undefined
+  readonly moreBytes?: boolean
+}
+
+type Row = Entry | Folder
+
+export const isFolder = (row: Row): row is Folder => 'prefix' in row
+
+export const nameOf = (row: Row): string => (isFolder(row) ? row.prefix : row.key)
+
 export interface KeyPage {
-  readonly items: readonly Entry[]
-  /** The first key of the next page; empty on the last. */
+  /** In key order. */
+  readonly rows: readonly Row[]
+  /** The first key or folder of the next page; empty on the last. */
   readonly next: string
 }
 
@@ -27,25 +47,42 @@ export interface KeyPage {
 export const keyPath = (path: string, query: Record<string, string>): string =>
   `${path}?${new URLSearchParams(Object.entries(query).filter(([, value]) => value))}`
 
-const list = (query: Record<string, string>): Promise<{ items: Entry[]; cursor: string | null }> =>
+type Query = Record<string, string>
+
+const list = (query: Query): Promise<{ items: Entry[]; folders?: Folder[]; cursor: string | null }> =>
   request('GET', keyPath('kv', query), { timeoutMs: READ_TIMEOUT_MS })
 
-export async function readPage(prefix: string, start: string): Promise<KeyPage> {
-  const { items, cursor } = await list({ prefix, start, limit: String(PAGE_KEYS + 1), keys_only: '1' })
-  const next = cursor !== null || items.length > PAGE_KEYS ? (items.pop()?.key ?? '') : ''
-  return { items, next }
+async function listLevel(query: Query): Promise<{ rows: Row[]; hasMore: boolean }> {
+  const { items, folders = [], cursor } = await list({ ...query, delimiter: DELIMITER, keys_only: '1' })
+  const sorted = [...folders, ...items]
+    .map((row) => ({ row, order: keyBytes(nameOf(row)) ?? '' }))
+    .sort((a, b) => (a.order < b.order ? -1 : 1))
+  return { rows: sorted.map(({ row }) => row), hasMore: cursor !== null }
 }
 
-/** The first key of the page that ends before `end`; empty for the first page. */
+export async function readPage(prefix: string, start: string, query: Query = {}): Promise<KeyPage> {
+  const { rows, hasMore } = await listLevel({ ...query, prefix, start, limit: String(PAGE_ROWS + 1) })
+  const next = hasMore || rows.length > PAGE_ROWS ? rows.pop() : undefined
+  return { rows, next: next ? nameOf(next) : '' }
+}
+
+/** The first key or folder of the page that ends before `end`; empty for the first page. */
 export async function previousStart(prefix: string, end: string): Promise<string> {
-  const { items, cursor } = await list({ prefix, end, limit: String(PAGE_KEYS), keys_only: '1', reverse: '1' })
-  return cursor === null ? '' : (items.at(-1)?.key ?? '')
+  const { rows, hasMore } = await listLevel({ prefix, end, limit: String(PAGE_ROWS), reverse: '1' })
+  return hasMore && rows[0] ? nameOf(rows[0]) : ''
 }
 
-/** Lists the key, because `GET /kv/KEY` does not report a lease. Null if it is absent. */
-export async function readEntry(key: string): Promise<Entry | null> {
+/**
+ * Lists the key, because `GET /kv/KEY` does not report a lease. Null if it is absent.
+ *
+ * @param known an earlier result, whose value is not read again while its revision is current
+ */
+export async function readEntry(key: string, known?: Entry | null): Promise<Entry | null> {
   const end = key.startsWith('base64:') ? `base64:${btoa(`${atob(key.slice(7))}\0`)}` : `hex:${hexOf(bytesOf(key))}00`
-  return (await list({ start: key, end, limit: '1' })).items[0] ?? null
+  const read = async (query: Query) => (await list({ ...query, start: key, end, limit: '1' })).items[0] ?? null
+  if (known?.revision === undefined) return read({})
+  const current = await read({ keys_only: '1' })
+  return current?.revision === known.revision ? { ...current, value: known.value ?? '' } : read({})
 }
 
 function conditionOn(expected: Entry | null): Record<string, string> {

@@ -1,16 +1,22 @@
 import { useState } from 'preact/hooks'
 import { useAction, usePoll } from '../api/hooks.ts'
 import { keyPath, type KeyPage, previousStart, readPage } from '../api/key-requests.ts'
-import { useWatch } from '../api/use-watch.ts'
-import { Badge, Empty, ErrorNote, Key, Loaded, Panel } from '../components/basics.tsx'
-import { duration } from '../format.ts'
+import { Empty, ErrorNote, Loaded, Panel } from '../components/basics.tsx'
+import { time } from '../format.ts'
 import { keyBytes } from '../keys.ts'
 import { linkWith, type Route, setParams } from '../route.ts'
 import { KeyDetail } from './key-detail.tsx'
 import { KeyEditor } from './key-editor.tsx'
+import { KeyName } from './key-name.tsx'
+import { foldersOf } from './key-names.ts'
+import { KeyTable } from './key-table.tsx'
+import { useSizes } from './use-sizes.ts'
 
-/** Between changes, this keeps the time left current, and stands in for a watch that is down. */
-const POLL_MS = 5_000
+/**
+ * The view polls. A watch would hold one of the six connections that a browser has for all its windows, and deliver
+ * every value that is written in any listed folder.
+ */
+const POLL_MS = 2_000
 
 export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pick<Route, 'params'>) {
   const [changes] = useState(() => new EventTarget())
@@ -19,16 +25,24 @@ export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pi
     read: () => readPage(prefix, start),
     changes,
   })
-  // Only the keys on this page: a watch delivers every value that is written in its span.
-  const isLive = useWatch(page.data ? { prefix, start, end: page.data.next } : null, changes)
+  const { measured, measure } = useSizes(prefix, start, page.data)
+  const refresh = () => {
+    changes.dispatchEvent(new Event('change'))
+    measure()
+  }
   const back = useAction()
   const next = page.data?.next
   return (
     <div class={key ? 'with-detail wide' : ''}>
-      {key && <KeyDetail key={key} name={key} />}
+      {key && <KeyDetail key={key} name={key} onChange={refresh} />}
       <Panel
         title="Keys"
-        aside={page.data && <Badge tone={isLive ? 'good' : 'muted'}>{isLive ? 'live updates' : 'polling'}</Badge>}
+        aside={
+          <div class="row">
+            {measured && <small>Counts and sizes as of {time(measured.atMs)}</small>}
+            <button onClick={refresh}>Refresh</button>
+          </div>
+        }
       >
         <div class="row">
           <input
@@ -42,13 +56,14 @@ export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pi
           />
           <button onClick={() => setIsCreating(true)}>New key…</button>
         </div>
+        <Breadcrumbs prefix={prefix} />
         {keyBytes(prefix) === undefined ? (
           <Empty>This is not valid hex or base64.</Empty>
         ) : (
           <Loaded polled={page}>
-            {({ items }) =>
-              items.length > 0 ? (
-                <KeyTable items={items} selected={key} />
+            {({ rows }) =>
+              rows.length > 0 ? (
+                <KeyTable prefix={prefix} rows={rows} measured={measured?.rows ?? []} selected={key} />
               ) : (
                 <Empty>{start ? 'No more keys.' : prefix ? 'No key has this prefix.' : 'kv.store has no keys.'}</Empty>
               )
@@ -76,7 +91,7 @@ export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pi
           entry={null}
           onSaved={(name) => {
             setParams({ key: name })
-            changes.dispatchEvent(new Event('change'))
+            refresh()
           }}
           onClose={() => setIsCreating(false)}
         />
@@ -85,29 +100,13 @@ export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pi
   )
 }
 
-const KeyTable = ({ items, selected }: { items: KeyPage['items']; selected: string }) => (
-  <div class="scroll key-list">
-    <table>
-      <thead>
-        <tr>
-          <th>Key</th>
-          <th class="number">Expires</th>
-          <th class="number">Revision</th>
-        </tr>
-      </thead>
-      <tbody>
-        {items.map(({ key, revision, ttlMs, lease }) => (
-          <tr key={key} aria-current={key === selected}>
-            <th scope="row">
-              <a href={linkWith({ key })}>
-                <Key value={key} charsMax={120} />
-              </a>
-            </th>
-            <td class="number">{lease ? 'with lease' : ttlMs === undefined ? '–' : `in ${duration(ttlMs)}`}</td>
-            <td class="number">{revision ?? '–'}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  </div>
+const Breadcrumbs = ({ prefix }: { prefix: string }) => (
+  <nav class="breadcrumbs" aria-label="Folders">
+    <a href={linkWith({ prefix: '', start: '' })}>All keys</a>
+    {foldersOf(prefix).map((folder) => (
+      <a key={folder.prefix} href={linkWith({ prefix: folder.prefix, start: '' })}>
+        <KeyName name={folder.name} charsMax={40} />
+      </a>
+    ))}
+  </nav>
 )

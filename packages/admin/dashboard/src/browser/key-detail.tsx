@@ -3,27 +3,27 @@ import { useState } from 'preact/hooks'
 import { usePoll } from '../api/hooks.ts'
 import { deleteEntry, type Entry, readEntry } from '../api/key-requests.ts'
 import { ApiError } from '../api/request.ts'
-import { useWatch } from '../api/use-watch.ts'
-import { Empty, Key, Loaded, Panel } from '../components/basics.tsx'
+import { Empty, Loaded, Panel } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { useCloseLink } from '../components/use-close-link.ts'
 import { duration } from '../format.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { KeyEditor } from './key-editor.tsx'
+import { KeyName } from './key-name.tsx'
 import { Value } from './value.tsx'
 
-const POLL_MS = 5_000
+const POLL_MS = 1_000
 
-export function KeyDetail({ name }: { name: string }) {
+export function KeyDetail({ name, onChange }: { name: string; onChange(): void }) {
   const [changes] = useState(() => new EventTarget())
-  const polled = usePoll<Entry | null>(name, POLL_MS, { read: () => readEntry(name), changes })
-  useWatch({ key: name }, changes)
+  const polled = usePoll<Entry | null>(name, POLL_MS, { read: (known) => readEntry(name, known), changes })
   const close = useCloseLink()
   // Holds the entry as it was when the dialog opened: a live update must not change the revision that is checked.
   const [dialog, setDialog] = useState<ComponentChildren>(null)
   const onClose = () => {
     setDialog(null)
     changes.dispatchEvent(new Event('change'))
+    onChange()
   }
   return (
     <Panel
@@ -34,7 +34,7 @@ export function KeyDetail({ name }: { name: string }) {
         </a>
       }
     >
-      <Key value={name} charsMax={400} />
+      <KeyName name={name} charsMax={400} />
       <Loaded polled={polled}>
         {(entry) =>
           entry === null ? (
@@ -69,7 +69,7 @@ const Facts = ({ entry: { revision, ttlMs, lease } }: { entry: Entry }) => (
         <>
           with the lease{' '}
           <a href={linkWith({ key: lease.key })}>
-            <Key value={lease.key} />
+            <KeyName name={lease.key} />
           </a>
         </>
       ) : ttlMs === undefined ? (
@@ -93,7 +93,7 @@ function Delete({ entry, onClose }: { entry: Entry; onClose(): void }) {
   return (
     <Confirm title="Delete key" verb="Delete" action={action} onClose={onClose}>
       <p>
-        Delete <Key value={entry.key} charsMax={200} />? This cannot be undone.
+        Delete <KeyName name={entry.key} charsMax={200} />? This cannot be undone.
       </p>
       {entry.ttlMs !== undefined && <small>If this key is a lease, the keys attached to it are deleted too.</small>}
     </Confirm>

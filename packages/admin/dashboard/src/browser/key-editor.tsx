@@ -1,10 +1,12 @@
 import { useState } from 'preact/hooks'
 import { type Entry, type Lifetime, readEntry, writeEntry } from '../api/key-requests.ts'
 import { ApiError } from '../api/request.ts'
-import { Key, Select } from '../components/basics.tsx'
+import { Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { keyBytes } from '../keys.ts'
-import { bytesOf, type Draft, draftBytes, draftOf, type Encoding } from './value-text.ts'
+import { KeyName } from './key-name.tsx'
+import { lineEndsName } from './line-ends.ts'
+import { bytesOf, type Draft, draftBytes, draftOf, editDraft, type Encoding } from './value-text.ts'
 import { Value } from './value.tsx'
 
 const INVALID_HEX = 'the value is not valid hex: write two digits for each byte'
@@ -64,7 +66,7 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
       ignoresEscape
     >
       {entry ? (
-        <Key value={name} charsMax={200} />
+        <KeyName name={name} charsMax={200} />
       ) : (
         <label class="field">
           Key
@@ -111,10 +113,11 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
 
 function ValueField({ draft, onChange }: { draft: Draft; onChange(draft: Draft): void }) {
   const [refusal, setRefusal] = useState('')
+  const lineEnds = lineEndsName(draft)
   const convert = (encoding: string) => {
     const value = draftBytes(draft)
     const converted = value ? draftOf(value, encoding as Encoding) : { ...draft }
-    const reason = value ? 'the value is binary or has carriage returns' : INVALID_HEX
+    const reason = value ? 'the value is binary' : INVALID_HEX
     setRefusal(converted.encoding === encoding ? '' : `Cannot edit it as text: ${reason}.`)
     onChange(converted)
   }
@@ -126,7 +129,7 @@ function ValueField({ draft, onChange }: { draft: Draft; onChange(draft: Draft):
           rows={8}
           spellcheck={false}
           value={draft.text}
-          onInput={(event) => onChange({ ...draft, text: event.currentTarget.value })}
+          onInput={(event) => onChange(editDraft(draft, event.currentTarget.value))}
         />
       </label>
       <Select
@@ -138,6 +141,7 @@ function ValueField({ draft, onChange }: { draft: Draft; onChange(draft: Draft):
         ]}
         onChange={convert}
       />
+      {lineEnds && <small>The text has {lineEnds} line ends. They are kept.</small>}
       {refusal && <small role="status">{refusal}</small>}
       {/\p{Cf}/u.test(draft.text) && <small>The text has invisible characters. They are kept; hex shows them.</small>}
     </>

@@ -1,5 +1,6 @@
 /** Converts a value between its bytes and the text in the editor, without changing a byte. */
 import { keyBytes } from '../keys.ts'
+import { editLines, joinLines, type Lines, splitLines } from './line-ends.ts'
 
 export type Encoding = 'text' | 'hex'
 
@@ -22,22 +23,28 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-export interface Draft {
+export interface Draft extends Lines {
   readonly encoding: Encoding
-  readonly text: string
+  /** The text before the first edit. */
+  readonly original: Lines
 }
 
-/** Falls back to hex for binary data, and for carriage returns, which a text area would drop. */
+/** Falls back to hex for binary data. */
 export function draftOf(bytes: Uint8Array, preferred: Encoding = 'text'): Draft {
   const text = preferred === 'text' ? textOf(bytes) : undefined
-  return text === undefined || text.includes('\r')
-    ? { encoding: 'hex', text: hexOf(bytes) }
-    : { encoding: 'text', text }
+  const original = splitLines(text ?? hexOf(bytes))
+  return { encoding: text === undefined ? 'hex' : 'text', ...original, original }
 }
 
+/** @param text the new contents of the text area */
+export const editDraft = (draft: Draft, text: string): Draft => ({
+  ...draft,
+  ...editLines(draft, text, draft.original),
+})
+
 /** Undefined if the hex is invalid. */
-export function draftBytes({ encoding, text }: Draft): Uint8Array<ArrayBuffer> | undefined {
-  if (encoding === 'text') return new TextEncoder().encode(text)
+export function draftBytes({ encoding, text, ends }: Draft): Uint8Array<ArrayBuffer> | undefined {
+  if (encoding === 'text') return new TextEncoder().encode(joinLines({ text, ends }))
   const digits = text.replace(/\s/g, '')
   return digits.length % 2 === 0 && !/[^\da-f]/i.test(digits) ? bytesOf(`hex:${digits}`) : undefined
 }

@@ -1,6 +1,8 @@
-import { useMemo } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { bytes } from '../format.ts'
 import { revealControls } from '../keys.ts'
+import { formatJson } from './format-json.ts'
+import { lineEndsName, splitLines } from './line-ends.ts'
 import { bytesOf, hexOf, textOf } from './value-text.ts'
 
 /** More than this makes the page slow to lay out. */
@@ -8,24 +10,38 @@ const SHOWN_MAX = 64 * 1_024
 
 /** @param notation as the API writes it */
 export function Value({ notation }: { notation: string }) {
-  const { shown, about } = useMemo(() => {
-    const value = bytesOf(notation)
-    const text = textOf(value)
-    const isTruncated = (text ?? value).length > SHOWN_MAX
-    return {
-      shown:
-        text === undefined
-          ? hexOf(value.subarray(0, SHOWN_MAX)).replace(/..(?!$)/g, '$& ')
-          : text.slice(0, SHOWN_MAX).replace(/[^\t\n]+/g, (line) => revealControls(line.replace(/\r$/, ''))),
-      about: `${bytes(value.length)}${text === undefined ? ', binary, in hex' : ''}${isTruncated ? '; only the start is shown' : ''}`,
-    }
-  }, [notation])
+  const [isFormatted, setIsFormatted] = useState(true)
+  const { shown, about, isJson } = useMemo(() => present(bytesOf(notation), isFormatted), [notation, isFormatted])
   return (
     <div>
       <pre class="value" tabIndex={0}>
         <code>{shown}</code>
       </pre>
-      <small>{about}</small>
+      <div class="row value-notes">
+        <small>{about}</small>
+        {isJson && (
+          <label>
+            <input type="checkbox" checked={isFormatted} onChange={() => setIsFormatted(!isFormatted)} /> Format JSON
+          </label>
+        )}
+      </div>
     </div>
   )
+}
+
+function present(value: Uint8Array, isFormatted: boolean): { shown: string; about: string; isJson: boolean } {
+  const about = (kind: string | undefined, length: number) =>
+    `${bytes(value.length)}${kind ? `, ${kind}` : ''}${length > SHOWN_MAX ? '; only the start is shown' : ''}`
+  const stored = textOf(value)
+  if (stored === undefined) {
+    const shown = hexOf(value.subarray(0, SHOWN_MAX)).replace(/..(?!$)/g, '$& ')
+    return { shown, about: about('binary, in hex', value.length), isJson: false }
+  }
+  const [json, lines] = [formatJson(stored, SHOWN_MAX), splitLines(stored)]
+  const [text, lineEnds] = [(isFormatted && json) || lines.text, lineEndsName(lines)]
+  return {
+    shown: text.slice(0, SHOWN_MAX).replace(/[^\t\n]+/g, revealControls),
+    about: about(lineEnds && `${lineEnds} line ends`, text.length),
+    isJson: json !== undefined,
+  }
 }
