@@ -317,3 +317,19 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: base-kv-new }
             exp_annotations: { summary: The cluster has run for 26 hours without a backup }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_mqtt_broker_down{job="base-kv", instance="n1", tenant="mqtt", broker="b1"}
+        values: 1x30
+      # A node that is cut off from everything hears no broker.
+      - series: base_kv_mqtt_broker_down{job="base-kv-healthy", instance="n1", tenant="mqtt", broker="b1"}
+        values: 1x30
+      - series: base_kv_mqtt_broker_down{job="base-kv-healthy", instance="n2", tenant="mqtt", broker="b1"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: BaseKvMqttBrokerDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, tenant: mqtt, broker: b1 }
+            exp_annotations: { summary: MQTT broker b1 of tenant mqtt is down }

@@ -136,6 +136,13 @@ groups:
         annotations:
           summary: 'The clock of {{ $labels.instance }} differs from the other nodes by 5 s or more'
 
+      - alert: BaseKvMqttBrokerDown
+        expr: min without (instance) (base_kv_mqtt_broker_down) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'MQTT broker {{ $labels.broker }} of tenant {{ $labels.tenant }} is down'
+
       - alert: BaseKvCertificateExpiring
         expr: base_kv_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { spawnSync } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import { adminCall } from '../harness/admin-call.ts'
 import { BackgroundProcess } from '../harness/background-process.ts'
@@ -153,6 +154,10 @@ if (!canRun)
     await cluster.kv.get('key-0')
     await expect(unaryPut(cluster.endpoints[0]!, '', 'empty key')).rejects.toThrow()
     await cluster.ok(['backup', 'create', file('backup')])
+    const broker = new ClusterEmitter({ endpoints: cluster.endpoints })
+    await new Promise((resolve) => broker.on('joined', () => {}, resolve))
+    await broker.sendHeartbeat({ id: 'b1' })
+    broker.close()
     const positive = { asymmetricMatch: (value: number) => value > 0 }
     at.healthy = await timeWhen({
       'Nodes up': { value: 3 },
@@ -161,6 +166,7 @@ if (!canRun)
       Operations: { 'kv.store read': positive, 'kv.store write': positive },
       Errors: { BadRequest: positive },
       'Last backup': { value: positive },
+      'Clients by broker': { 'mqtt b1': 0 },
     })
 
     await cluster.stop('n3', 'SIGKILL')

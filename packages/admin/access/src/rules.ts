@@ -115,6 +115,7 @@ const routes: Record<string, Rule> = {
   ...each(PUBLIC, 'GET /', 'GET /ui', 'GET /ui/', 'GET /ui/*'),
   ...each(USER, 'GET /metrics', 'GET /cluster', 'GET /stores'),
   ...each(READ_ALL, 'GET /cluster/health', 'GET /cluster/upgrade', 'GET /node/can-stop', 'GET /node/progress'),
+  ...each(READ_ALL, 'GET /mqtt/brokers', 'GET /mqtt/tenants'),
   ...each(READ_STORE, 'GET /store/landscape', 'GET /store/ranges', 'GET /store/routes', 'GET /store/load'),
   ...each(READ_STORE, 'GET /store/balancers', 'GET /store/balancer', 'GET /store/balancer/rules'),
   ...each(READ_STORE, 'GET /store/balancer/plan', 'GET /store/balancer/log', 'GET /store/balancer/why'),
@@ -131,7 +132,7 @@ const routes: Record<string, Rule> = {
   ...each(ADMIN, 'PUT /store/range/split', 'PUT /store/range/merge', 'PUT /store/range/transfer'),
   ...each(ADMIN, 'PUT /store/range/replicas', 'PUT /store/range/recover', 'PUT /store/range/compact'),
   ...each(ADMIN, 'PUT /node/drain', 'PUT /node/undrain', 'PUT /node/decommission'),
-  ...each(ADMIN, 'PUT /cluster/recover', 'PUT /cluster/upgrade'),
+  ...each(ADMIN, 'PUT /cluster/recover', 'PUT /cluster/upgrade', 'DELETE /mqtt/brokers'),
 }
 
 /** By gRPC method path, or by HTTP method and route. */

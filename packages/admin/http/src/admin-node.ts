@@ -7,6 +7,7 @@ import type { RpcChannel } from '@base-kv/rpc/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { CursorBases } from './keys/event-ids.ts'
 import type { Lifecycle } from './lifecycle.ts'
+import type { MqttOverview } from './mqtt-overview.ts'
 
 /** Kinds of key requests that must not delay each other. */
 export type KeyTraffic = 'small' | 'large' | 'watch'
@@ -29,6 +30,7 @@ export interface AdminNode {
   /** Whether this node was removed from the cluster, and holds no replica any more. */
   isDecommissioned(): boolean
   lifecycle(): Lifecycle
+  mqtt(): MqttOverview
   /** Null while the node starts or stops. */
   history(): History | null
   /** The balancers of the whole cluster. */

@@ -12,6 +12,8 @@ export const argumentsAbout = {
   key: 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
   strict: 'Also require that every key is served and that this node has its replicas.',
   node: 'Name of a node, as listed by GET /cluster/health.',
+  broker: 'ID of an MQTT broker, as listed by GET /mqtt/brokers.',
+  tenant: 'MQTT tenant. Default: mqtt.',
   range: 'ID of a range.',
   all: 'Select all ranges.',
   kind: 'Kind of pin: split or leader. Default: both.',

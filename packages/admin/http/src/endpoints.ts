@@ -8,6 +8,7 @@ import { historyEndpoints } from './history-endpoints.ts'
 import { landscapeEndpoints } from './landscape-endpoints.ts'
 import { lifecycleEndpoints } from './lifecycle-endpoints.ts'
 import { metricsEndpoint } from './metrics-endpoint.ts'
+import { mqttEndpoints } from './mqtt-endpoints.ts'
 import { pinEndpoints } from './pin-endpoints.ts'
 import { rangeEndpoints } from './range-endpoints.ts'
 import { upgradeEndpoints } from './upgrade-endpoints.ts'
@@ -22,6 +23,7 @@ const declared = [
   ...rangeEndpoints,
   ...lifecycleEndpoints,
   ...upgradeEndpoints,
+  ...mqttEndpoints,
   ...healthEndpoints,
   metricsEndpoint,
 ]

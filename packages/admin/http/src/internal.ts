@@ -10,6 +10,7 @@ export {
 } from './admin-server.ts'
 export type { AdminResponses } from './endpoints.ts'
 export type { Lifecycle, LifecycleProgress, StopCheck } from './lifecycle.ts'
+export type { MqttOverview } from './mqtt-overview.ts'
 export { HttpError } from './problem.ts'
 export type { CursorBases } from './keys/event-ids.ts'
 export type { KeyRoutesOptions } from './keys/exposure.ts'

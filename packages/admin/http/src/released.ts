@@ -10,7 +10,8 @@ export type Figure = MetricFamily
 
 export interface Lifecycle extends Omit<WorkingLifecycle, 'checkStop'>, Partial<Pick<WorkingLifecycle, 'checkStop'>> {}
 
-type Added = 'isDecommissioned' | 'history' | 'enableLevel' | 'keys' | 'idempotentWriter' | 'cursorBases' | 'channelOf'
+type Added =
+  'isDecommissioned' | 'history' | 'enableLevel' | 'keys' | 'idempotentWriter' | 'cursorBases' | 'channelOf' | 'mqtt'
 /** A route that needs a missing member responds with an error. */
 export interface AdminNode
   extends Omit<WorkingNode, Added | 'lifecycle' | 'steering'>, Partial<Pick<WorkingNode, Added>> {
@@ -40,6 +41,7 @@ const completeNode = (node: AdminNode): WorkingNode =>
       keys: () => fail('Unimplemented', 'this node does not serve keys'),
       idempotentWriter: () => fail('Unimplemented', 'this node does not support idempotency keys'),
       cursorBases: { keep: async () => null, find: async () => null },
+      mqtt: () => fail('Unimplemented', 'this node does not track MQTT brokers'),
       enableLevel: () => fail('Unimplemented', 'this node cannot start an upgrade'),
     },
     { lifecycle: () => completeLifecycle(node.lifecycle()), steering: () => completeControl(node.steering()) },

@@ -68,6 +68,7 @@ export function startTestServer({
     health: () => assessHealth({ stores: [], members: [] }),
     missingReplicas: () => [],
     lifecycle: noCluster,
+    mqtt: noCluster,
     others: () => others.map(channelTo),
     figures: () => [],
     steering: () => steering,

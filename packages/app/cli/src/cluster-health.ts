@@ -2,6 +2,7 @@
 import { toKvError } from '@base-kv/base/internal'
 import {
   assessHealth,
+  brokerProblems,
   type ClusterHealth,
   type ClusterDescription,
   type ClusterView,
@@ -11,6 +12,7 @@ import {
 } from '@base-kv/client/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
+import { bestInformedFirst, type BrokerList, listBrokers } from './mqtt-overview.ts'
 
 /** The time in which a node notices a hung disk or a slow link. A healthy node answers at once. */
 const PROBE_MS = 2_100
@@ -26,8 +28,15 @@ export const servicesOf = (flags: ClientFlags): Promise<readonly string[]> =>
 export const viewOf = (flags: ClientFlags, store: string): Promise<ClusterView> =>
   withClient({ ...flags, store }, async (client) => clusterView(await client.describe()))
 
-/** @returns the health of the cluster, and the view of the service that `flags` selects */
-export async function clusterHealth(flags: ClientFlags): Promise<{ health: ClusterHealth; view: ClusterView }> {
+interface HealthReport {
+  readonly health: ClusterHealth
+  /** Of the service that the flags select. */
+  readonly view: ClusterView
+  /** Null if no node provides it, as with older releases. */
+  readonly mqtt: BrokerList | null
+}
+
+export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
   const { selected, answering, context } = await firstAnswers(flags)
   const names =
     context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
@@ -46,23 +55,21 @@ export async function clusterHealth(flags: ClientFlags): Promise<{ health: Clust
     }
   }
   const name = flags.store ?? 'kv.store'
-  const [own, others] = await Promise.all([
+  const [own, others, mqtt] = await Promise.all([
     selected.nodes.length > 0 ? selected : describe(name),
     Promise.all(names.filter((other) => other !== name).map(describe)),
+    listBrokers(flags, answering).catch(() => null),
   ])
-  return { health: assessHealth(observeCluster([own, ...others], context)), view: clusterView(own) }
+  const observation = observeCluster([own, ...others], context)
+  const reported = [...(observation.reported ?? []), ...brokerProblems(mqtt?.brokers ?? [])]
+  return { health: assessHealth({ ...observation, reported }), view: clusterView(own), mqtt }
 }
 
 /** The selected service's description is empty if the endpoints answer but none of them hosts it. */
 async function firstAnswers(flags: ClientFlags) {
   try {
     const selected = await withClient(flags, (client) => client.describe(probing(flags)))
-    // Only nodes that answered, which excludes those of another cluster. One that is cut off knows the least.
-    const badLinks = ({ store }: ClusterDescription['nodes'][number]): number =>
-      (store?.disconnected?.length ?? 0) + (store?.slowLinks?.length ?? 0)
-    const answering = selected.nodes
-      .toSorted((a, b) => badLinks(a) - badLinks(b))
-      .flatMap(({ address, store }) => (store ? address : []))
+    const answering = bestInformedFirst(selected)
     return { selected, answering, context: await firstReport(flags, answering) }
   } catch (thrown) {
     // With dead endpoints among them, the code is Unreachable.

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { command, withExamples } from './command.ts'
+import { registerBrokerList } from './register-broker-list.ts'
 
 /** The flags of `mqtt start`, each with the setting that it overrides. */
 const START_FLAGS = [
@@ -59,9 +60,11 @@ export function mqttCommand(): Command {
   const hash = command('hash-password', 'Print the hash of a password from standard input, for a users file').action(
     async () => (await users()).printPasswordHash(),
   )
-  return withExamples(command('mqtt', 'Run an MQTT broker and manage its users'), 'mqtt start', addExample)
+  const mqtt = withExamples(command('mqtt', 'Run an MQTT broker and manage its users'), 'mqtt start', addExample)
     .addCommand(start)
     .addCommand(withExamples(add, addExample))
     .addCommand(withExamples(remove, 'mqtt remove-user alice --users users.yaml'))
     .addCommand(withExamples(hash, 'mqtt hash-password'))
+  registerBrokerList(mqtt)
+  return mqtt
 }

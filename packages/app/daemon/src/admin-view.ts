@@ -9,7 +9,7 @@ import {
   type WriteId,
 } from '@base-kv/client/internal'
 import type { History } from '@base-kv/history/internal'
-import type { AdminNode, CursorBases, KeyTraffic } from '@base-kv/http/internal'
+import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
 import { impairmentLimits } from '@base-kv/landscape/internal'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
@@ -37,6 +37,7 @@ export interface Serving extends MetricSources {
   readonly peers: NodePeers
   readonly membership: Membership
   readonly level: ClusterLevel
+  readonly mqtt: MqttOverview
 }
 
 export interface AdminViewOptions {
@@ -125,6 +126,10 @@ export class AdminView implements AdminNode {
       monitor,
       openClient: (storeName, endpoints) => this.#openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS }),
     })
+  }
+
+  mqtt(): MqttOverview {
+    return this.#serving.mqtt
   }
 
   async enableLevel(level: number): Promise<void> {

@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks'
 import type { MetricFamily } from '@base-kv/http/internal'
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'
 import type { KvRuntime } from '@base-kv/kv-store/internal'
-import type { LiveHub } from '@base-kv/live/internal'
+import type { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { Sweeper } from '@base-kv/serving/internal'
@@ -13,6 +13,7 @@ import type { Balancing } from './balancing.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import type { HealthMonitor } from './membership/health-monitor.ts'
 import { lastBackupMetric } from './last-backups.ts'
+import { brokerMetrics } from './metrics/broker-metrics.ts'
 import { metric, ofEach } from './metrics/builders.ts'
 import { certificateMetric, type Certificates } from './metrics/certificate-metrics.ts'
 import type { ErrorCounts } from './metrics/error-counts.ts'
@@ -28,6 +29,7 @@ export interface MetricSources {
   readonly overlay: Overlay
   readonly peers: Pick<NodePeers, 'frames'>
   readonly live: LiveHub
+  readonly brokers: BrokerMonitor
   readonly gateway: MeteredGateway
   readonly kv: Pick<KvRuntime, 'stats'>
   readonly clusterClock: Pick<ClusterClock, 'offsetMs'>
@@ -69,6 +71,7 @@ export const nodeMetrics = (sources: MetricSources): MetricFamily[] => [
   sources.balancing.moves.metric(),
   ...kvMetrics(sources.kv.stats()),
   ...componentMetrics(sources),
+  ...brokerMetrics(sources.brokers.list()),
 ]
 
 const componentMetrics = ({

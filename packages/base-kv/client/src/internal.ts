@@ -9,6 +9,7 @@ export { chosenRange, rangesMeetingAt, type RangeSelector } from './admin/chosen
 export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './admin/cluster-view.ts'
 export { clusterView, shortStore, showRef } from './admin/cluster-view.ts'
 export { assessHealth, assessReports, healthProblem } from './admin/health/assess-health.ts'
+export { brokerProblems } from './admin/health/broker-problems.ts'
 export {
   type ClusterHealth,
   type ClusterMember,

@@ -1,2 +1,4 @@
 /** services/live: best-effort publish/subscribe. Start with live-hub.ts. */
 export * from './live-hub.ts'
+export * from './broker-monitor.ts'
+export type { KnownBroker } from './broker-table.ts'

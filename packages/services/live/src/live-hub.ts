@@ -22,6 +22,7 @@ export const LIVE_FILTERS_MAX = 100_000
 const EVENT_BYTES = 256 * 1024
 
 type Message = v1.LiveMessage.$Properties
+type HeartbeatListener = (tenant: string, heartbeat: v1.BrokerHeartbeat.$Properties) => void
 
 export interface LiveHubOptions {
   /** Per subscriber. */
@@ -41,6 +42,7 @@ export class LiveHub {
   readonly #tenants = new Map<string, Tenant>()
   readonly #listeners = new Set<Listener>()
   #nodes = ''
+  #onHeartbeat: HeartbeatListener = () => {}
   // Messages dropped for subscribers that have disconnected.
   #droppedBefore = 0
 
@@ -61,6 +63,11 @@ export class LiveHub {
 
   get service(): ServiceTable {
     return { bidi: { '/basekv.v1.Live/Join': (call, stream) => this.#join(call, stream) } }
+  }
+
+  /** Sets the function that receives the heartbeats of MQTT brokers. */
+  onHeartbeat(listener: HeartbeatListener): void {
+    this.#onHeartbeat = listener
   }
 
   /** Call when membership may have changed. */
@@ -98,7 +105,9 @@ export class LiveHub {
     stream.onMessage = (bytes) => {
       if (!this.#listeners.has(listener)) return
       try {
-        this.#take(v1.LiveRequest.decode(bytes), listener, filters)
+        const request = v1.LiveRequest.decode(bytes)
+        if (request.heartbeat) this.#onHeartbeat(name, request.heartbeat)
+        this.#take(request, listener, filters)
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown
         leave()

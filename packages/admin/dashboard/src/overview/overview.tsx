@@ -3,6 +3,7 @@ import { usePoll } from '../api/hooks.ts'
 import { useCluster } from '../cluster.ts'
 import { Loaded } from '../components/basics.tsx'
 import type { Route } from '../route.ts'
+import { Brokers } from './brokers.tsx'
 import { Health, UnknownHealth } from './health.tsx'
 import { Nodes } from './nodes.tsx'
 import { Timeline } from './timeline.tsx'
@@ -24,6 +25,7 @@ export function Overview({ params }: Pick<Route, 'params'>) {
       )}
       <TrafficCharts />
       <Nodes health={health.data} />
+      <Brokers refreshOn={String(health.data?.problems.filter(({ code }) => code === 'BrokerDown').length)} />
       <Timeline kind={params.events ?? ''} />
     </>
   )

@@ -13,8 +13,10 @@ import {
 import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
+import { type MqttOverview, withTenants } from '../mqtt-overview.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
+import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
@@ -22,22 +24,33 @@ import { clusterHealth } from '../cluster-health.ts'
 
 /** Ranges that `status` lists on a terminal. */
 const STATUS_RANGES_MAX = 10
+const STATUS_BROKERS_MAX = 10
 
 const tabs = (rows: readonly (readonly Cell[])[]): string => rows.map((row) => row.join('\t') + '\n').join('')
 
 /** @returns exit code 69 if any service is unavailable */
 export async function status(flags: ClientFlags): Promise<number> {
   const format = parseFormat(flags.output)
-  const { health, view } = await clusterHealth(flags)
+  const { health, view, mqtt: list } = await clusterHealth(flags)
+  const mqtt = list && (await withTenants(list))
   const { summary, nodes: members, ...details } = health
   const healthy = health.status !== 'unavailable'
   await print(format, {
-    json: { healthy, health: summary, ...details, members, nodes: view.nodes, ranges: view.ranges.map(rangeJson) },
+    json: {
+      healthy,
+      health: summary,
+      ...details,
+      members,
+      nodes: view.nodes,
+      ranges: view.ranges.map(rangeJson),
+      mqtt,
+    },
     table: (screen) =>
       [
         showHealth(screen ? briefHealth(health, flags.store ?? 'kv.store') : health),
         nodesTable(view, screen),
         firstRangesTable(view, screen),
+        ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),
     raw: () => `${summary}\n`,
   })
@@ -59,6 +72,14 @@ function nodesTable(view: ClusterView, screen: Screen | null): string {
     ]),
     { screen, optional: ['PID', 'APPLIED', 'STORE'] },
   )
+}
+
+function mqttTables({ brokers, tenants }: MqttOverview, screen: Screen | null): string[] {
+  if (brokers.length === 0) return []
+  const shown = screen ? brokers.slice(0, STATUS_BROKERS_MAX) : brokers
+  const more =
+    shown.length < brokers.length ? `and ${brokers.length - shown.length} more; see \`base-kv mqtt list\`\n` : ''
+  return [brokersTable(shown, screen) + more, ...(tenants.length > 0 ? [tenantsTable(tenants)] : [])]
 }
 
 export async function rangeList(flags: ClientFlags): Promise<void> {

@@ -2,6 +2,7 @@
 import type { Clock } from '@base-kv/base/internal'
 import {
   assessReports,
+  brokerProblems,
   type ClusterHealth,
   type ClusterObservation,
   type HealthProblem,
@@ -12,6 +13,7 @@ import {
 } from '@base-kv/client/internal'
 import { ReportGrace } from '@base-kv/history/internal'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
+import type { BrokerMonitor } from '@base-kv/live/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
 import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server/internal'
@@ -38,6 +40,7 @@ interface HealthMonitorDeps {
   readonly peers: NodePeers
   readonly roster: Roster
   readonly balancers: BalancerControl
+  readonly brokers: Pick<BrokerMonitor, 'list'>
   readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
@@ -77,6 +80,7 @@ export class HealthMonitor {
       reported: [
         ...roster.reportedProblems(),
         ...outdatedNodes(stores),
+        ...brokerProblems(this.#deps.brokers.list()),
         ...[...services].flatMap((service) => this.#conflicts(service)),
       ],
     }

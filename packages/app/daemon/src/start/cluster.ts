@@ -1,8 +1,10 @@
 /** Connects the open stores to routing, gossip and membership. Nothing listens or dials yet. */
 import { join } from 'node:path'
-import { LiveHub } from '@base-kv/live/internal'
+import { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import { type DescribedStore, Overlay, type OverlayOptions } from '@base-kv/overlay/internal'
-import { defaultGatewayOptions, describeStores } from '@base-kv/server/internal'
+import type { RpcChannel } from '@base-kv/rpc/internal'
+import { defaultGatewayOptions, describeStores, type NodePeers } from '@base-kv/server/internal'
+import { countTenant } from '@base-kv/serving/internal'
 import { type Balancing, withPlacementVersion } from '../balancing.ts'
 import { ClusterLevel } from '../cluster-level.ts'
 import { LandscapeDirectory } from '../landscape-directory.ts'
@@ -10,6 +12,7 @@ import { LocalLifecycle } from '../membership/local-lifecycle.ts'
 import { Membership } from '../membership/membership.ts'
 import { RecoveryRecords } from '../membership/recovery-records.ts'
 import { MeteredGateway } from '../metrics/metered-gateway.ts'
+import { MqttView } from '../mqtt-view.ts'
 import { realClock, realRandom, realTimers } from '../real-deps.ts'
 import { VERSION } from '../version.ts'
 import type { NodeContext } from './context.ts'
@@ -26,6 +29,8 @@ export interface Cluster extends ClusterHooks {
   readonly gateway: MeteredGateway
   readonly about: NodeFacts
   readonly live: LiveHub
+  readonly brokers: BrokerMonitor
+  readonly mqtt: MqttView
   readonly overlay: Overlay
   readonly membership: Membership
   readonly level: ClusterLevel
@@ -54,6 +59,14 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
   }
   const describe = (): DescribedStore[] => clusterClock.withOffset(describeStores(about, { stores, storages }))
   const live = new LiveHub({ filtersMax: config.limits.liveFiltersMax }, { log, nodes: () => liveNodes(overlay) })
+  const brokers = new BrokerMonitor({ clock: realClock, timers: realTimers, log, peers: () => peerChannels(peers) })
+  live.onHeartbeat((tenant, heartbeat) => brokers.receive(tenant, heartbeat))
+  stopSteps.add('MQTT broker monitor', () => brokers.stop())
+  const mqtt = new MqttView({
+    monitor: brokers,
+    clock: realClock,
+    count: (tenant) => countTenant(tenant, { gateway, clock: clusterClock }),
+  })
   // Gossip and the peer handshake join one cluster: the one that either of them meets first.
   const shareEpoch = (): void => {
     const epoch = identity.epochOf(IDENTITY_STORE) ?? overlay.epoch ?? overlay.epochOf(IDENTITY_STORE)
@@ -109,6 +122,8 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
     gateway,
     about,
     live,
+    brokers,
+    mqtt,
     overlay,
     membership,
     level,
@@ -161,3 +176,12 @@ function overlayOptions(node: NodeContext, local: Local, bootstrap: ClusterLevel
 
 const liveNodes = (overlay: Overlay): string[] =>
   overlay.members().flatMap(({ address, state }) => (state === 'alive' || state === 'suspect' ? address : []))
+
+/** By host, for the connected nodes. */
+const peerChannels = (peers: NodePeers): Map<string, RpcChannel> =>
+  new Map(
+    peers.known().flatMap(({ host, store }) => {
+      const channel = peers.channelOf(store)
+      return channel ? [[host, channel] as const] : []
+    }),
+  )

@@ -51,7 +51,7 @@ export async function joinCluster(
 export function startBackgroundWork(
   { config, log, balancers, stopSteps }: NodeContext,
   { stores, storages, peers, clusterClock, cpu, startedEmpty }: Local,
-  { gateway, overlay, membership, describe }: Cluster,
+  { gateway, overlay, membership, brokers, describe }: Cluster,
 ): Pick<Serving, 'sweepers' | 'balancing' | 'monitor'> {
   const sweepers = new Map<string, Sweeper>()
   for (const [name, store] of stores) {
@@ -64,7 +64,7 @@ export function startBackgroundWork(
   stopSteps.add('balancers', () => balancing.stop())
   const monitor = new HealthMonitor(
     { node: config.node.name, startedEmpty },
-    { overlay, peers, roster: membership.roster, balancers: balancing.control, clock: realClock, describe },
+    { overlay, peers, roster: membership.roster, balancers: balancing.control, brokers, clock: realClock, describe },
   )
   return { sweepers, balancing, monitor }
 }

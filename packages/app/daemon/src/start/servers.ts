@@ -37,7 +37,7 @@ export async function listenHttp(node: NodeContext): Promise<AdminServer> {
 export function createServices(
   { config, log, address, stopSteps }: NodeContext,
   { stores, storages, peers, clusterClock, kv }: Local,
-  { about, directory, gateway, live, overlay, membership, level, recoveryRecords }: Cluster,
+  { about, directory, gateway, live, brokers, overlay, membership, level, recoveryRecords }: Cluster,
   { admin, balancing }: { readonly admin: AdminServer; balancing(): Balancing | null },
 ): ServiceTable[] {
   const backups = new BackupService({
@@ -54,6 +54,7 @@ export function createServices(
   serveCursorBases(gateway)
   return [
     live.service,
+    brokers.service,
     ...Object.values(hostedServices).map(({ calls }) => calls(gateway, clusterClock, kv)),
     storeService(about, {
       stores,

@@ -48,6 +48,8 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   ClockSkew: 'synchronize the clock of its machine with NTP',
+  BrokerDown:
+    'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',

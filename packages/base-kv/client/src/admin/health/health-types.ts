@@ -15,6 +15,7 @@ export const healthSeverities = {
   ReplicaCorrupt: 'warning',
   UnderReplicated: 'warning',
   ClockSkew: 'warning',
+  BrokerDown: 'warning',
   BootstrapsAlone: 'info',
   SharedMachine: 'info',
   BalancerConflict: 'info',

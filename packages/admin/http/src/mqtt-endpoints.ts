@@ -1,0 +1,79 @@
+/** The MQTT brokers of the cluster, and what their tenants store. */
+import { KvError } from '@base-kv/base/internal'
+import { endpoint } from './endpoint.ts'
+import { HttpError } from './problem.ts'
+import { flag, integer, listOf, named, record, text, word } from './schema.ts'
+
+const DEFAULT_TENANT = 'mqtt'
+
+const broker = named(
+  'MqttBroker',
+  record({
+    id: text('Broker ID, unique in the tenant'),
+    tenant: text('Tenant'),
+    state: word<'up' | 'down' | 'stopped'>('up, down, or stopped for an hour after a graceful shutdown'),
+    version: text('Release of the broker'),
+    listeners: listOf(text('Listen address, such as tcp://127.0.0.1:1883')),
+    clients: integer('Connected clients, as of the last heartbeat'),
+    startedMs: integer("Unix time at which the broker started, on the broker's clock"),
+    heartbeatAgeMs: integer('Time since a node received the last heartbeat'),
+  }),
+)
+
+const count = named(
+  'BoundedCount',
+  record({
+    count: integer('The number counted'),
+    isComplete: flag('False if counting ended at a limit or an unavailable range, so that there may be more'),
+  }),
+)
+
+const tenantCounts = named('MqttTenant', record({ tenant: text('Tenant'), sessions: count, retainedTopics: count }))
+
+export const mqttEndpoints = [
+  endpoint({
+    method: 'GET',
+    path: '/mqtt/brokers',
+    operationId: 'listMqttBrokers',
+    about: 'List the MQTT brokers, sorted by tenant and ID.',
+    answers: listOf(broker),
+    handle: (node) => node.mqtt().brokers(),
+  }),
+
+  endpoint({
+    method: 'DELETE',
+    path: '/mqtt/brokers',
+    operationId: 'forgetMqttBroker',
+    about: 'Remove a down or stopped MQTT broker from the list, until it runs again. Returns 409 if it is up.',
+    needs: ['broker'],
+    takes: ['tenant'],
+    answers: broker,
+    async handle(node, { broker: id, tenant = DEFAULT_TENANT }) {
+      const namesakes = node
+        .mqtt()
+        .brokers()
+        .filter((one) => one.id === id)
+      const found = namesakes.find((one) => one.tenant === tenant)
+      if (!found) {
+        const hint = namesakes[0] ? `its tenant is ${namesakes[0].tenant}` : 'see `base-kv mqtt list`'
+        throw new KvError('NotFound', `tenant ${tenant} has no MQTT broker ${id}`, { hint })
+      }
+      if (found.state === 'up') {
+        throw new HttpError(409, 'BadRequest', `MQTT broker ${id} is up`, {
+          hint: 'stop it first; a broker that has just failed is listed as down within 15 seconds',
+        })
+      }
+      await node.mqtt().forget(tenant, id)
+      return found
+    },
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: '/mqtt/tenants',
+    operationId: 'listMqttTenants',
+    about: 'Count the persistent sessions and retained topics of the first eight tenants with a listed broker.',
+    answers: listOf(tenantCounts),
+    handle: (node) => node.mqtt().tenants(),
+  }),
+]
