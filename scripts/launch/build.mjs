@@ -56,6 +56,7 @@ function sourcesStamp() {
     'scripts/package/assemble.mjs',
     'scripts/package/bundling.mjs',
     'scripts/package/dashboard.mjs',
+    'scripts/package/declarations.mjs',
     'scripts/package/key-commands.mjs',
     'scripts/package/stale-output.mjs',
   ])

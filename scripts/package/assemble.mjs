@@ -3,7 +3,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../launch/root.mjs'
+import { reachableDeclarations } from './declarations.mjs'
 import { bundleKeyCommands } from './key-commands.mjs'
+import { ignoreUnlinkedSources } from './linked-sources.mjs'
 import { commonJsFolders, commonJsLibraries, folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 const dist = join(root, 'dist')
@@ -17,6 +19,8 @@ const EXAMPLES = {
 }
 /** @type {Set<string>} Absolute paths of the files that belong in dist/. */
 const written = new Set()
+/** @type {Map<string, string>} Every compiled declaration file, by its path in dist/. */
+const declarations = new Map()
 
 /**
  * Copies the compiled workspaces into dist/ and makes the imports between them relative, so that the root package needs no
@@ -28,6 +32,10 @@ export async function assemble() {
   for (const folder of shipped) {
     for (const entry of ['package.json', 'dist', ...(workspaces[folder]?.files ?? [])]) copy(join(folder, entry))
   }
+  writeDeclarations(Object.keys(libraries), dist)
+  // TypeScript takes the module format of a declaration from the nearest package.json, so CommonJS needs its own copy.
+  writeDeclarations(commonJsLibraries, join(dist, 'cjs'))
+  write(join(root, 'packages/.npmignore'), ignoreUnlinkedSources())
   write(join(dist, 'cjs/package.json'), '{ "type": "commonjs" }\n')
   const entries = commonJsLibraries.map((name) => [
     name,
@@ -47,6 +55,15 @@ export async function assemble() {
     // A hidden file may be the temporary file of a concurrent build.
     if (!written.has(path) && !/(?:^|\/)\./.test(name) && statSync(path).isFile()) rmSync(path)
   }
+}
+
+/**
+ * @param {string[]} names of libraries
+ * @param {string} folder receives the declarations that these libraries need
+ */
+function writeDeclarations(names, folder) {
+  const entries = names.map((name) => join(folderOf(libraries[name] ?? name), 'dist/index.d.ts'))
+  for (const [path, text] of reachableDeclarations(entries, declarations)) write(join(folder, path), text)
 }
 
 /** @param {import('esbuild').BuildOptions} options */
@@ -86,10 +103,8 @@ function copy(path) {
     write(join(dist, path), JSON.stringify({ ...JSON.parse(bytes.toString()), sideEffects: false }, null, 2))
     return
   }
-  const contents = /\.(?:m?js|d\.ts)$/.test(path) ? relink(path, bytes.toString()) : bytes
-  write(join(dist, path), contents)
-  // TypeScript takes the module format of a declaration from the nearest package.json, so CommonJS needs its own copy.
-  if (isLibrary && path.endsWith('.d.ts')) write(join(dist, 'cjs', path), contents)
+  if (path.endsWith('.d.ts')) declarations.set(path, relink(path, bytes.toString()))
+  else write(join(dist, path), /\.m?js$/.test(path) ? relink(path, bytes.toString()) : bytes)
 }
 
 /**
