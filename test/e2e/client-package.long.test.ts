@@ -86,6 +86,12 @@ test.each(RESOLUTIONS)('TypeScript finds the types with $resolution resolution',
   expect(await compileErrors(typed, resolution, source)).toBe('')
 })
 
+test('its pages do not recommend npx, which would fetch an unrelated package', () => {
+  const pages = globSync(`${installed}/**/*.md`)
+  expect(pages).toContain(join(installed, 'README.md'))
+  expect(pages.filter((page) => readFileSync(page, 'utf8').includes('npx'))).toEqual([])
+})
+
 test('every link and anchor in its pages resolves inside the package', () => {
   expect(readFileSync(join(installed, 'README.md'), 'utf8')).toContain('](docs/errors.md)')
   expect(deadLinks(installed)).toEqual([])
