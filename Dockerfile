@@ -9,13 +9,13 @@ RUN find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc
 
 FROM base AS dependencies
 COPY --from=manifests /base-kv .
-RUN npm ci --loglevel=error --ignore-scripts --omit=dev --workspaces=false
+RUN npm ci --ignore-scripts --omit=dev --workspaces=false
 
 FROM base AS build
 COPY --from=manifests /base-kv .
-RUN npm ci --loglevel=error --ignore-scripts
+RUN npm ci --ignore-scripts
 COPY . .
-RUN npm pack --loglevel=error && tar -xzf base-kv-*.tgz
+RUN npm pack && tar -xzf base-kv-*.tgz
 
 FROM base
 COPY --from=dependencies /base-kv/node_modules node_modules

@@ -40,19 +40,16 @@ function installedByHand() {
 }
 
 async function install() {
-  say('installing the packages that package-lock.json names (once; about half a minute) …')
-  const begun = Date.now()
-  const seconds = () => Math.round((Date.now() - begun) / 1000)
-  const ticker = setInterval(() => say(`… still installing, ${seconds()} s`), 10_000)
-  const code = await run(['ci', '--loglevel=error', '--no-fund', '--no-audit', '--include=dev', '--include=optional'])
-  clearInterval(ticker)
+  say('downloading Node.js 24, build tools and libraries into node_modules (once; about 140 MB of packages) …')
+  // Every native module comes prebuilt, so no install script is needed. The log level overrides an inherited `--silent`.
+  const flags = ['--ignore-scripts', '--loglevel=error', '--no-fund', '--no-audit']
+  const code = await run(['ci', ...flags, '--include=dev', '--include=optional'])
   if (code !== 0) {
     throw new LaunchError(
       `\`npm ci\` failed with exit code ${code}`,
       'see what npm says above; it needs a package registry (or a filled npm cache) once',
     )
   }
-  say(`installed in ${seconds()} s`)
 }
 
 /** Runs npm, preferably the one that started us; all it says goes to stderr, so that our stdout stays the command's. */

@@ -1,12 +1,13 @@
 // @ts-check
-// npm's `prepare` script: builds what the package contains, for `npm pack` and for an install from a git URL.
+// Builds what the package contains: as `prepack` for `npm pack`, and as `postprepare` for the `npm install` that npm runs in
+// the clone of a git URL. It is not `prepare`, because npm warns about that script when it installs the tarball.
 import { spawnSync } from 'node:child_process'
 import { ensureInstalled } from '../launch/install.mjs'
 import { refuseWindows } from '../launch/platform.mjs'
 import { root } from '../launch/root.mjs'
 
-// npm also runs `prepare` for the launcher's `npm ci` and for each `npx base-kv` in a clone. The launcher builds for those.
-if (!['ci', 'exec'].includes(process.env.npm_command ?? '')) {
+// `npm ci` only installs. The launcher builds what a later command needs.
+if (process.env.npm_command !== 'ci') {
   refuseWindows()
   await ensureInstalled()
   // Standard output belongs to npm, which prints the tarball's name there.

@@ -32,6 +32,15 @@ export class UserProject implements Disposable {
     })
   }
 
+  /** Runs a shell command. @returns its exit code and the non-empty lines of both output streams, in order */
+  transcript(command: string, cwd = this.path): Promise<{ code: number | null; lines: string[] }> {
+    return new Promise((resolve) => {
+      const child = execFile('sh', ['-c', `${command} 2>&1`], { cwd, env: this.#env() }, (_error, stdout) =>
+        resolve({ code: child.exitCode, lines: stdout.split('\n').filter(Boolean) }),
+      )
+    })
+  }
+
   /** Runs a command in the background, until the result is disposed of. */
   start(command: string, args: readonly string[]): AsyncDisposable {
     const child = spawn(command, args, { cwd: this.path, env: this.#env(), stdio: ['ignore', 'ignore', 'inherit'] })
