@@ -1,81 +1,92 @@
-// Generates docs/cli.md from the CLI's help. With --check, fails if the page is out of date.
+// Generates docs/cli.md from the CLI's command tree. With --check, fails if the page is out of date.
 // Run with --conditions=source.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { Command, type Option } from 'commander'
 import { addClientOptions } from '../packages/app/cli/src/client-options.ts'
+import { pathOf } from '../packages/app/cli/src/help.ts'
 import { program } from '../packages/app/cli/src/program.ts'
 
 const root = program({ exitCode: 0 })
 const help = root.createHelp()
 
-const cell = (text: string): string => text.replaceAll('|', '\\|')
-const row = (term: string, description: string): string =>
-  `| \`${cell(term)}\` | ${cell(description).replaceAll('<', '&lt;')} |`
-const optionRow = (option: Option): string =>
-  row(option.flags, help.optionDescription(option) + (option.mandatory ? ' (required)' : ''))
-const table = (heading: string, rows: readonly string[]): string =>
-  rows.length === 0 ? '' : [`| ${heading} | Description |`, '|---|---|', ...rows].join('\n')
+const row = (...cells: string[]): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
+const table = (headings: readonly string[], rows: readonly string[]): string =>
+  [row(...headings), `|${'---|'.repeat(headings.length)}`, ...rows].join('\n')
 
 const optionsOf = (command: Command): Option[] => command.options.filter((option) => !option.hidden)
-const clientRows = optionsOf(addClientOptions(new Command())).map(optionRow)
-
-const nameOf = (command: Command): string =>
-  command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name()
+const clientOptions = optionsOf(addClientOptions(new Command()))
 const leavesOf = (command: Command): Command[] =>
-  command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf)
+  command.commands.length === 0
+    ? [command]
+    : help
+        .visibleCommands(command)
+        .filter((child) => child.parent)
+        .flatMap(leavesOf)
 
-/** Commander exposes text added with `addHelpText` only by printing it. */
-function textAfterHelp(command: Command): string {
-  let printed = ''
-  command.configureOutput({ writeOut: (text) => void (printed += text), getOutHasColors: () => false })
-  command.outputHelp()
-  return printed.slice(command.helpInformation().length).trim()
+/** The help's heading for a command: that of the root, unless the root lists the command itself elsewhere. */
+function headingOf(command: Command): string {
+  const isOfRoot = root.commands.some((child) => child.helpGroup() === command.helpGroup())
+  return isOfRoot ? command.helpGroup().replace(/:$/, '') : headingOf(command.parent ?? root)
 }
 
-function section(command: Command): string {
+function commandRow(command: Command): string {
   const options = optionsOf(command)
-  const isClient = options.some((option) => option.long === '--endpoints')
-  const rows = [
-    ...help.visibleArguments(command).map((argument) => row(argument.name(), help.argumentDescription(argument))),
-    ...options.map(optionRow).filter((line) => !isClient || !clientRows.includes(line)),
+  const isClient = options.some((option) => option.helpGroupHeading !== undefined)
+  const own = options.filter((option) => option.helpGroupHeading === undefined)
+  const synopsis = [
+    pathOf(command),
+    ...command.registeredArguments.map((argument) => {
+      const name = argument.name().toUpperCase() + (argument.variadic ? '…' : '')
+      return argument.required ? name : `[${name}]`
+    }),
+    ...own
+      .filter(({ mandatory }) => mandatory)
+      .map((option) => option.flags.replace(/<(.*)>/, (_, name: string) => name.toUpperCase())),
   ]
-  const exception = options.some((option) => option.long === '--store') ? '' : ' except `--store`'
-  return [
-    `## ${nameOf(command)}`,
-    `${command.description()}.${isClient ? ` Accepts the [client options](#client-options)${exception}.` : ''}`,
-    `\`\`\`text\n${help.commandUsage(command)}\n\n${textAfterHelp(command)}\n\`\`\``,
-    table('Argument or option', rows),
-  ]
-    .filter(Boolean)
-    .join('\n\n')
+  const optional = own.filter(({ mandatory }) => !mandatory).map(({ long }) => `\`${long}\``)
+  return row(`\`${synopsis.join(' ')}\`${isClient ? ' †' : ''}`, command.description(), optional.join(' '))
 }
 
-const link = (command: Command, text: string): string => `[\`${text}\`](#${nameOf(command).replaceAll(' ', '-')})`
-const index = root.commands.map((command) => {
-  const name = command.name()
-  if (command.commands.length === 0) return `| ${link(command, name)} | ${cell(command.description())} |`
-  const links = leavesOf(command).map((leaf) => link(leaf, nameOf(leaf).slice(name.length + 1)))
-  return `| \`${name}\` | ${cell(command.description())}: ${links.join(', ')} |`
+const sections = [...new Set(root.commands.map(headingOf))].map((heading) => {
+  const commands = leavesOf(root).filter((command) => headingOf(command) === heading)
+  return `### ${heading}\n\n${table(['Command', 'Purpose', 'Options'], commands.map(commandRow))}`
 })
+
 const page = `# CLI reference
 
 <!-- Generated by scripts/cli-docs.ts from packages/app/cli/src/program*.ts. Do not edit. -->
 
-In a checkout, run \`npx base-kv\`. Every command has \`--help\`. [Errors](errors.md) lists the error codes.
+This page lists the commands and the rules that they share. \`base-kv COMMAND --help\` explains each option, with its default
+and examples. In a checkout, run \`npx base-kv\`.
 
-\`\`\`text
-${textAfterHelp(root)}
-\`\`\`
+## Commands
 
-${table('Command', index)}
+Commands marked † connect to a cluster and take the [client options](#client-options).
+
+${sections.join('\n\n')}
 
 ## Client options
 
-${table('Option', clientRows)}
+${table(
+  ['Option', 'Description'],
+  clientOptions.map((option) => row(`\`${option.flags}\``, help.optionDescription(option))),
+)}
 
+Commands that wait for data to move have a longer default timeout, and those that cover all services have no \`--service\`.
 These options may also precede the command, so an alias can hold them: \`alias kv='base-kv --endpoints db1,db2,db3'\`. A command
 that does not take an option refuses it. Times and sizes use the [value formats](configuration.md#value-formats) of the
 configuration file, except that a plain number in a time flag means seconds.
+
+## Input
+
+Keys and values are UTF-8 text. One that starts with \`hex:\` or \`base64:\` is decoded to bytes, in arguments and in the JSON of
+\`txn\` and \`import\`. \`--literal\` turns decoding off for the whole command, so use it for text that you do not control.
+A value that \`put\` reads from a file or standard input is never decoded.
+
+\`\`\`sh
+base-kv put raw hex:00ff                        # two bytes
+base-kv put APP_KEY base64:c2VjcmV0 --literal   # the 15 characters as typed
+\`\`\`
 
 ## Output
 
@@ -86,17 +97,63 @@ configuration file, except that a plain number in a time flag means seconds.
 | \`json\`, \`yaml\` | All fields |
 | \`raw\` | Unformatted lines; in a pipe, keys and values are the exact bytes |
 
-\`get\`, \`increment\`, \`scan --count\` and \`retain get\` default to \`raw\`. \`BASE_KV_OUTPUT\` acts like \`-o\` on every command
-except \`export\` and \`get --out\`.
+\`get\`, \`increment\`, \`scan --count\` and \`mqtt retained get\` default to \`raw\`. \`BASE_KV_OUTPUT\` acts like \`-o\` on every
+command except \`export\` and \`get --out\`.
 
 Keys and values are shown as text if they are UTF-8 with no control characters other than tabs and line breaks, which are escaped.
-Other data, and text that starts with \`hex:\` or \`base64:\`, is shown with a \`hex:\` prefix. On a terminal, \`raw\` escapes
-control characters other than newlines and tabs.
+Other data, and text that starts with \`hex:\` or \`base64:\`, is shown with a \`hex:\` prefix, also with \`--literal\`. On a
+terminal, \`raw\` escapes control characters other than newlines and tabs.
+
+## Exit codes
+
+| Code | Meaning | Code | Meaning |
+|---|---|---|---|
+| 0 | Success | 74 | Storage failure |
+| 1 | Failure | 75 | Outcome unknown: the write may have been applied |
+| 2 | Usage error | 78 | Bad configuration |
+| 3 | Not found or not matched | 130 | Interrupted |
+| 69 | Cluster or quorum unreachable | | |
+
+[Errors](errors.md) gives the exit code of each error.
+
+## Notes on commands
+
+### get
 
 \`get KEY\` starts fastest with no option but \`--endpoints\`, and without TLS or a token. For many keys, use one \`scan\`, \`txn\`
 or \`import\`.
 
-${leavesOf(root).map(section).join('\n\n')}
+### import
+
+The input is JSON Lines, as from \`export\`, or one JSON array, as from \`scan -o json\`. Each object has \`key\`, \`value\` and
+optionally \`ttlMs\`. A file is checked in full before the first write; standard input is written as it is read. Do not use
+\`--literal\` on the output of \`export\` or \`scan\`, which encodes binary data.
+
+### load
+
+\`load\` writes under \`--prefix\`, and refuses a prefix that holds other keys. \`load --clean\` deletes what earlier runs have left.
+
+### range transfer
+
+A transfer to the current leader fails with exit code 2 and changes nothing. To keep a leader where it is, use
+\`balancer pin --kind leader\`.
+
+### range compact
+
+Without \`--range\` or \`--key\` it compacts every range of the service, and without \`--node\` on every node. It exits with 1 if
+any node fails.
+
+## Former names
+
+These still work, but help and completion omit them.
+
+| Former | Current |
+|---|---|
+| \`restore\` | \`backup restore\` |
+| \`inbox\`, \`sub\`, \`retain\` | \`mqtt session\`, \`mqtt subscription\`, \`mqtt retained\` |
+| \`--store SERVICE\` | \`--service SERVICE\` |
+| \`range recover --store NODE\` | \`range recover --node NODE\` |
+| \`mqtt start --cert\`, \`--key\` | \`mqtt start --listener-cert\`, \`--listener-key\` |
 `
 
 const path = new URL('../docs/cli.md', import.meta.url)

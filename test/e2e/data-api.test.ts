@@ -242,7 +242,7 @@ describe('CLI', () => {
     ['{"key":"import/b"}', /line 2: "value" is missing/],
     ['{"key":"import/b","value":5}', /line 2: "value" is not a string.*put it in quotes/],
     ['{"key":"import/b","value":"","lease":{"key":"a","revision":1}}', /line 2: a lease cannot be imported/],
-    ['[', /JSON array.*base-kv export/],
+    ['[]', /line 2: not a JSON object/],
   ])('import writes nothing from a file with an invalid second line (%#)', async (line, reason) => {
     const path = join(cluster.folder, 'invalid.jsonl')
     await writeFile(path, `{"key":"import/a","value":""}\n${line}\n{"key":"import/c","value":""}`)

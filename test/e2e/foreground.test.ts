@@ -26,7 +26,7 @@ async function startThrough(cluster: TestCluster, program: string, args: string[
   let printed = ''
   child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text))
   await until('it is ready', () => printed.includes('Events:'))
-  return { child, ended }
+  return { child, ended, printed }
 }
 
 const running = (cluster: TestCluster) => cluster.nodes().flatMap(({ name, pid }) => (runs(pid) ? name : []))
@@ -37,7 +37,7 @@ describe('cluster up in the foreground', () => {
     await using cluster = await TestCluster.reserve()
     const cli = await startForeground(cluster)
     expect(cli.stdout).toMatch(/n1 .*\nn2 .*\nn3 .*\n/)
-    expect(cli.stdout.match(/^ {2}npx base-kv .*$/gm)).toHaveLength(3)
+    expect(cli.stdout.match(/^ {2}base-kv .*$/gm)).toHaveLength(3)
     await until('it tells who leads', () => /n\d is the leader/.test(cli.stdout))
 
     await cluster.ok(['cluster', 'kill', 'n2'])
@@ -81,7 +81,8 @@ describe('cluster up in the foreground', () => {
     ['npx', 'base-kv', 'cluster', 'up'],
   ])('through %s: a SIGINT that reaches only that process stops everything', async (program, ...args) => {
     await using cluster = await TestCluster.reserve({ nodes: 1 })
-    const { child, ended } = await startThrough(cluster, program, args)
+    const { child, ended, printed } = await startThrough(cluster, program, args)
+    expect(printed).toContain('  npx base-kv put greeting')
     child.kill('SIGINT')
     await allExit(cluster)
     expect(await ended).toEqual([130, null])

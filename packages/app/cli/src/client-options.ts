@@ -1,7 +1,8 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
 import type { Client, ClientOptions } from '@base-kv/client/internal'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
+import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
 
@@ -9,6 +10,7 @@ const DEFAULT_ENDPOINTS = '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703'
 
 export interface ClientFlags extends CredentialFlags {
   readonly endpoints?: string
+  /** The service. */
   readonly store?: string
   readonly timeout?: string
   readonly output?: string
@@ -27,17 +29,23 @@ export function addClientOptions(
   command: Command,
   { withStore = true, timeout = DEFAULT_TIMEOUT }: { readonly withStore?: boolean; readonly timeout?: string } = {},
 ): Command {
+  const own = command.options.length
   addOutputOption(command).option(
     '--endpoints <list>',
     `comma-separated host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
   )
-  if (withStore) command.option('--store <name>', 'service name', 'kv.store')
-  return command
+  if (withStore) {
+    const service = new Option('--service <name>', 'service name').default('kv.store')
+    addRenamedOption(command, service, '--store <name>', 'store')
+  }
+  command
     .option('--timeout <time>', 'timeout, such as 5s, 500ms or 1m30s; a plain number means seconds', timeout)
     .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
+  for (const option of command.options.slice(own)) option.helpGroup('Client options:')
+  return command
 }
 
 /** From 1 ms to one day; a plain number means seconds. @throws KvError BadRequest */

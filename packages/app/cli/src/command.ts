@@ -1,6 +1,11 @@
 /** Helpers for defining commands. */
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import { KvError, parseNumber } from '@base-kv/base/internal'
+import { fitExamples } from './help.ts'
+
+/** The headings of the root's help that `cluster` shares. */
+export const PLAYGROUND = 'Local playground:'
+export const OPERATIONS = 'Operate any cluster:'
 
 /** Where an action leaves its exit code when it is not 0. */
 export interface ExitSlot {
@@ -16,8 +21,23 @@ export const subcommand = (parent: Command, word: string): Command | undefined =
 
 /** Appends examples to a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
-  return target.addHelpText('after', `\nExamples:\n${lines.map((line) => `  $ base-kv ${line}`).join('\n')}`)
+  return target.addHelpText('after', (context) => `\nExamples:\n${fitExamples(lines, context)}`)
 }
+
+/**
+ * Adds an option that an earlier release called `formerFlags`. That name still works, but help and completion omit it.
+ * @param attribute the member of the parsed flags that both names set
+ */
+export function addRenamedOption(target: Command, option: Option, formerFlags: string, attribute: string): Command {
+  const former = new Option(formerFlags).hideHelp()
+  if (option.parseArg) former.argParser(option.parseArg)
+  for (const one of [option, former]) target.addOption(Object.assign(one, { attributeName: () => attribute }))
+  return target
+}
+
+/** For every command that decodes the prefixes `hex:` and `base64:`. */
+export const withLiteral = (target: Command, what = 'keys and values'): Command =>
+  target.option('--literal', `take ${what} as text, even after hex: or base64:`)
 
 /** @throws KvError BadRequest */
 export function whole(text: string, flag: string, least: number, most: number): number {

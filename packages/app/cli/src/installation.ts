@@ -5,6 +5,3 @@ import { fileURLToPath } from 'node:url'
 export const cloneRoot: string | null = existsSync(new URL('../src/main.ts', import.meta.url))
   ? fileURLToPath(new URL('../../../../', import.meta.url))
   : null
-
-/** What the user types to run this program. A global installation needs no `npx`. */
-export const programName: string = cloneRoot !== null || process.env.npm_command === 'exec' ? 'npx base-kv' : 'base-kv'

@@ -1,10 +1,16 @@
 /** The entry point of the `base-kv` process. */
+import { KvError } from '@base-kv/base/internal'
+import { printError } from './output/print-error.ts'
 import { runCli } from './run-cli.ts'
 
 // A reader that has seen enough (`base-kv scan | head`) is no error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(0)
-  throw error
+  const isFull = error.code === 'ENOSPC' || error.code === 'EDQUOT'
+  const failure = new KvError(isFull ? 'NoSpace' : 'InternalError', `cannot write to standard output (${error.code})`, {
+    hint: `the output is incomplete; ${isFull ? 'free disk space, or redirect' : 'redirect'} it elsewhere`,
+  })
+  process.exit(printError(failure))
 })
 
 async function main(): Promise<void> {

@@ -1,14 +1,17 @@
 import type { Command } from 'commander'
 import { addOutputOption } from './client-options.ts'
-import { command, type ExitSlot, withExamples, whole } from './command.ts'
-import { addLifecycleCommands } from './program-lifecycle.ts'
+import { command, type ExitSlot, OPERATIONS, PLAYGROUND, withExamples, whole } from './command.ts'
 import { upgradeCommand } from './program-upgrade.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
 const NODE = 'node name (n1, n2, …), broker name (b1, b2, …) or "leader"'
 
-export function addClusterCommands(root: Command, slot: ExitSlot): void {
-  const cluster = command('cluster', 'Run a local development cluster, or upgrade or recover any cluster')
+/** @returns the group, whose further commands are listed as operations */
+export function addClusterCommands(root: Command, slot: ExitSlot): Command {
+  const cluster = command(
+    'cluster',
+    'Start, break and stop a cluster on this machine; upgrade and recover are for any cluster',
+  ).commandsGroup(PLAYGROUND)
   withExamples(
     cluster,
     'cluster up --detach',
@@ -137,34 +140,8 @@ export function addClusterCommands(root: Command, slot: ExitSlot): void {
     logs,
     add,
     remove,
-    upgradeCommand(slot),
   ]) {
     cluster.addCommand(one)
   }
-
-  const node = command('node', 'Run, drain or remove a node')
-  const start = command('start', 'Run one node in the foreground; SIGTERM drains it')
-    .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
-    .action(async (flags) => {
-      const { startNodeCommand } = await import('./commands/node-start.ts')
-      await startNodeCommand(flags.config)
-    })
-  withExamples(start, 'node start --config n1.yaml')
-  const check = command('check', 'Validate a configuration without starting a node; exit code 78 if invalid')
-    .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
-    .option('--strict', 'treat warnings as errors')
-    .action(async (flags) => (await import('./commands/node-check.ts')).checkNodeCommand(flags))
-  withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')
-  const salvage = command(
-    'salvage',
-    'Print the intact keys of a corrupt kv.store database for `import`; exit code 1 if any are lost',
-  )
-    .argument('<directory>', 'quarantined database; it is not modified')
-    .action(async (directory: string) => {
-      slot.exitCode = await (await import('./commands/node-salvage.ts')).salvage(directory)
-    })
-  withExamples(salvage, 'node salvage data/stores/kv.store/data.damaged')
-  withExamples(node, 'node start --config n1.yaml')
-  root.addCommand(node.addCommand(start).addCommand(addOutputOption(check)).addCommand(salvage))
-  addLifecycleCommands({ node, cluster }, slot)
+  return cluster.commandsGroup(OPERATIONS).addCommand(upgradeCommand(slot))
 }

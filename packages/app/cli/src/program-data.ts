@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { addClientOptions } from './client-options.ts'
-import { command, type ExitSlot, withExamples } from './command.ts'
+import { command, type ExitSlot, withExamples, withLiteral } from './command.ts'
 
 const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
 const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
@@ -33,6 +33,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'put greeting hello',
     'put session/42 alice --ttl 30s',
     'put hex:00ff base64:aGVsbG8=',
+    'put APP_KEY base64:c2VjcmV0 --literal',
     'put picture --file cat.png',
     'put config < nginx.conf',
   )
@@ -103,7 +104,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(
     txn,
-    `txn '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a","value":"1"}}]}'`,
+    `txn '{"checks":[{"key":"a","revision":0}], "writes":[{"put":{"key":"a","value":"1"}}]}'`,
     `txn '{"gets":["a","z"]}'`,
   )
 
@@ -160,18 +161,16 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'elect leader/scheduler --observe',
   )
 
-  const exportKeys = withSpan(
-    command('export', 'Write keys to standard output as JSON Lines, as they were at one instant'),
-  )
+  const exportKeys = withSpan(command('export', 'Print keys as JSON Lines, as they were at one instant'))
     .option('--no-snapshot', 'read page by page, so that concurrent writes may appear in part')
     .action(async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags))
   withExamples(exportKeys, 'export --prefix user/ > users.jsonl')
 
-  const importKeys = command('import', 'Write keys from JSON Lines, overwriting existing ones')
-    .argument('[file]', 'lines with key, value and optionally ttlMs; - for standard input', '-')
+  const importKeys = command('import', 'Write keys from JSON Lines or a JSON array; overwrites existing keys')
+    .argument('[file]', 'objects with key, value and optionally ttlMs; - for standard input', '-')
     .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
-  withExamples(importKeys, 'import users.jsonl')
+  withExamples(importKeys, 'import users.jsonl', 'import settings.json --literal')
 
   for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys, importKeys])
-    root.addCommand(addClientOptions(one))
+    root.addCommand(addClientOptions(withLiteral(one, one === exportKeys ? '--start, --end and --prefix' : undefined)))
 }

@@ -4,7 +4,10 @@ import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
 export function loadCommand(slot: ExitSlot): Command {
-  const load = command('load', 'Run a rate-limited key-value or MQTT workload, to watch balancing')
+  const load = command(
+    'load',
+    'Run a key-value or MQTT workload; it is rate-limited, for watching the balancers of any cluster',
+  )
     .option('--pattern <name>', 'distribution of keys or topics: uniform, zipfian, sequential or hotspot', 'uniform')
     .option('--rate <n>', 'operations per second (default: 3000, or 300 with --mqtt)')
     .option('--duration <time>', 'how long to run, at most one day', '60s')

@@ -1,10 +1,19 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { addClientOptions } from './client-options.ts'
-import { command, type ExitSlot, withExamples } from './command.ts'
+import { addRenamedOption, command, type ExitSlot, withExamples, withLiteral } from './command.ts'
 
 const STORE = 'node name or unique store ID prefix'
 /** Default timeout for commands that copy data: adding replicas, or moving the right range of a merge. */
 const COPYING = '2m'
+
+/** The client library decodes --key, so a literal one is passed on encoded. */
+function withLiteralKey(target: Command): void {
+  withLiteral(target, '--key').hook('preAction', () => {
+    const { key, literal } = target.opts<{ key?: string; literal?: boolean }>()
+    if (literal && key && /^(?:hex|base64):/.test(key))
+      target.setOptionValue('key', `hex:${Buffer.from(key).toString('hex')}`)
+  })
+}
 
 export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const inspect = () => import('./commands/inspect.ts')
@@ -22,7 +31,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   )
   withExamples(members, 'members', 'members --endpoints 127.0.0.1:7702')
 
-  const landscape = command('landscape', 'List the stores of a service').action(async (flags) =>
+  const landscape = command('landscape', 'List the stores of all services').action(async (flags) =>
     (await inspect()).landscape(flags),
   )
   withExamples(landscape, 'landscape', 'landscape -o json')
@@ -35,7 +44,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   )
   withExamples(list, 'range list', 'range list -o json')
 
-  const transfer = command('transfer', 'Transfer leadership to another voter')
+  const transfer = command('transfer', 'Transfer leadership to another voter; fails if that voter already leads')
     .option('--range <id>', 'range ID (optional if there is only one range)')
     .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--to <store>', STORE)
@@ -74,25 +83,29 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     })
   withExamples(compact, 'range compact', 'range compact --key m --node n2')
 
-  const recover = command('recover', 'Recover a range from one replica after permanent quorum loss (may lose writes)')
-    .option('--range <id>', 'range ID (optional if there is only one range)')
-    .requiredOption('--store <store>', `surviving replica: ${STORE}`)
-    .option('--service <name>', 'service that owns the range', 'kv.store')
+  const recover = command(
+    'recover',
+    'Recover a range from one replica after permanent quorum loss (may lose writes)',
+  ).option('--range <id>', 'range ID (optional if there is only one range)')
+  const survivor = new Option('--node <store>', `surviving replica: ${STORE}`).makeOptionMandatory()
+  addRenamedOption(recover, survivor, '--store <store>', 'node')
     .option('--all', 'recover every range without a quorum for which this store has the most recent reachable replica')
     .option('--accept-data-loss', 'confirm that writes missing from this replica will be lost')
     .option('--lost <list>', 'unreachable members, which must never rejoin; skips the prompt')
     .action(async (flags) => (await import('./commands/recover.ts')).recover(flags))
   withExamples(
     recover,
-    'range recover --store n1 --accept-data-loss',
-    'range recover --store n1 --accept-data-loss --lost n2,n3',
-    'range recover --all --store n1 --accept-data-loss',
+    'range recover --node n1 --accept-data-loss',
+    'range recover --node n1 --accept-data-loss --lost n2,n3',
+    'range recover --all --node n1 --accept-data-loss',
   )
 
-  // For `recover`, `--store` names the surviving store instead of the service.
+  for (const one of [transfer, replicas, split, merge, compact]) withLiteralKey(one)
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
   for (const one of [replicas, merge]) range.addCommand(addClientOptions(one, { timeout: COPYING }))
   range.addCommand(addClientOptions(compact, { timeout: '10m' }))
+  // Here the former name of --service is taken.
+  recover.option('--service <name>', 'service that owns the range', 'kv.store')
   range.addCommand(addClientOptions(recover, { withStore: false }))
   for (const one of [status, members, landscape]) root.addCommand(addClientOptions(one))
   root.addCommand(range)

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { command, withExamples } from './command.ts'
+import { addRenamedOption, command, withExamples } from './command.ts'
 import { registerBrokerList } from './register-broker-list.ts'
 
 /** The flags of `mqtt start`, each with the setting that it overrides. */
@@ -9,8 +9,8 @@ const START_FLAGS = [
   ['--tls <address>', 'mqtt.tls.bind', 'listen for MQTT over TLS'],
   ['--ws <address>', 'mqtt.ws.bind', 'listen for MQTT over WebSocket'],
   ['--wss <address>', 'mqtt.wss.bind', 'listen for MQTT over WebSocket with TLS'],
-  ['--cert <file>', 'mqtt.tls.cert', 'certificate of the TLS listeners'],
-  ['--key <file>', 'mqtt.tls.key', 'private key of the TLS listeners'],
+  ['--listener-cert <file>', 'mqtt.tls.cert', 'certificate of the TLS listeners'],
+  ['--listener-key <file>', 'mqtt.tls.key', 'private key of the TLS listeners'],
   ['--users <file>', 'mqtt.usersFile', 'users and their topic permissions'],
   ['--admin <address>', 'mqtt.admin.bind', 'listen for health checks and metrics; default: first port + 390'],
   ['--tenant <name>', 'mqtt.tenant', 'namespace shared by the brokers; default: mqtt'],
@@ -21,6 +21,12 @@ const START_FLAGS = [
   ['--token-file <file>', 'tokenFile', 'file with a bearer token for the cluster'],
 ] as const
 
+/** By setting. Elsewhere, --key is a key of the store. */
+const FORMER_FLAGS: Readonly<Record<string, string>> = {
+  'mqtt.tls.cert': '--cert <file>',
+  'mqtt.tls.key': '--key <file>',
+}
+
 const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value]
 
 export function mqttCommand(): Command {
@@ -30,7 +36,9 @@ export function mqttCommand(): Command {
   )
   const settings = START_FLAGS.map(([flags, key, about]) => {
     const option = start.createOption(flags, `${about} (${key})`)
-    start.addOption(option)
+    const former = FORMER_FLAGS[key]
+    if (former) addRenamedOption(start, option, former, option.attributeName())
+    else start.addOption(option)
     return [key, option.attributeName()] as const
   })
   start.action(async (flags) => {
@@ -41,7 +49,7 @@ export function mqttCommand(): Command {
     start,
     'mqtt start',
     'mqtt start --config broker.yaml',
-    'mqtt start --tls :8883 --cert b1.crt --key b1.key --users users.yaml',
+    'mqtt start --tls :8883 --listener-cert b1.crt --listener-key b1.key --users users.yaml',
   )
 
   const users = () => import('./commands/mqtt-users.ts')
@@ -60,11 +68,11 @@ export function mqttCommand(): Command {
   const hash = command('hash-password', 'Print the hash of a password from standard input, for a users file').action(
     async () => (await users()).printPasswordHash(),
   )
-  const mqtt = withExamples(command('mqtt', 'Run an MQTT broker and manage its users'), 'mqtt start', addExample)
-    .addCommand(start)
+  const mqtt = command('mqtt', 'Run brokers, and manage users, sessions and retained messages')
+  registerBrokerList(mqtt.commandsGroup('Brokers:').addCommand(start))
+  return withExamples(mqtt, 'mqtt start', addExample)
+    .commandsGroup('Users:')
     .addCommand(withExamples(add, addExample))
     .addCommand(withExamples(remove, 'mqtt remove-user alice --users users.yaml'))
     .addCommand(withExamples(hash, 'mqtt hash-password'))
-  registerBrokerList(mqtt)
-  return mqtt
 }

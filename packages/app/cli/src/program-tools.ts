@@ -5,6 +5,23 @@ import type { Shell } from './completion/scripts.ts'
 import { cloneRoot } from './installation.ts'
 import { loadCommand } from './program-load.ts'
 
+export function addPlaygroundTools(root: Command, slot: ExitSlot): void {
+  root.addCommand(loadCommand(slot))
+
+  const tour = command(
+    'tour',
+    'Demonstrate failover; kills the leader repeatedly under load, then verifies every write',
+  )
+    .option('--rounds <n>', 'number of times to kill the leader', '20')
+    .option('--keys <n>', 'number of keys to write first', '1000')
+    .action(async (flags) => {
+      const { tour } = await import('./tour/tour.ts')
+      const [rounds, keys] = [whole(flags.rounds, '--rounds', 1, 1_000), whole(flags.keys, '--keys', 1, 100_000)]
+      slot.exitCode = await tour({ rounds, keys }, (text) => void process.stdout.write(text))
+    })
+  root.addCommand(withExamples(tour, 'tour', 'tour --rounds 3'))
+}
+
 export function addToolCommands(root: Command, slot: ExitSlot): void {
   const version = command('version', 'Show the versions of the CLI, Node.js and reachable nodes').action(
     async (flags) => (await import('./commands/version.ts')).version(flags),
@@ -23,18 +40,6 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
     'completion fish > ~/.config/fish/completions/base-kv.fish',
   )
   root.addCommand(completion)
-
-  root.addCommand(loadCommand(slot))
-
-  const tour = command('tour', 'Demonstrate failover: repeatedly kill the leader under load, then verify every write')
-    .option('--rounds <n>', 'number of times to kill the leader', '20')
-    .option('--keys <n>', 'number of keys to write first', '1000')
-    .action(async (flags) => {
-      const { tour } = await import('./tour/tour.ts')
-      const [rounds, keys] = [whole(flags.rounds, '--rounds', 1, 1_000), whole(flags.keys, '--keys', 1, 100_000)]
-      slot.exitCode = await tour({ rounds, keys }, (text) => void process.stdout.write(text))
-    })
-  root.addCommand(withExamples(tour, 'tour', 'tour --rounds 3'))
 
   for (const [name, about, example] of [
     ['bench', 'Measure throughput and latency (as npm run bench)', 'bench --only ours'],

@@ -4,6 +4,7 @@ import { moveLeadingOptions } from './leading-options.ts'
 import { escapeControls } from './output/escape.ts'
 import { printError } from './output/print-error.ts'
 import { program } from './program.ts'
+import { asTyped } from './program-name.ts'
 import { habitHint } from './usage-hints.ts'
 
 /** Runs one command line. @returns the exit code of the process */
@@ -46,7 +47,7 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
   const hint =
     habitHint(error, path.at(-1) ?? root, args.slice(path.length)) ??
     (guess ? `did you mean ${guess}?` : `see \`base-kv ${[...words, '--help'].join(' ')}\``)
-  process.stderr.write(`error BAD_REQUEST: ${escapeControls(what)}; ${hint}\n`)
+  process.stderr.write(`error BAD_REQUEST: ${escapeControls(what)}; ${asTyped(hint)}\n`)
   return 2
 }
 

@@ -5,6 +5,7 @@ import { parseEndpoints } from '../src/endpoints.ts'
 import { moveLeadingOptions } from '../src/leading-options.ts'
 import { explainUnreachable } from '../src/output/explain-unreachable.ts'
 import { parseFormat } from '../src/output/print.ts'
+import { programName } from '../src/program-name.ts'
 import { program } from '../src/program.ts'
 
 const root = program({ exitCode: 0 })
@@ -19,6 +20,7 @@ test.each([
   ['--endpoints a:1 lock l -- ls -o x', 'lock --endpoints a:1 l -- ls -o x'],
   ['--endpoints a:1 cluster up --help', 'cluster up --help'],
   ['--endpoints a:1 completion zsh', 'completion zsh'],
+  ['--service s range recover --node n1', 'range recover --service s --node n1'],
   ['put k -- -o', 'put k -- -o'],
   ['chaos --timeout 5', 'chaos --timeout 5'],
 ])('%s is read as %s', (typed, read) => expect(move(typed)).toBe(read))
@@ -51,9 +53,28 @@ test('the help lists every command in a group', () => {
   expect(
     root
       .helpInformation()
-      .match(/^\w+:$/gm)
+      .match(/^\w[\w ]*:$/gm)
       ?.join(' '),
-  ).toBe('Options: Keys: Cluster: Backup: MQTT: Security: Tools:')
+  ).toBe('Options: Local playground: Keys: MQTT: Operate any cluster: Tools:')
+})
+
+test('refused connections are summarized, also after a timeout', () => {
+  const refused = 'no node is reachable at a:1: cannot reach a:1: connect ECONNREFUSED a:1'
+  const error = new KvError('Unreachable', `timed out after 1000 ms and 0 rejected attempts: ${refused}`)
+  expect(explainUnreachable(error).message).toBe('no node is reachable at a:1: connection refused')
+})
+
+test.each([
+  [{}, 'base-kv'],
+  [{ _: '/usr/bin/base-kv' }, 'base-kv'],
+  [{ _: 'bin/base-kv.mjs' }, 'bin/base-kv.mjs'],
+  [{ _: './node_modules/.bin/base-kv' }, './node_modules/.bin/base-kv'],
+  [{ _: '/app/node_modules/.bin/base-kv' }, 'npx base-kv'],
+  [{ npm_command: 'exec', npm_lifecycle_script: '"base-kv"' }, 'npx base-kv'],
+  [{ npm_command: 'start', npm_lifecycle_script: 'node scripts/launch.mjs start' }, 'npx base-kv'],
+  [{ npm_command: 'exec', npm_lifecycle_script: 'jest', _: '/usr/bin/base-kv' }, 'base-kv'],
+])('with %j the program is called %s', (env, name) => {
+  expect(programName({ PATH: '/usr/bin:/app/node_modules/.bin', ...env })).toBe(name)
 })
 
 test('different reasons why endpoints are unreachable are all kept', () => {

@@ -60,6 +60,11 @@ const CASES: readonly (readonly [string, readonly string[]])[] = [
   ['base-kv get k -o ', ['json', 'raw', 'table', 'wide', 'yaml']],
   ['base-kv completion ', ['bash', 'fish', 'zsh']],
   ['base-kv get ', []],
+  ['base-kv mqtt ses', ['session']],
+  ['base-kv backup re', ['restore']],
+  ['base-kv scan --s', ['--service', '--snapshot', '--start']],
+  ['base-kv inb', []],
+  ['base-kv inbox l', ['list']],
 ]
 
 for (const shell of ['bash', 'zsh', 'fish'] as const) {

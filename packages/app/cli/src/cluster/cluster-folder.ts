@@ -2,11 +2,22 @@
  * A local cluster's directory holds `cluster.json` (processes and ports) and a subdirectory for each node and broker,
  * with its configuration, log and data. The file outlives the processes, so only the OS can say whether one runs.
  */
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
 import { cloneRoot } from '../installation.ts'
+import { programName } from '../program-name.ts'
 import type { BrokerPorts, NodePorts } from './ports.ts'
 import { bootId, identify, isAlive, type ProcessIdentity } from './process-identity.ts'
 
@@ -149,13 +160,17 @@ export const dataFlag = (folder: string): string =>
   folder === clusterFolder(undefined) ? '' : ` --data ${showFolder(folder)}`
 
 /** `base-kv cluster …` for this very cluster. */
-export const clusterCommand = (folder: string, words: string): string => `base-kv cluster ${words}${dataFlag(folder)}`
+export const clusterCommand = (folder: string, words: string): string =>
+  `${programName()} cluster ${words}${dataFlag(folder)}`
 
 const LOCK_WAIT_MS = 10_000
 
-/** Removes a lock whose owner has exited, or whose contents were lost in a machine crash. */
+/**
+ * Removes a lock whose owner has exited, or whose contents were lost in a machine crash. A directory that was created only
+ * for the lock is removed with it.
+ */
 export async function withFolderLock<T>(folder: string, work: () => Promise<T> | T): Promise<T> {
-  mkdirSync(folder, { recursive: true })
+  let created = mkdirSync(folder, { recursive: true })
   const path = join(folder, 'cluster.lock')
   const deadline = Date.now() + LOCK_WAIT_MS
   while (!tryLock(path)) {
@@ -165,11 +180,23 @@ export async function withFolderLock<T>(folder: string, work: () => Promise<T> |
       })
     }
     await sleep(50)
+    // The previous owner may have removed it.
+    created = mkdirSync(folder, { recursive: true }) ?? created
   }
   try {
     return await work()
   } finally {
     rmSync(path, { force: true })
+    if (created !== undefined) removeIfEmpty(folder, created)
+  }
+}
+
+/** Removes `folder` and its parents up to `outermost`, as far as they are empty. */
+function removeIfEmpty(folder: string, outermost: string): void {
+  try {
+    for (let path = folder; path.startsWith(outermost); path = dirname(path)) rmdirSync(path)
+  } catch {
+    // It is in use.
   }
 }
 
@@ -183,7 +210,7 @@ function tryLock(path: string): boolean {
   } catch (thrown) {
     const { code, message } = thrown as NodeJS.ErrnoException
     if (code === 'ENOSPC') throw new KvError('NoSpace', message, { hint: 'free disk space', cause: thrown })
-    if (code !== 'EEXIST') throw thrown
+    if (code !== 'EEXIST' && code !== 'ENOENT') throw thrown
   } finally {
     rmSync(draft, { force: true })
   }

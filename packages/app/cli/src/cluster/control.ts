@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { KvError, pollUntil } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
-import { programName } from '../installation.ts'
+import { programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
   clusterCommand,
@@ -66,7 +66,7 @@ export async function kill(folder: string, target: string, say: Say): Promise<vo
   noteExit(exitPath(folder, node.name), null, 'SIGKILL')
   signal(node, 'SIGKILL')
   await untilGone([node], 5_000)
-  say(`killed ${node.name} (pid ${node.pid}); to restart: npx ${clusterCommand(folder, `start ${node.name}`)}\n`)
+  say(`killed ${node.name} (pid ${node.pid}); to restart: ${clusterCommand(folder, `start ${node.name}`)}\n`)
 }
 
 /** SIGTERM: leaderships are handed over first. */
@@ -81,7 +81,7 @@ export async function pause(folder: string, target: string, say: Say): Promise<v
   const node = await runningNode(folder, target)
   signal(node, 'SIGSTOP')
   await pollUntil(() => !isAlive(node) || isPaused(node), { intervalMs: POLL_MS }, realDeps)
-  say(`paused ${node.name} (pid ${node.pid}); to resume: npx ${clusterCommand(folder, `resume ${node.name}`)}\n`)
+  say(`paused ${node.name} (pid ${node.pid}); to resume: ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
 
 export async function resume(folder: string, target: string, say: Say): Promise<void> {
@@ -116,7 +116,7 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     })
   }
   const flag = endpointsFlag(needCluster(folder))
-  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName} range list${flag}\n`)
+  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName()} range list${flag}\n`)
 }
 
 async function startBroker(folder: string, ports: BrokerPorts, say: Say): Promise<void> {
@@ -174,7 +174,7 @@ export async function add(folder: string, target: string | undefined, say: Say):
   })
   await start(folder, name, say)
   for (const broker of brokers) await startBroker(folder, broker, say)
-  say(`the balancers will move ranges to it: ${programName} balancer plan${endpointsFlag(needCluster(folder))}\n`)
+  say(`the balancers will move ranges to it: ${programName()} balancer plan${endpointsFlag(needCluster(folder))}\n`)
 }
 
 async function answers(node: ClusterNode): Promise<boolean> {
@@ -190,7 +190,7 @@ export async function wipe(
 ): Promise<void> {
   if (isBrokerName(name)) {
     throw new KvError('BadRequest', `${name} is a broker, which has no data of its own`, {
-      hint: `delete a session with \`${programName} inbox del CLIENT\``,
+      hint: `delete a session with \`${programName()} mqtt session del CLIENT\``,
     })
   }
   const requireStopped = (): ClusterNode => {
@@ -212,7 +212,7 @@ export async function wipe(
   })
   say(had ? `deleted the data of ${name}\n` : `${name} has no data\n`)
   say(`it will rejoin as a new, empty store, and the balancers will restore its replicas:
-  npx ${clusterCommand(folder, `start ${name}`)}
+  ${clusterCommand(folder, `start ${name}`)}
 `)
 }
 

@@ -7,6 +7,7 @@ import { KvError, toKvError } from '@base-kv/base/internal'
 import { type ClusterDescription, type ClusterView, clusterView, openClient } from '@base-kv/client/internal'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
+import { asTyped } from '../program-name.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
 
 const POLL_MS = 50
@@ -37,7 +38,11 @@ export async function untilReady({ endpoints, check, say = () => {} }: Readiness
         for (const [at, endpoint] of endpoints.entries()) {
           if (answers[at] !== 'decommissioned') continue
           const name = view.nodes.find(({ address }) => address === endpoint)?.node ?? endpoint
-          say(`warning: ${name} is decommissioned; see \`base-kv cluster remove\` and \`base-kv node undrain\`\n`)
+          say(
+            asTyped(
+              `warning: ${name} is decommissioned; see \`base-kv cluster remove\` and \`base-kv node undrain\`\n`,
+            ),
+          )
         }
         for (const warning of await lowDiskWarnings(endpoints)) say(`warning: ${warning}\n`)
         return view

@@ -63,7 +63,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
   const killed = await stopBrokersAndNodes(readCluster(folder) ?? { nodes: [] })
   for (const name of killed) report(`${name} did not stop in time and was killed`)
   report(
-    `stopped in ${((performance.now() - begun) / 1_000).toFixed(1)} s; start again with: npx ${clusterCommand(folder, 'up')}`,
+    `stopped in ${((performance.now() - begun) / 1_000).toFixed(1)} s; start again with: ${clusterCommand(folder, 'up')}`,
   )
   return interrupted.exitCode ?? 1
 }
@@ -87,7 +87,7 @@ function reportState(
   if (state === 'stopped') {
     const how = showExit(readExit(folder, name))
     report(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
-    report(`  to restart: npx ${clusterCommand(folder, `start ${name}`)}`)
+    report(`  to restart: ${clusterCommand(folder, `start ${name}`)}`)
   } else if (state === 'serves') {
     report(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving again (pid ${pid})`)
   } else {

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
-import { programName } from '../installation.ts'
+import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
   clusterCommand,
@@ -76,7 +76,9 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   try {
     const view = await untilReady({ endpoints, check, say })
     if (view.ranges.some(({ voters, votersUp }) => votersUp < voters.length)) {
-      say('some ranges are under-replicated: the balancers restore the missing replicas; see `base-kv status`\n')
+      say(
+        asTyped('some ranges are under-replicated: the balancers restore the missing replicas; see `base-kv status`\n'),
+      )
     }
     const { ranges } = options
     if (ranges > 1) {
@@ -124,7 +126,7 @@ async function alreadyRunning(options: UpOptions, check: () => void, say: (text:
     ['broker', local.brokers],
   ] as const) {
     const stopped = all.find(({ state }) => state === 'stopped')
-    if (stopped) say(`\nto restart the stopped ${kind}: npx ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
+    if (stopped) say(`\nto restart the stopped ${kind}: ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
   }
   return 0
 }
@@ -223,8 +225,8 @@ try MQTT (Debian package mosquitto-clients):
 dashboard: http://${cluster.nodes[0]?.admin}/ui/
 
 try next:
-  ${programName} put greeting hello${endpoints}
-  ${programName} cluster kill leader${data}
-  ${programName} get greeting${endpoints}
+  ${programName()} put greeting hello${endpoints}
+  ${programName()} cluster kill leader${data}
+  ${programName()} get greeting${endpoints}
 ${ports.length > 0 ? mqtt : ''}`
 }

@@ -7,6 +7,7 @@ import { printWarning } from '../output/print-warning.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
 import { parseRules } from '../parse-rules.ts'
+import { asTyped } from '../program-name.ts'
 import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
 import { fetchStores } from './inspect.ts'
 
@@ -120,7 +121,7 @@ async function precedenceRemarks(flags: ClientFlags, name: string): Promise<stri
   if (higher.flat().length === 0) return []
   return [
     `these enabled balancers take precedence over it: ${higher.flat().join(', ')}`,
-    'moves that they undo are suppressed; `base-kv status` reports such conflicts',
+    asTyped('moves that they undo are suppressed; `base-kv status` reports such conflicts'),
   ]
 }
 
@@ -253,7 +254,7 @@ const STORE_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /** People know nodes, not ids of stores. */
 export const withNames = (reason: string, nodes: ReadonlyMap<string, string>): string =>
-  reason.replaceAll(STORE_ID, (id) => nodes.get(id) ?? shortStore(id))
+  asTyped(reason.replaceAll(STORE_ID, (id) => nodes.get(id) ?? shortStore(id)))
 
 /** Short names by class name. The list omits the balancer that is always on, and plugins that only other nodes have. */
 async function shownNames(flags: ClientFlags): Promise<(className: string) => string> {

@@ -51,7 +51,7 @@ async function findSession({ inboxes }: BrokerState, tenant: string, client: str
   const { session, subscriptions } = await inboxes.getSession({ tenant, client })
   if (session && !isCleanSession(session)) return { session, subscriptions: subscriptions ?? [] }
   throw new KvError('NotFound', `client "${client}" has no session`, {
-    hint: 'list sessions with `base-kv inbox list`',
+    hint: 'list sessions with `base-kv mqtt session list`',
   })
 }
 
@@ -114,14 +114,14 @@ export async function retainList(filter: string, flags: BrokerFlags): Promise<vo
 async function findRetained({ retained }: BrokerState, tenant: string, topic: string) {
   if (/[+#]/.test(topic)) {
     throw new KvError('BadRequest', `"${topic}" is a filter`, {
-      hint: `\`base-kv retain list '${topic}'\` shows its topics`,
+      hint: `\`base-kv mqtt retained list '${topic}'\` shows its topics`,
     })
   }
   const { messages } = await retained.match({ tenant, filter: topic })
   const [message] = messages ?? []
   if (!message) {
     throw new KvError('NotFound', `topic "${topic}" has no retained message`, {
-      hint: 'list retained topics with `base-kv retain list`',
+      hint: 'list retained topics with `base-kv mqtt retained list`',
     })
   }
   return message

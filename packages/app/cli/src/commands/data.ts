@@ -2,14 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base/internal'
-import {
-  type Client,
-  type Consistency,
-  type KeyAt,
-  type KvClient,
-  parseBytes,
-  showText,
-} from '@base-kv/client/internal'
+import { type Client, type Consistency, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
@@ -17,7 +10,9 @@ import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print, rawOutput } from '../output/print.ts'
 import { showCount } from '../output/progress.ts'
 import {
+  bytesOf,
   hasSpan,
+  type LiteralFlag,
   METADATA_COLUMNS,
   metadataCells,
   parseTtl,
@@ -26,12 +21,12 @@ import {
   spanOf,
 } from './key-flags.ts'
 
-export interface ReadFlags extends ClientFlags {
+export interface ReadFlags extends ClientFlags, LiteralFlag {
   readonly consistency?: string
   readonly metadata?: boolean
 }
 
-export interface CasFlags extends ClientFlags {
+export interface CasFlags extends ClientFlags, LiteralFlag {
   readonly expect?: string
   readonly absent?: boolean
   readonly value: string
@@ -42,21 +37,24 @@ export interface CasFlags extends ClientFlags {
 export async function put(
   key: string,
   value: string | undefined,
-  flags: ClientFlags & { readonly file?: string; readonly ttl?: string; readonly lease?: string },
+  flags: ClientFlags & LiteralFlag & { readonly file?: string; readonly ttl?: string; readonly lease?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   if (value === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined)
     throw notOneValue()
   if (value === '-' && !process.stdin.isTTY) printWarning('the value is a dash; to read standard input, omit it')
-  const keyBytes = parseBytes(key)
+  const keyBytes = bytesOf(key, flags)
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
-  const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : parseBytes(value)
+  const valueBytes = value === undefined ? await readValue(flags.file ?? '-') : bytesOf(value, flags)
   // `put key $UNSET` in a script must not store an empty value.
   if (value === undefined && flags.file === undefined && valueBytes.length === 0) throw notOneValue()
   await withKeys(flags, async (client) => {
-    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
+    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
     await client.put(keyBytes, valueBytes, { ttlMs, lease })
   })
+  // Only for a person: a script that writes binary data would be warned on every call.
+  if (process.stderr.isTTY && !flags.literal && /^(?:hex|base64):/.test(value ?? ''))
+    printWarning(`the value was decoded to ${valueBytes.length} bytes; add --literal to store it as typed`)
   await print(format, done)
 }
 
@@ -77,7 +75,7 @@ export async function del(
     })
   }
   if (key !== undefined) {
-    const keyBytes = parseBytes(key)
+    const keyBytes = bytesOf(key, flags)
     await withKeys(flags, (client) => client.delete(keyBytes))
     return print(format, done)
   }
@@ -101,31 +99,35 @@ export async function del(
 export async function increment(
   key: string,
   by: string,
-  flags: ClientFlags & { readonly ttl?: string },
+  flags: ClientFlags & LiteralFlag & { readonly ttl?: string },
 ): Promise<void> {
   // Like `get`, prints the bare number unless a format is requested.
   const format = parseFormat(flags.output, 'raw')
   if (!/^[+-]?\d+$/.test(by) || !Number.isSafeInteger(Number(by)))
     throw new KvError('BadRequest', `the delta "${by}" is invalid`, { hint: 'use an integer within ±(2^53 - 1)' })
-  const keyBytes = parseBytes(key)
+  const keyBytes = bytesOf(key, flags)
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const value = await withKeys(flags, (client) => client.increment(keyBytes, Number(by), { ttlMs }))
   await print(format, { json: { value }, table: () => `${value}\n`, raw: () => `${value}\n` })
 }
 
-export async function renew(key: string, flags: ClientFlags & { readonly revision?: string }): Promise<void> {
+export async function renew(
+  key: string,
+  flags: ClientFlags & LiteralFlag & { readonly revision?: string },
+): Promise<void> {
   const format = parseFormat(flags.output)
   const revision =
     flags.revision === undefined ? undefined : whole(flags.revision, '--revision', 1, Number.MAX_SAFE_INTEGER)
   await withKeys(flags, async (client) => {
-    const lease = revision === undefined ? await currentLease(client, key) : { key: parseBytes(key), revision }
+    const lease =
+      revision === undefined ? await currentLease(client, key, flags) : { key: bytesOf(key, flags), revision }
     if (!(await client.renew(lease))) throw noLease(key)
   })
   await print(format, done)
 }
 
-async function currentLease(client: KvClient, key: string): Promise<KeyAt> {
-  const entry = await reading(() => client.getEntry(parseBytes(key)))
+async function currentLease(client: KvClient, key: string, flags: LiteralFlag): Promise<KeyAt> {
+  const entry = await reading(() => client.getEntry(bytesOf(key, flags)))
   if (entry?.ttlMs === undefined) throw noLease(key)
   return entry
 }
@@ -169,7 +171,7 @@ export async function get(key: string, flags: ReadFlags & { readonly out?: strin
   // Prints the bare value unless a format is requested.
   const format = parseFormat(flags.output, flags.metadata ? undefined : 'raw')
   const consistency = parseConsistency(flags.consistency)
-  const keyBytes = parseBytes(key)
+  const keyBytes = bytesOf(key, flags)
   const { value, entry } = await withKeys(flags, (client) =>
     reading(async () => {
       if (!flags.metadata) return { value: await client.get(keyBytes, { consistency }) }
@@ -202,12 +204,12 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
       hint: 'give either --expect VALUE or --absent',
     })
   }
-  const keyBytes = parseBytes(key)
-  const expect = flags.expect === undefined ? null : parseBytes(flags.expect)
-  const value = parseBytes(flags.value)
+  const keyBytes = bytesOf(key, flags)
+  const expect = flags.expect === undefined ? null : bytesOf(flags.expect, flags)
+  const value = bytesOf(flags.value, flags)
   const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const result = await withKeys(flags, async (client) => {
-    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease)
+    const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
     return client.compareAndSet(keyBytes, { expect, value }, { ttlMs, lease })
   })
   const current = result.succeeded || result.current === undefined ? null : showText(result.current)

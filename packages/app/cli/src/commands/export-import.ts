@@ -8,7 +8,7 @@ import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'
 import { reading, withKeys } from './data.ts'
 import { atLine, type Line, readChunks } from './import-lines.ts'
-import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
+import { jsonLine, type LiteralFlag, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly snapshot?: boolean }): Promise<void> {
   if ((flags.output ?? 'json') !== 'json')
@@ -54,14 +54,15 @@ async function exportLine(client: KvClient, { key, value, ttlMs, lease }: KeyVal
   })
 }
 
-export async function importKeys(path: string, flags: ClientFlags): Promise<void> {
+export async function importKeys(path: string, flags: ClientFlags & LiteralFlag): Promise<void> {
   const format = parseFormat(flags.output)
   const progress = new Progress('imported')
   await withKeys(flags, async (client) => {
     try {
       // A file can be read twice, so an invalid one changes nothing.
-      if (path !== '-' && (await stat(path).catch(() => null))?.isFile()) progress.total = await checkFile(client, path)
-      for await (const chunk of readChunks(path)) await writeChunk(client, chunk, progress)
+      if (path !== '-' && (await stat(path).catch(() => null))?.isFile())
+        progress.total = await checkFile(client, path, flags)
+      for await (const chunk of readChunks(path, flags)) await writeChunk(client, chunk, progress)
     } catch (thrown) {
       const { code, message, hint } = toKvError(thrown)
       throw new KvError(code, `${message} (${progress.text})`, { hint, cause: thrown })
@@ -77,11 +78,11 @@ export async function importKeys(path: string, flags: ClientFlags): Promise<void
 }
 
 /** @returns the number of lines @throws KvError if a line is malformed, or the cluster would refuse it */
-async function checkFile(client: KvClient, path: string): Promise<number> {
+async function checkFile(client: KvClient, path: string, flags: LiteralFlag): Promise<number> {
   let count = 0
   let largest: Line | undefined
   let expiring: Line | undefined
-  for await (const chunk of readChunks(path)) {
+  for await (const chunk of readChunks(path, flags)) {
     count += chunk.length
     expiring ??= chunk.find(({ ttlMs }) => ttlMs !== undefined)
     for (const line of chunk) if (!largest || line.value.length > largest.value.length) largest = line
@@ -92,12 +93,12 @@ async function checkFile(client: KvClient, path: string): Promise<number> {
 }
 
 /** The leader validates a compare-and-set like a put, and one that expects a random value writes nothing. */
-async function checkWithCluster(client: KvClient, { number, key, value, ttlMs }: Line): Promise<void> {
+async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: Line): Promise<void> {
   try {
     await client.compareAndSet(key, { expect: randomBytes(32), value }, { ttlMs })
   } catch (thrown) {
     // A role that may only write can still import.
-    if (toKvError(thrown).code !== 'PermissionDenied') throw atLine(number, thrown)
+    if (toKvError(thrown).code !== 'PermissionDenied') throw atLine(place, thrown)
   }
 }
 
@@ -105,8 +106,8 @@ async function writeChunk(client: KvClient, chunk: readonly Line[], progress: Pr
   // The puts run concurrently, so only the last line for a key is sent.
   const lines = [...new Map(chunk.map((line) => [Buffer.from(line.key).toString('latin1'), line])).values()]
   const results = await Promise.all(
-    lines.map(({ number, key, value, ttlMs }) =>
-      client.put(key, value, { ttlMs }).catch((thrown: unknown) => atLine(number, thrown)),
+    lines.map(({ place, key, value, ttlMs }) =>
+      client.put(key, value, { ttlMs }).catch((thrown: unknown) => atLine(place, thrown)),
     ),
   )
   const errors = results.filter((result) => result instanceof KvError)

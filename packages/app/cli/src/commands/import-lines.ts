@@ -1,29 +1,31 @@
-/** Reads and validates the JSON Lines of `import`. */
+/** Reads and validates the records of `import`: JSON Lines, or the items of a JSON array. */
 import { createReadStream } from 'node:fs'
 import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base/internal'
-import { bytesField, parseJson } from './key-flags.ts'
+import { bytesField, type LiteralFlag, parseJson } from './key-flags.ts'
+import { EXAMPLE, malformed, splitRecords } from './import-records.ts'
 
-const EXAMPLE = '{"key":"a","value":"1"}'
-/** A JSON escape takes six characters per byte. */
-const LINE_BYTES_MAX = 6 * (limits.keyBytesMax + limits.valueBytesCeiling) + 1024
 const CHUNK_KEYS = 1024
 const CHUNK_BYTES = 4 * 1024 * 1024
 
 export interface Line {
-  readonly number: number
+  /** Such as `line 3` or `item 3`. */
+  readonly place: string
   readonly key: Uint8Array
   readonly value: Uint8Array
   readonly ttlMs: number | undefined
 }
 
 /** @throws KvError BadRequest */
-export async function* readChunks(path: string): AsyncGenerator<Line[]> {
+export async function* readChunks(path: string, flags: LiteralFlag): AsyncGenerator<Line[]> {
   let chunk: Line[] = []
   let bytes = 0
   let number = 1
+  let unit = 'line'
   try {
-    for await (const text of splitLines(path === '-' ? process.stdin : createReadStream(path))) {
-      const line = parseLine(text, number)
+    const records = await splitRecords(path === '-' ? process.stdin : createReadStream(path))
+    unit = records.unit
+    for await (const text of records.texts) {
+      const line = parseLine(text, `${unit} ${number}`, flags)
       number++
       if (line) chunk.push(line)
       bytes += text.length
@@ -33,7 +35,7 @@ export async function* readChunks(path: string): AsyncGenerator<Line[]> {
       bytes = 0
     }
   } catch (cause) {
-    if (cause instanceof KvError) throw atLine(number, cause)
+    if (cause instanceof KvError) throw atLine(`${unit} ${number}`, cause)
     throw new KvError('BadRequest', `cannot read "${path}": ${(cause as Error).message}`, {
       hint: 'name a readable file, or - for standard input',
       cause,
@@ -42,29 +44,10 @@ export async function* readChunks(path: string): AsyncGenerator<Line[]> {
   yield chunk
 }
 
-/** Unlike node:readline, bounds the line length and leaves invalid UTF-8 detectable. */
-async function* splitLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  const pending: Buffer[] = []
-  for await (let data of input) {
-    for (let end = data.indexOf('\n'); end >= 0; end = data.indexOf('\n')) {
-      yield Buffer.concat([...pending.splice(0), data.subarray(0, end)])
-      data = data.subarray(end + 1)
-    }
-    pending.push(data)
-    if (pending.reduce((sum, { length }) => sum + length, 0) > LINE_BYTES_MAX) throw badLine('the line is too long')
-  }
-  yield Buffer.concat(pending)
-}
-
-function parseLine(text: Buffer, number: number): Line | null {
-  if (/^\ufeff?\s*\[/.test(text.toString('utf8', 0, 64))) {
-    throw new KvError('BadRequest', 'this is a JSON array, not JSON Lines', {
-      hint: "write the file with `base-kv export`, or convert it with `jq -c '.[]'`",
-    })
-  }
+function parseLine(text: Buffer, place: string, flags: LiteralFlag): Line | null {
   const json = parseJson(text, EXAMPLE)
   if (json === undefined) return null
-  if (typeof json !== 'object' || json === null) throw badLine('not a JSON object')
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) throw malformed('not a JSON object')
   // `scan --metadata` adds `revision` and `lease`. The cluster assigns new revisions.
   const { key: keyText, value: valueText, ttlMs: ttl, revision: _, lease, ...others } = json as Record<string, unknown>
   if (lease != null) {
@@ -74,23 +57,20 @@ function parseLine(text: Buffer, number: number): Line | null {
   }
   const ttlMs = coerceQuantity('ttlMs', ttl ?? undefined) as number | undefined
   const [unknown] = Object.keys(others)
-  if (unknown !== undefined) throw badLine(`unknown field "${unknown}"`)
-  const key = bytesField(keyText, 'key')
-  const value = bytesField(valueText, 'value')
+  if (unknown !== undefined) throw malformed(`unknown field "${unknown}"`)
+  const key = bytesField(keyText, 'key', flags)
+  const value = bytesField(valueText, 'value', flags)
   if (key.length === 0 || key.length > limits.keyBytesMax)
-    throw badLine(`a key must have 1 to ${limits.keyBytesMax} bytes`)
+    throw malformed(`a key must have 1 to ${limits.keyBytesMax} bytes`)
   if (value.length > limits.valueBytesCeiling)
-    throw badLine(`the value has more than ${limits.valueBytesCeiling} bytes`)
+    throw malformed(`the value has more than ${limits.valueBytesCeiling} bytes`)
   if (ttlMs !== undefined && !(Number.isInteger(ttlMs) && ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs)) {
-    throw badLine(`"ttlMs" must be an integer from ${limits.ttlMinMs} to ${limits.ttlMaxMs}`)
+    throw malformed(`"ttlMs" must be an integer from ${limits.ttlMinMs} to ${limits.ttlMaxMs}`)
   }
-  return { number, key, value, ttlMs }
+  return { place, key, value, ttlMs }
 }
 
-const badLine = (message: string) =>
-  new KvError('BadRequest', message, { hint: `write one object per line, such as ${EXAMPLE}` })
-
-export function atLine(number: number, cause: unknown): KvError {
+export function atLine(place: string, cause: unknown): KvError {
   const { code, message, hint } = toKvError(cause)
-  return new KvError(code, `line ${number}: ${message}`, { hint, cause })
+  return new KvError(code, `${place}: ${message}`, { hint, cause })
 }

@@ -21,6 +21,7 @@ import { briefHealth, showHealth } from '../output/show-health.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { clusterHealth } from '../cluster-health.ts'
+import { asTyped } from '../program-name.ts'
 
 /** Ranges that `status` lists on a terminal. */
 const STATUS_RANGES_MAX = 10
@@ -79,7 +80,7 @@ function mqttTables({ brokers, tenants }: MqttOverview, screen: Screen | null): 
   const shown = screen ? brokers.slice(0, STATUS_BROKERS_MAX) : brokers
   const more =
     shown.length < brokers.length ? `and ${brokers.length - shown.length} more; see \`base-kv mqtt list\`\n` : ''
-  return [brokersTable(shown, screen) + more, ...(tenants.length > 0 ? [tenantsTable(tenants)] : [])]
+  return [brokersTable(shown, screen) + asTyped(more), ...(tenants.length > 0 ? [tenantsTable(tenants)] : [])]
 }
 
 export async function rangeList(flags: ClientFlags): Promise<void> {
@@ -99,7 +100,9 @@ export async function rangeList(flags: ClientFlags): Promise<void> {
 function firstRangesTable({ ranges }: ClusterView, screen: Screen | null): string {
   const more = ranges.length - STATUS_RANGES_MAX
   if (!screen || more <= 0) return rangesTable(ranges, screen)
-  return `${rangesTable(ranges.slice(0, STATUS_RANGES_MAX), screen)}and ${more} more; see \`base-kv range list\`\n`
+  return asTyped(
+    `${rangesTable(ranges.slice(0, STATUS_RANGES_MAX), screen)}and ${more} more; see \`base-kv range list\`\n`,
+  )
 }
 
 function rangesTable(ranges: readonly RangeView[], screen: Screen | null): string {
@@ -110,7 +113,7 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
       range.startKey ? showBytesShort(range.startKey) : '(first)',
       range.endKey ? showBytesShort(range.endKey) : '(last)',
       formatVersion(range.ver),
-      range.replicasDiffer ? `${range.state}, REPLICAS DIFFER` : range.state,
+      stateCell(range),
       range.voters.map(showMember).join(separator),
       range.learners.map(showMember).join(separator),
       range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
@@ -119,7 +122,7 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
     ])
   // A column that reports a problem is never hidden.
   const isIntact = ranges.every(({ replicas }) => replicas.every(({ damage }) => !damage))
-  const isNormal = ranges.every(({ state, replicasDiffer }) => state === 'Normal' && !replicasDiffer)
+  const isNormal = ranges.every((range) => stateCell(range) === 'Normal')
   return table(
     ['RANGE', 'LEADER', 'START', 'END', 'VER', 'STATE', 'VOTERS', 'LEARNERS', 'SIZE', 'KEYS', 'APPLIED'],
     rows(({ node, store }) => `${node} ${shortStore(store)}`, ', '),
@@ -130,6 +133,11 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
       truncated: ['START', 'END'],
     },
   )
+}
+
+function stateCell({ state, leader, replicasDiffer }: RangeView): string {
+  const faults = [...(leader ? [] : ['NO LEADER']), ...(replicasDiffer ? ['REPLICAS DIFFER'] : [])]
+  return (state === 'Normal' && !leader ? faults : [state, ...faults]).join(', ')
 }
 
 /** Each replica's applied index, which shows the progress of a lagging one. */

@@ -1,18 +1,33 @@
 /** Flags and output that the data commands share. */
-import { KvError, limits, parseDurationMs, refuseDuplicateFields } from '@base-kv/base/internal'
+import { KvError, limits, parseDurationMs, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
 import { type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client/internal'
 import { escapeOutput } from '../output/escape.ts'
 
-export interface SpanFlags {
+export interface LiteralFlag {
+  readonly literal?: boolean
+}
+
+/** Decodes a `hex:` or `base64:` prefix, unless --literal is given. @throws KvError BadRequest */
+export function bytesOf(text: string, { literal }: LiteralFlag): Uint8Array {
+  if (literal) return Buffer.from(text)
+  try {
+    return parseBytes(text)
+  } catch (cause) {
+    const { code, message, hint } = toKvError(cause)
+    throw new KvError(code, message, { hint: `${hint}, or add --literal if it is text`, cause })
+  }
+}
+
+export interface SpanFlags extends LiteralFlag {
   readonly prefix?: string
   readonly start?: string
   readonly end?: string
 }
 
-export const spanOf = ({ prefix, start, end }: SpanFlags): KeySpan => ({
-  ...(prefix !== undefined && { prefix: parseBytes(prefix) }),
-  ...(start !== undefined && { start: parseBytes(start) }),
-  ...(end !== undefined && { end: parseBytes(end) }),
+export const spanOf = ({ prefix, start, end, ...flags }: SpanFlags): KeySpan => ({
+  ...(prefix !== undefined && { prefix: bytesOf(prefix, flags) }),
+  ...(start !== undefined && { start: bytesOf(start, flags) }),
+  ...(end !== undefined && { end: bytesOf(end, flags) }),
 })
 
 export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
@@ -46,9 +61,9 @@ export const jsonLine = (json: unknown): string => `${escapeOutput(JSON.stringif
 export const writeOut = (output: string | Uint8Array): Promise<void> =>
   new Promise((resolve, reject) => process.stdout.write(output, (error) => (error ? reject(error) : resolve())))
 
-/** Like `parseBytes`, for a JSON field, which may have any type. @throws KvError BadRequest */
-export function bytesField(value: unknown, name: string): Uint8Array {
-  if (typeof value === 'string' && value.isWellFormed()) return parseBytes(value)
+/** Like `bytesOf`, for a JSON field, which may have any type. @throws KvError BadRequest */
+export function bytesField(value: unknown, name: string, flags: LiteralFlag): Uint8Array {
+  if (typeof value === 'string' && value.isWellFormed()) return bytesOf(value, flags)
   if (value === undefined) throw new KvError('BadRequest', `"${name}" is missing`, { hint: 'add it, as a string' })
   if (typeof value !== 'string') {
     throw new KvError('BadRequest', `"${name}" is not a string`, {

@@ -7,6 +7,7 @@ import { type LoadFlags, parseLoadFlags } from '../load/load-flags.ts'
 import { interruptible, type Report, runAndReport, storeLoad } from '../load/report.ts'
 import { Workload } from '../load/workload.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
+import { asTyped } from '../program-name.ts'
 
 const DEFAULT_RATE = 3_000
 
@@ -26,7 +27,9 @@ export async function load(flags: LoadFlags & Record<'keys' | 'reads', string>):
     await claimPrefix(client, prefix)
     const prefixes = flags.prefix === undefined ? await spreadPrefix(client, prefix) : [Buffer.from(prefix)]
     if (prefixes.length > 1 && isTable(format))
-      process.stderr.write(`using ${prefixes.length} pre-split ranges; \`base-kv load --clean\` deletes the keys\n`)
+      process.stderr.write(
+        asTyped(`using ${prefixes.length} pre-split ranges; \`base-kv load --clean\` deletes the keys\n`),
+      )
     const counts = { reads: 0, writes: 0 }
     const workload = new Workload(options, async (elapsedMs) => {
       const isWrite = Math.random() >= readShare

@@ -2,15 +2,16 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { type Bytes, type Leader, type Lock, parseBytes, showText, type WatchStatus } from '@base-kv/client/internal'
+import { type Bytes, type Leader, type Lock, showText, type WatchStatus } from '@base-kv/client/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { asTyped } from '../program-name.ts'
 import { reading, withKeys } from './data.ts'
-import { jsonLine, parseTtl, writeOut } from './key-flags.ts'
+import { bytesOf, jsonLine, type LiteralFlag, parseTtl, writeOut } from './key-flags.ts'
 
-export interface LockFlags extends ClientFlags {
+export interface LockFlags extends ClientFlags, LiteralFlag {
   readonly ttl: string
   readonly wait?: string
 }
@@ -52,12 +53,12 @@ export async function elect(
       })
     return withKeys(flags, (client) =>
       reading(async () => {
-        for await (const leader of client.elect(parseBytes(name)).observe({ onStatus })) await show(leader)
+        for await (const leader of client.elect(bytesOf(name, flags)).observe({ onStatus })) await show(leader)
         return 0
       }),
     )
   }
-  const value = values[0] === undefined ? Buffer.from(ownName()) : parseBytes(values[0])
+  const value = values[0] === undefined ? Buffer.from(ownName()) : bytesOf(values[0], flags)
   return holding(name, value, flags, async (held, ttlMs) => {
     if (command.length > 0) return runHolding(held, ttlMs, command)
     const stop = new AbortController()
@@ -82,7 +83,7 @@ function holding(
   flags: LockFlags,
   work: (held: Lock, ttlMs: number) => Promise<number>,
 ): Promise<number> {
-  const key = parseBytes(name)
+  const key = bytesOf(name, flags)
   const options = { ttlMs: parseTtl(flags.ttl), value }
   const waitMs = flags.wait === undefined ? undefined : /^0(m?s)?$/.test(flags.wait) ? 0 : parseDuration(flags.wait)
   return withKeys(flags, async (client) => {
@@ -100,7 +101,7 @@ function holding(
     }
     const held = await (waitMs === 0 ? client.tryLock(key, options) : wait())
     if (!held) {
-      say(`error NOT_MATCHED: lock "${name}" is held; \`base-kv get\` shows its holder`)
+      say(asTyped(`error NOT_MATCHED: lock "${name}" is held; \`base-kv get\` shows its holder`))
       return 3
     }
     try {

@@ -5,6 +5,7 @@ import { type ClientFlags, withClient } from '../client-options.ts'
 import { bestInformedFirst, type BrokerList, listBrokers, withTenants } from '../mqtt-overview.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
+import { asTyped } from '../program-name.ts'
 
 export async function mqttList(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
@@ -13,7 +14,7 @@ export async function mqttList(flags: ClientFlags): Promise<void> {
     json: { brokers, tenants },
     table: (screen) =>
       brokers.length === 0
-        ? 'no MQTT broker is known; run one with `base-kv mqtt start`\n'
+        ? asTyped('no MQTT broker is known; run one with `base-kv mqtt start`\n')
         : brokersTable(brokers, screen) + (tenants.length > 0 ? `\n${tenantsTable(tenants)}` : ''),
     raw: () => brokers.map(({ id, tenant, state }) => `${id}\t${tenant}\t${state}\n`).join(''),
   })

@@ -22,9 +22,12 @@ import { type ClientFlags, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
+import { asTyped } from '../program-name.ts'
 import { printRange } from './manage.ts'
 
 export interface RecoverFlags extends ClientFlags {
+  /** The surviving replica. */
+  readonly node: string
   readonly service?: string
   readonly range?: string
   readonly all?: boolean
@@ -38,8 +41,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
       hint: 'pass --accept-data-loss if they are permanently lost',
     })
   }
-  // Here `--store` names the surviving replica, not a service.
-  const { store: survivorName = '', service = 'kv.store', ...rest } = given
+  const { node: survivorName, service = 'kv.store', ...rest } = given
   const flags = { ...rest, store: service }
   const format = parseFormat(flags.output)
   if (flags.all && flags.range !== undefined) {
@@ -91,7 +93,7 @@ async function recoverAll(
     },
   })
   const count = recovered.size
-  process.stderr.write('This command covers one service. `base-kv status` shows whether others need it too.\n')
+  process.stderr.write(asTyped('This command covers one service. `base-kv status` shows whether others need it too.\n'))
   await print(format, {
     json: { recovered: count, failed },
     table: () => [`${count} ranges recovered`, ...failed.map(({ id, error }) => `${id}: ${error}`), ''].join('\n'),
@@ -123,7 +125,7 @@ function warning({ range, survivor, lost }: Recovery): string {
     'Writes after the last index shown above will be lost, even if they were acknowledged.',
     neverReturn(lost),
     others.length > 0 ? `Other replicas, which will be rebuilt: ${others.map(({ node }) => node).join(', ')}.` : '',
-    'Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas`.',
+    asTyped('Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas`.'),
     '',
   ]
     .filter((line, at, all) => line !== '' || all[at - 1] !== '')

@@ -4,12 +4,15 @@ import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
 import { readValue, withKeys } from './data.ts'
-import { bytesField, METADATA_COLUMNS, metadataCells, parseJson, showMetadata } from './key-flags.ts'
+import { bytesField, type LiteralFlag, METADATA_COLUMNS, metadataCells, parseJson, showMetadata } from './key-flags.ts'
 
 const EXAMPLE = '{"checks":[{"key":"a","revision":0}],"writes":[{"put":{"key":"a","value":"1"}}]}'
 
 /** @returns the exit code: 3 if a check failed */
-export async function txn(json: string | undefined, flags: ClientFlags & { readonly file?: string }): Promise<number> {
+export async function txn(
+  json: string | undefined,
+  flags: ClientFlags & LiteralFlag & { readonly file?: string },
+): Promise<number> {
   const format = parseFormat(flags.output)
   if (json === undefined ? flags.file === undefined && process.stdin.isTTY : flags.file !== undefined) {
     throw new KvError('BadRequest', 'txn requires exactly one transaction', {
@@ -18,7 +21,7 @@ export async function txn(json: string | undefined, flags: ClientFlags & { reado
   }
   const input = json === undefined ? await readValue(flags.file ?? '-') : Buffer.from(json)
   // The client library validates the rest.
-  const transaction = (parseJson(input, EXAMPLE, reviveBytes) ?? {}) as Transaction
+  const transaction = (parseJson(input, EXAMPLE, (name, value) => reviveBytes(name, value, flags)) ?? {}) as Transaction
   const { succeeded, revision, entries } = await withKeys(flags, (client) => client.txn(transaction))
   const rows = entries.flatMap((entry) =>
     entry ? [[showText(entry.key), showText(entry.value), ...metadataCells(entry)]] : [],
@@ -39,8 +42,8 @@ export async function txn(json: string | undefined, flags: ClientFlags & { reado
   return succeeded ? 0 : 3
 }
 
-function reviveBytes(name: string, value: unknown): unknown {
-  if (name === 'gets' && Array.isArray(value)) return value.map((key) => bytesField(key, 'key'))
+function reviveBytes(name: string, value: unknown, flags: LiteralFlag): unknown {
+  if (name === 'gets' && Array.isArray(value)) return value.map((key) => bytesField(key, 'key', flags))
   if (name === 'ttlMs') return coerceQuantity(name, value)
-  return name === 'key' || name === 'value' ? bytesField(value, name) : value
+  return name === 'key' || name === 'value' ? bytesField(value, name, flags) : value
 }

@@ -7,6 +7,7 @@ import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { table } from '../output/table.ts'
+import { asTyped } from '../program-name.ts'
 
 const POLL_MS = 200
 /** After a restart, gossip and elections need a moment, during which the upgrade appears to be blocked. */
@@ -35,7 +36,7 @@ export async function upgradeCluster(flags: UpgradeFlags): Promise<number> {
   }
   if (!flags.dryRun && !status.done) status = await follow(api, await api.start(status), startedMs + timeoutMs)
   const rows = status.services.map(({ name, ranges, upgradedRanges }) => [name, ranges, upgradedRanges])
-  const lines = [summary(status), ...(status.nextSteps ?? []).map((step) => `next step: ${step}`)]
+  const lines = [summary(status), ...(status.nextSteps ?? []).map((step) => asTyped(`next step: ${step}`))]
   const text = lines.map((line) => `${escapeControls(line)}\n`).join('')
   await print(format, {
     json: status,

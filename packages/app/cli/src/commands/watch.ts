@@ -1,11 +1,11 @@
 import { KvError } from '@base-kv/base/internal'
-import { parseBytes, type WatchBoundary, type WatchEvent, type WatchStatus, showText } from '@base-kv/client/internal'
+import { type WatchBoundary, type WatchEvent, type WatchStatus, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput, escapeText } from '../output/escape.ts'
 import { type Format, parseFormat, rawOutput, yamlText } from '../output/print.ts'
 import { withKeys } from './data.ts'
-import { hasSpan, jsonLine, parseTtl, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
+import { bytesOf, hasSpan, jsonLine, parseTtl, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 export interface WatchFlags extends ClientFlags, SpanFlags {
   readonly initial?: boolean
@@ -22,7 +22,7 @@ export async function watch(key: string | undefined, flags: WatchFlags): Promise
       hint: "give a key, or --prefix ('' for every key)",
     })
   }
-  const span = key === undefined ? spanOf(flags) : { key: parseBytes(key) }
+  const span = key === undefined ? spanOf(flags) : { key: bytesOf(key, flags) }
   const keepMs = flags.keep === undefined ? undefined : parseTtl(flags.keep, '--keep')
   let left = flags.limit === undefined ? Infinity : whole(flags.limit, '--limit', 1, 0xffff_ffff)
   await withKeys(flags, async (client) => {

@@ -38,7 +38,7 @@ const PATH_PLACEHOLDER = /^(?:file|path|dir|directory)$/
 export function contextsOf(command: Command, path: string = command.name()): Context[] {
   const help = command.createHelp()
   const children = help.visibleCommands(command)
-  const leading = children.length > 0 ? addClientOptions(new Command()).options : []
+  const leading = children.length > 0 ? addClientOptions(new Command()).options.filter(({ hidden }) => !hidden) : []
   const context: Context = {
     path,
     words: [
@@ -48,7 +48,8 @@ export function contextsOf(command: Command, path: string = command.name()): Con
     takesPath: command.registeredArguments.some((argument) => PATH_PLACEHOLDER.test(argument.name())),
     options: [...help.visibleOptions(command), ...leading].map(optionCandidate),
   }
-  const below = children.flatMap((child) =>
+  // A hidden command is not offered, but what follows it is completed.
+  const below = [...new Set([...children, ...command.commands])].flatMap((child) =>
     [child.name(), ...child.aliases()].flatMap((name) => contextsOf(child, `${path} ${name}`)),
   )
   return [context, ...below]

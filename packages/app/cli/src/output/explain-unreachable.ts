@@ -16,7 +16,7 @@ export function explainUnreachable(error: KvError): KvError {
     })
   }
   const isAllRefused =
-    error.message.startsWith('no node is reachable') &&
+    /^(?:timed out [^:]*: )?no node is reachable/.test(error.message) &&
     failures.length === error.message.split('; ').length &&
     failures.every(({ reason }) => reason === 'connectionRefused')
   if (!isAllRefused) return error

@@ -1,4 +1,5 @@
 import { KvError } from '@base-kv/base/internal'
+import { asTyped } from '../program-name.ts'
 import { escapeControls, escapeOutput } from './escape.ts'
 
 export const formats = ['table', 'wide', 'json', 'yaml', 'raw'] as const
@@ -34,12 +35,15 @@ export function parseFormat(flag: string | undefined, fallback?: Format): Format
   })
 }
 
+/** Other lines may hold user data, which must not be rewritten. */
+const HINT_LINE = /^ +hint: .*/gm
+
 /** Writes to standard output. */
 export async function print(format: Format, answer: Answer): Promise<void> {
   switch (format) {
     case 'table':
     case 'wide':
-      process.stdout.write(escapeOutput(await answer.table(screenFor(format))))
+      process.stdout.write(escapeOutput((await answer.table(screenFor(format))).replaceAll(HINT_LINE, asTyped)))
       return
     case 'json':
       process.stdout.write(jsonText(answer.json) + '\n')

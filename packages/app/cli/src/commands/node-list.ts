@@ -1,0 +1,23 @@
+/** `node list`. */
+import type { ClientFlags } from '../client-options.ts'
+import { clusterHealth } from '../cluster-health.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { table } from '../output/table.ts'
+
+export async function listNodes(flags: ClientFlags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const { nodes } = (await clusterHealth(flags)).health
+  const rows = nodes.map(({ name, address, state, lifecycle, replicas, leaders, stores }) => {
+    const services = [...new Set(stores.map(({ service }) => service))].sort().join(',')
+    return [name, address, state, lifecycle, replicas, leaders, services]
+  })
+  await print(format, {
+    json: nodes,
+    table: (screen) =>
+      table(['NODE', 'ADDRESS', 'STATE', 'LIFECYCLE', 'REPLICAS', 'LEADERS', 'SERVICES'], rows, {
+        screen,
+        optional: ['SERVICES'],
+      }),
+    raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
+  })
+}
