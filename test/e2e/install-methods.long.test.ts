@@ -1,4 +1,4 @@
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
@@ -6,7 +6,6 @@ import { exerciseInstallation } from '../harness/exercise-installation.ts'
 import { UserProject } from '../harness/installation.ts'
 
 const TIMEOUT_MS = 600_000
-const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const isRepository = existsSync(join(root, '.git'))
 if (!isRepository) process.stderr.write('skipped, install from a git URL: this is not a git repository\n')
 
@@ -14,7 +13,7 @@ test(
   'an install without optional dependencies compiles nothing, and works',
   async () => {
     using project = new UserProject()
-    await project.install('--omit=optional', ...(await project.pack()), `aedes@${dependencies.aedes}`)
+    await project.install('--omit=optional', ...(await project.pack()))
     const addons = globSync('node_modules/**/*.node', { cwd: project.path })
     expect(addons.filter((path) => !path.includes('classic-level/prebuilds/'))).toEqual([])
     await exerciseInstallation(project)

@@ -105,8 +105,19 @@ describe('without users', () => {
   test('reserved topics are closed to messages and wills', async () => {
     for (const topic of ['$SYS/open/heartbeat', '$shared/g/member/a']) {
       await expect(open.connect(will(topic))).rejects.toMatchObject({ code: 5 })
-      await closed((await open.connect()).publish(topic, 'x'))
+      await (await open.connect()).publishAsync(topic, 'x', { qos: 1 })
+      await expect(
+        (await open.connect({ protocolVersion: 5 })).publishAsync(topic, 'x', { qos: 1 }),
+      ).rejects.toMatchObject({ code: 0x87 })
     }
+    expect(await open.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 4\n')
+  })
+
+  test('mqtt.disconnectOnRefusal closes the connection over a refused message', async () => {
+    const strict = await startBroker(['tcp'], [], { BASE_KV_MQTT_DISCONNECT_ON_REFUSAL: 'true' })
+    await strict.ready()
+    await closed((await strict.connect()).publish('$SYS/x', 'x'))
+    expect(await strict.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 0\n')
   })
 
   test('idle sockets make way for clients, and a CONNECT without end is cut off', async () => {
@@ -125,7 +136,7 @@ describe('without users', () => {
   test('WebSocket refuses foreign origins, other subprotocols, text and oversized messages', async () => {
     await expect(openWebSocket(['mqtt'], { origin: 'https://site.example' })).rejects.toThrow('403')
     await expect(openWebSocket(['chat'])).rejects.toThrow('400')
-    for (const bad of ['text', Buffer.alloc(4 * 1024 * 1024 + 1, 0xc0)]) {
+    for (const bad of ['text', Buffer.alloc(16 * 1024 * 1024 + 1, 0xc0)]) {
       const socket = await openWebSocket(['chat', 'mqtt'], { origin: 'http://localhost:3000' })
       socket.send(connectPacket)
       const [connack] = await once(socket, 'message')
@@ -238,7 +249,7 @@ describe('with users', () => {
     for (const topic of ['bob/kept', 'home/job']) await root.publishAsync(topic, 'live', { qos: 1 })
     expect(await receivedUpTo(alice, 'home/job live')).toEqual(['home/kept r', 'home/job live'])
 
-    await closed(alice.publish('bob/kept', 'overwritten', { qos: 1, retain: true }))
+    await alice.publishAsync('bob/kept', 'overwritten', { qos: 1, retain: true })
     expect(await cluster.ok(['retain', 'get', 'bob/kept'], { inProcess: true })).toMatch(/^r\n?$/)
   })
 

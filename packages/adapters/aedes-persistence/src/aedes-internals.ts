@@ -1,10 +1,10 @@
 /**
- * The only module that patches aedes or uses its private members. strict-parser.ts does the same for mqtt-packet.
+ * The only module that patches aedes or uses its private members. It makes aedes a host of the MQTT engine.
  *
  * aedes assumes a persistence that completes calls in order and a broker that does not fail between them. It handles a
  * client's packets concurrently, acknowledges QoS 1 before storing, and sends live messages beside the backlog. The
- * persistence interface cannot correct that, so the adapter takes over message flow. aedes still runs the CONNECT,
- * SUBSCRIBE and UNSUBSCRIBE procedures, keep-alive and heartbeats, and the adapter calls its hooks and emits its events.
+ * persistence interface cannot correct that, so the engine takes over message flow. aedes still runs the CONNECT,
+ * SUBSCRIBE and UNSUBSCRIBE procedures, keep-alive and heartbeats, and the engine calls its hooks and emits its events.
  *
  * | Patched                              | Why                                                                 |
  * |--------------------------------------|---------------------------------------------------------------------|
@@ -24,28 +24,35 @@
  */
 import { PassThrough } from 'node:stream'
 import { KvError } from '@base-kv/base/internal'
+import {
+  checkConnect,
+  ConnectRefused,
+  type Emitter,
+  type Host,
+  type Link,
+  type LinkHandlers,
+  type Listener,
+  makeStrict,
+  MESSAGE_BYTES_MAX,
+  PARSER_MEMBERS,
+  type PrivateParser,
+  PUBLISH_HEADER_BYTES,
+  tooLarge,
+} from '@base-kv/mqtt-engine/internal'
+import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
 import mqtt from 'mqtt-packet'
 import type { Client, Done, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
-import { checkConnect, type ConnectLimits, ConnectRefused } from './packet-checks.ts'
-import { makeStrict, PARSER_MEMBERS, type PrivateParser } from './strict-parser.ts'
 
 /** Must equal the peer dependency. */
 export const TESTED_AEDES = '~1.2.0'
 
-type Listener = (packet: Packet, done: () => void) => void
+/** aedes refuses MQTT 5. */
+const PROTOCOL_LEVEL_MAX = 4
 
-interface Emitter {
-  emit(packet: Packet, done: Done): unknown
-  on(topic: string, listener: Listener, done?: Done): unknown
-  close(done: () => void): unknown
-  /** Reports that live messages may have been missed. */
-  onGap?(run: () => void): unknown
-}
-
-/** What the other modules use of a broker: its options, hooks and events, with the adapter's packet type. */
-export interface HostBroker extends Pick<Aedes, 'id' | 'brokers' | 'closed' | 'emit'>, SubscribingBroker {
-  readonly mq: Emitter
+/** A broker's options, hooks and events, with the adapter's packet type. */
+export interface AedesBroker extends Pick<Aedes, 'id' | 'closed' | 'emit'>, SubscribingBroker {
+  readonly mq: Emitter & { close(done: () => void): unknown }
   readonly opts: { readonly heartbeatInterval: number }
   readonly clients: Readonly<Record<string, Client | undefined>>
   readonly maxTopicLevels: number
@@ -60,10 +67,11 @@ export interface HostBroker extends Pick<Aedes, 'id' | 'brokers' | 'closed' | 'e
 /** Global, so that copies of this module can share one aedes. */
 const ON_CLIENT = Symbol.for('base-kv.aedes.onClient')
 
-interface PrivateBroker
-  extends HostBroker, ConnectLimits, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
+interface PrivateBroker extends AedesBroker, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
   [ON_CLIENT]?: (client: PrivateClient) => void
   readonly version: string
+  /** In seconds; 0: none. */
+  readonly keepaliveLimit: number
   counter: number
   registerClient(client: Client): void
   unregisterClient(client: Client): void
@@ -93,7 +101,7 @@ interface PrivateClient extends AedesClient {
 const BROKER_MEMBERS = {
   function: ['handle', 'publish', 'registerClient', 'unregisterClient', 'preConnect', 'authenticate', 'published'],
   number: ['counter', 'maxTopicLevels', 'queueLimit'],
-  object: ['mq', 'opts', 'clients', 'brokers'],
+  object: ['mq', 'opts', 'clients'],
 }
 const CLIENT_MEMBERS = {
   function: ['_eos', 'deliver0', 'deliverQoS', 'waitForDrain', 'pause', 'resume'],
@@ -103,7 +111,7 @@ const CLIENT_MEMBERS = {
 }
 
 /** @throws KvError BadConfig if the broker is not built as this module assumes */
-export function checkAedes(given: object): HostBroker {
+export function checkAedes(given: object): AedesBroker {
   const broker = given as PrivateBroker
   const assume = (holds: boolean, problem: string): void => {
     if (holds) return
@@ -199,6 +207,9 @@ export function wrapHook<Owner, Name extends keyof Owner>(
   })
 }
 
+/** The brokers that were passed to `shareSubscriptions`. */
+export const sharingBrokers = new WeakSet<object>()
+
 export const isListening = (client: Client, filter: string): boolean =>
   (client as PrivateClient).subscriptions[filter] !== undefined
 
@@ -237,7 +248,7 @@ export const recordingGrant =
 
 export interface BrokerHandlers {
   /** CONNECT has arrived. The client is not yet authenticated. */
-  accept(link: Link): void
+  accept(link: AedesLink): void
   /** The client is authenticated. Rejecting refuses the connection. */
   open(client: Client): Promise<void>
   granted(asked: Subscription, granted: Subscription): void
@@ -255,28 +266,30 @@ const SERVER_UNAVAILABLE = 3
 /** More than a broker can publish. */
 const NUMBERS_PER_MS = 1_000
 
-export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
-  const broker = host as PrivateBroker
+export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void {
+  const broker = given as PrivateBroker
   broker.counter = Math.max(broker.counter, Date.now() * NUMBERS_PER_MS)
   broker.publish = (packet, client, done) => {
     if (typeof client === 'function') handlers.publish(packet, null, client)
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }
   onNewClient(broker, (client) => {
-    makeStrict(client._parser)
+    makeStrict(client._parser, PROTOCOL_LEVEL_MAX)
     client._parser
       .removeAllListeners('error')
       .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
   })
   wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
-    handlers.accept(new Link(client))
+    handlers.accept(new AedesLink(client))
     own(client, packet, (error, success) => {
       if (error || success !== true) {
         done(error, success)
         // Without an error, aedes would leave the connection open.
         return client.close()
       }
-      const refusal = checkConnect(packet, broker)
+      // After the hook, which may change the packet. aedes would answer with return code 6, which is reserved.
+      const isTooIdle = broker.keepaliveLimit && (packet.keepalive || Infinity) > broker.keepaliveLimit
+      const refusal = isTooIdle ? new Error('keep alive limit exceeded') : checkConnect(packet, broker.maxTopicLevels)
       if (refusal) refuseConnect(client as PrivateClient, refusal, () => done(refusal, false))
       else done(null, true)
     })
@@ -329,24 +342,42 @@ export function patchBroker(host: HostBroker, handlers: BrokerHandlers): void {
   mq.close = (done) => void handlers.closing().then(() => close(done))
 }
 
-/** The next `brokerCounter`. */
-export const nextNumber = (broker: HostBroker): number => ++(broker as PrivateBroker).counter
-
-export interface LinkHandlers {
-  /** Any packet after the first CONNECT. */
-  packet(packet: Packet): void
-  /** A packet of this length has started to arrive. */
-  header(bytes: number): void
-  /** A packet violates the protocol, and no more will be parsed. */
-  malformed(error: Error): void
-  /** A live or retained message, once for each matching filter. `atQos0`: that filter has QoS 0. */
-  deliver(packet: Packet, atQos0: boolean, done: () => void): void
-  /** @param will null if there is none or the connection was never accepted */
-  closed(will: Packet | null): void
+/** Reads the broker's hooks and limits on each use, because the application may replace them. */
+export function hostOf(given: AedesBroker): Host {
+  const broker = given as PrivateBroker
+  return {
+    id: broker.id,
+    mq: broker.mq,
+    heartbeatMs: broker.opts.heartbeatInterval,
+    get topicLevelsMax() {
+      return broker.maxTopicLevels
+    },
+    get incomingMax() {
+      return broker.maxInflightInbound
+    },
+    get earlyPacketsMax() {
+      return broker.queueLimit
+    },
+    nextNumber: () => ++broker.counter,
+    authorizePublish: (client, packet, done) => broker.authorizePublish(client, packet, done),
+    authorizeForward: (client, packet) => broker.authorizeForward(client, packet),
+    publish: (packet, client, done) => broker.publish(packet, client, done),
+    published(packet, client, done) {
+      broker.published(packet, client, done)
+      broker.emit('publish', packet, client)
+    },
+    // Applications rely on a refusal closing the connection.
+    discardsRefused: () => false,
+    failed: (error) => void broker.emit('error', error),
+    acknowledged: (packet, client) => void broker.emit('ack', packet, client),
+    pinged: (packet, client) => void broker.emit('ping', packet, client),
+  }
 }
 
 /** One client's socket and its state in aedes. */
-export class Link {
+export class AedesLink implements Link {
+  readonly requestedSession = null
+  readonly receiveMax = Infinity
   readonly #client: PrivateClient
 
   constructor(client: AedesClient) {
@@ -365,6 +396,20 @@ export class Link {
     return this.#client.subscriptions
   }
 
+  get isFull(): boolean {
+    return this.#client.conn.writableNeedDrain
+  }
+
+  fits(): boolean {
+    return true
+  }
+
+  /** Diverts live and retained messages, which aedes delivers once for each matching filter. */
+  onMessage(deliver: (packet: Packet, atQos0: boolean, done: () => void) => void): void {
+    this.#client.deliver0 = (packet, done = () => {}) => deliver(packet, true, done)
+    this.#client.deliverQoS = (packet, done = () => {}) => deliver(packet, false, done)
+  }
+
   intercept(handlers: LinkHandlers): void {
     const client = this.#client
     const parser = client._parser
@@ -373,11 +418,10 @@ export class Link {
     const parse = parser.parse.bind(parser)
     parser.parse = (bytes) => {
       const left = parse(bytes)
-      if (!parser.error) handlers.header(parser.packet.length)
+      const { length } = parser.packet
+      if (!parser.error && length > MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES) handlers.malformed(tooLarge(length))
       return left
     }
-    client.deliver0 = (packet, done = () => {}) => handlers.deliver(packet, true, done)
-    client.deliverQoS = (packet, done = () => {}) => handlers.deliver(packet, false, done)
     onClose(client, () => {
       const { will } = client
       client.will = null
@@ -385,7 +429,6 @@ export class Link {
     })
   }
 
-  /** Does nothing on a closed connection. @param done called when the socket can take more */
   write(packet: Packet, done: () => void = () => {}): void {
     const client = this.#client
     try {
@@ -397,9 +440,14 @@ export class Link {
     queueMicrotask(done)
   }
 
-  /** Runs aedes's handler for SUBSCRIBE or UNSUBSCRIBE, which may never call back if the connection closes. */
   changeSubscriptions(packet: Packet, done: Done): void {
-    if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
+    const { subscriptions, unsubscriptions } = packet as Partial<
+      Omit<SubscribePacket, 'cmd'> & Omit<UnsubscribePacket, 'cmd'>
+    >
+    const filters = subscriptions?.map(({ topic }) => topic) ?? unsubscriptions ?? []
+    const error = filters.map((filter) => checkFilter(filter, passingTopicLimits)).find(Boolean)
+    if (error) done(error)
+    else if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
     else this.#client.unsubscribe(packet as UnsubscribePacket, done)
   }
 
@@ -422,7 +470,6 @@ export class Link {
     this.#client._keepaliveTimer?.refresh()
   }
 
-  /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */
   refreshDrainTimeout(): void {
     this.#client._drainTimer?.refresh()
   }
@@ -431,13 +478,11 @@ export class Link {
     this.#client.pause()
   }
 
-  /** Reads on. Must not be called while a packet is being parsed. */
   resume(): void {
     this.#client._parsingBatch = 0
     if (!this.#client.closed) this.#client.resume()
   }
 
-  /** Closes the connection after pending writes have been handed to the socket. */
   close(): void {
     this.#flush()
     this.#client.close()

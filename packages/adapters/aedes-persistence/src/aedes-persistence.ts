@@ -1,29 +1,42 @@
 /**
- * aedes's persistence interface on a base-kv cluster. Given a running broker, `setup` also takes over its message flow
- * (aedes-internals.ts), which then bypasses the per-packet methods here. They remain for tools and application code.
+ * aedes's persistence interface on a base-kv cluster. Given a running broker, `setup` also hands its message flow to
+ * the MQTT engine (aedes-internals.ts), which bypasses the per-packet methods here. They remain for tools and application code.
  */
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
 import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state/internal'
 import type { ClientOptions } from '@base-kv/client/internal'
+import {
+  type Connection,
+  Engine,
+  fromBytes,
+  isQueuedRoute,
+  keptPacket,
+  matchRoutes,
+  MESSAGE_BYTES_MAX,
+  type OwnedSession,
+  queuedMessage,
+  RetainedMessages,
+  SessionLost,
+  Sessions,
+  sizeOf,
+  storedSubscription,
+  subscriptionOf,
+  toBytes,
+  tooLarge,
+  Wills,
+} from '@base-kv/mqtt-engine/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { checkAedes, type HostBroker, patchBroker, SESSION_PRESENT } from './aedes-internals.ts'
+import {
+  type AedesBroker,
+  checkAedes,
+  hostOf,
+  patchBroker,
+  SESSION_PRESENT,
+  sharingBrokers,
+} from './aedes-internals.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
-import { BatchGate } from './batch-gate.ts'
-import type { Connection } from './connection.ts'
-import { Connections } from './connections.ts'
-import { isQueuedRoute, matchRoutes, queuedMessage } from './enqueue.ts'
-import { FailureDetector } from './failure-detector.ts'
-import { MESSAGE_BYTES_MAX, sizeOf, tooLarge } from './message-limits.ts'
-import { type OwnedSession, SessionLost } from './owned-session.ts'
-import { fromBytes, keptPacket, toBytes } from './packet-bytes.ts'
 import { inPublishedOrder } from './published-order.ts'
-import { Publisher } from './publisher.ts'
-import { RetainedMessages } from './retained-messages.ts'
-import { RetainedVersions } from './retained-versions.ts'
-import { Sessions, storedSubscription, subscriptionOf } from './sessions.ts'
-import { WillScan } from './will-scan.ts'
-import { Wills } from './wills.ts'
 
 export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
   /** Brokers with the same tenant share sessions and messages. Default: "mqtt". */
@@ -37,14 +50,12 @@ export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
 }
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
-/** Topics whose retained version a broker remembers for its clean sessions. */
-const BROKER_TOPICS = 50_000
 
 /** Stores the sessions, subscriptions, retained messages and wills of an aedes broker. Use one instance per broker. */
 export class AedesPersistence {
   readonly state: BrokerState
   readonly tenant: string
-  /** For `shareSubscriptions`: counts, by topic, the messages in flight that must find a subscriber. */
+  /** @deprecated It stays empty. */
   readonly relied = new Map<string, number>()
   /** For `shareSubscriptions`: subscriptions that are authorized and not yet stored. */
   readonly granted = new WeakSet<Subscription>()
@@ -59,7 +70,7 @@ export class AedesPersistence {
   readonly #sessions: Sessions
   #broker: Broker = { id: '' }
   /** Null when used without a running broker. */
-  #served: { readonly broker: HostBroker; readonly connections: Connections; readonly willScan: WillScan } | null = null
+  #served: { readonly broker: AedesBroker; readonly engine: Engine } | null = null
   #wills: Wills
   readonly #retained: RetainedMessages
 
@@ -88,27 +99,24 @@ export class AedesPersistence {
       state.routes.list({ tenant, limit: 1 }),
       state.retained.match({ tenant, filter: '$none' }),
     ])
-    const detector = host && new FailureDetector(host)
-    this.#wills = new Wills({ tenant, broker, detector }, state)
-    if (host && detector) this.#serve(host, detector)
+    this.#wills = host ? this.#serve(host).wills : new Wills({ tenant, broker, detector: null }, state)
   }
 
-  #serve(broker: HostBroker, detector: FailureDetector): void {
-    const willScan = new WillScan({ broker, detector, scan: () => this.#wills.publishAbandoned(broker) })
-    const connections = new Connections({
-      broker,
-      publishGate: new BatchGate(),
-      retained: this.#retained,
-      liveVersions: new RetainedVersions(BROKER_TOPICS),
-      inboxes: this.state.inboxes,
+  #serve(broker: AedesBroker): Engine {
+    const engine = new Engine(hostOf(broker), {
+      state: this.state,
       sessions: this.#sessions,
-      wills: this.#wills,
-      willScan,
+      retained: this.#retained,
+      isSharing: () => sharingBrokers.has(broker),
+      retainOverride: () => (this.isOverridden('storeRetained') ? (packet) => this.storeRetained(packet) : null),
     })
-    const publisher = new Publisher(broker, this)
-    this.#served = { broker, connections, willScan }
+    const { connections } = engine
+    this.#served = { broker, engine }
     patchBroker(broker, {
-      accept: (link) => connections.accept(link),
+      accept: (link) => {
+        const connection = connections.accept(link)
+        link.onMessage((packet, atQos0, done) => connection.deliver(packet, atQos0, done))
+      },
       open: (client) => connections.open(client),
       granted: (asked, granted) => {
         this.granted.add(asked)
@@ -121,24 +129,25 @@ export class AedesPersistence {
         queueMicrotask(() => (this.#subscriber = undefined))
       },
       unsubscribed: (client) => connections.of(client)?.subscriptionsChanged(),
-      connectedElsewhere: (clientId) => void connections.byId(clientId)?.recheck(),
+      connectedElsewhere: (clientId) => engine.connectedElsewhere(clientId),
       publish: (packet, client, done) => {
         if (this.#subscriber && packet.topic === `$SYS/${broker.id}/new/subscribes`) this.#subscriber.isAnnounced = true
-        publisher.publish(packet, client, done)
+        engine.publish(packet, client, done)
       },
-      closing: () => connections.close(),
+      closing: () => engine.close(),
     })
+    return engine
   }
 
   /** Disconnects from the cluster. Close the broker first. */
   async destroy(): Promise<void> {
-    await this.#served?.connections.close()
+    await this.#served?.engine.close()
     this.state.close()
   }
 
-  /** For a connection, `Connections` has already done what aedes asks for while it connects and closes. */
+  /** For a connection, the engine has already done what aedes asks for while it connects and closes. */
   #connection(client: Client): Connection | undefined {
-    return this.#served?.connections.of(client)
+    return this.#served?.engine.connections.of(client)
   }
 
   #owned(client: Client): OwnedSession {
@@ -201,7 +210,7 @@ export class AedesPersistence {
   }
 
   async subscriptionsByClient({ id }: Client): Promise<Subscription[]> {
-    const attached = this.#served?.connections.byId(id)?.restore()
+    const attached = this.#served?.engine.connections.byId(id)?.restore()
     if (attached?.wasPresent && attached.subscriptions.length === 0) return [SESSION_PRESENT]
     return ((attached ?? (await this.#sessions.read(id))).subscriptions ?? []).map(subscriptionOf)
   }
@@ -349,12 +358,9 @@ export class AedesPersistence {
     return this.#connection(client) ? undefined : this.#wills.take(client)
   }
 
-  /** The wills of brokers not listed. With a running broker, the adapter publishes them itself and the stream is empty. */
+  /** The wills of brokers not listed. With a running broker, the engine publishes them itself and the stream is empty. */
   streamWill(brokers: Readonly<Record<string, unknown>> = {}): Readable {
-    if (!this.#served) return Readable.from(this.#wills.abandoned(Object.keys(brokers)))
-    const { broker, willScan } = this.#served
-    willScan.tick().catch((thrown: unknown) => broker.emit('error', thrown))
-    return Readable.from([])
+    return Readable.from(this.#served ? [] : this.#wills.abandoned(Object.keys(brokers)))
   }
 }
 

@@ -1,24 +1,7 @@
 /** Arguments of the persistence interface, for which aedes declares no types. Objects of aedes's own types satisfy them. */
+import type { Done, Packet, Subscription } from '@base-kv/mqtt-engine/internal'
 
-export interface Packet {
-  cmd?: string
-  topic?: string
-  payload?: Uint8Array | string
-  qos?: number
-  retain?: boolean
-  /** The publishing broker and its counter, which together identify the message. */
-  brokerId?: string
-  brokerCounter?: number
-  /** The MQTT packet identifier. */
-  messageId?: number
-  dup?: boolean
-  /** The No Local option of the matching subscription. */
-  nl?: boolean
-  /** The publisher. */
-  clientId?: string
-  /** Unix time in milliseconds. */
-  messageExpiry?: number
-}
+export type { Done, Packet, Subscription }
 
 export interface Client {
   readonly id: string
@@ -30,17 +13,6 @@ export interface Client {
   readonly conn?: { readonly writableNeedDrain?: boolean }
   readonly connackSent?: boolean
   will?: Packet | null
-}
-
-export type Done = (error?: Error | null) => void
-
-export interface Subscription {
-  topic: string
-  qos: number
-  rh?: number
-  rap?: boolean
-  nl?: boolean
-  subscriptionIdentifier?: number
 }
 
 export interface ClientSubscription extends Subscription {

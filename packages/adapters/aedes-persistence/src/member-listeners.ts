@@ -2,13 +2,9 @@
  * Keeps a member of a shared subscription listening to its private topic whenever a publisher may choose it: from before
  * it joins the group until some time after it has left. A message that is not queued would otherwise be lost.
  */
+import { DRAIN_MS, type Listener } from '@base-kv/mqtt-engine/internal'
 import { isListening } from './aedes-internals.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
-
-/** How long a message may take to arrive from a publisher that looked up the group before the member left. */
-export const DRAIN_MS = 20_000
-
-type Listener = (packet: Packet, done: () => void) => void
 
 export interface ListeningBroker {
   subscribe(topic: string, listener: Listener, done: Done): void

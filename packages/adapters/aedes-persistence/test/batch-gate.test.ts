@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from '@jest/globals'
 import { InboxCommand } from '@base-kv/broker-state/internal'
 import { test } from '@base-kv/sim/stores'
-import { BatchGate } from '../src/batch-gate.ts'
+import { BatchGate } from '../../../services/mqtt-engine/src/batch-gate.ts'
 import { publish, startServices } from './brokers.ts'
 
 test('publishers that each wait for their acknowledgement store their messages together', async () => {

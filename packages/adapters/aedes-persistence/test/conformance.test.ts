@@ -6,7 +6,7 @@ import { currentSimulation, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { Aedes, type AedesOptions } from 'aedes'
 import { AedesPersistence } from '../src/internal.ts'
-import { CONNECT_BYTES_MAX } from '../src/packet-checks.ts'
+import { CONNECT_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 import {
   CLEAN,
@@ -22,8 +22,8 @@ import {
   WILL_QOS_1,
   WILL_QOS_2,
   WILL_RETAIN,
-} from './raw-packets.ts'
-import { socketPair } from './socket-pair.ts'
+} from '../../../services/mqtt-engine/test/raw-packets.ts'
+import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
 
 type Client = ReturnType<Broker['open']>
 

@@ -11,7 +11,7 @@ import { Aedes, type Client, type PublishPacket } from 'aedes'
 import mqtt from 'mqtt-packet'
 import { TESTED_AEDES } from '../src/aedes-internals.ts'
 import { AedesPersistence } from '../src/internal.ts'
-import { MESSAGE_BYTES_MAX } from '../src/message-limits.ts'
+import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
 const numbers = (count: number, from = 0) => Array.from({ length: count }, (_, at) => String(from + at))
@@ -356,9 +356,9 @@ describe('brokers', () => {
     const one = await stores.broker({ sessionExpirySeconds: 1 })
     const client = await one.connect('c')
     const { time } = stores.inbox
-    time.nowMs += 900
-    await until('it is renewed', async () => (await stores.session('c'))?.detachedMs === time.nowMs)
+    time.nowMs += 5_000
     await client.disconnect()
+    await until('it is detached', async () => (await stores.session('c'))?.detachedMs === time.nowMs)
     time.nowMs += 1_100
     expect((await one.connect('c')).received[0]?.sessionPresent).toBe(false)
   })

@@ -5,8 +5,7 @@ import { KvError, limits, withResolvers } from '@base-kv/base/internal'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import type { PublishPacket } from 'aedes'
-import { UNSENT_BYTES_MAX } from '../src/outbound.ts'
-import { retainedMessage } from '../src/retained-messages.ts'
+import { retainedMessage, UNSENT_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
 const MIB = 1024 * 1024

@@ -2,7 +2,6 @@ import { EventEmitter } from 'node:events'
 import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
-import { checkFilter, checkTopic, defaultTopicLimits } from '@base-kv/topics/internal'
 import type { AedesPersistence } from '../src/aedes-persistence.ts'
 import type { Client, Packet, Subscription } from '../src/aedes-types.ts'
 import { shareSubscriptions, type SharingBroker } from '../src/share-subscriptions.ts'
@@ -31,14 +30,12 @@ function routeTable() {
         return {}
       },
       list: async () => ({ routes: [...stored.values()], next: new Uint8Array(0) }),
-      match: async () => ({ routes: [...stored.values()].map((route) => ({ route })), next: new Uint8Array(0) }),
     },
   }
   const persistence = {
     tenant: 'mqtt',
     state: { ...state, inboxes: { getSession: async () => ({ subscriptions: [...sessions] }) } },
     granted: new WeakSet(),
-    relied: new Map(),
     async addSubscriptions(_client: Client, subscriptions: Subscription[]) {
       if (sessions.length >= 1) throw new Error('too many subscriptions')
       sessions.push(...subscriptions.map(({ topic }) => ({ filter: topic })))
@@ -51,14 +48,9 @@ function sharingBroker(id: string, persistence: AedesPersistence) {
   const events = new EventEmitter()
   const broker = Object.assign(events, {
     id,
-    brokers: {},
-    opts: { heartbeatInterval: 1_000 },
     authorizeSubscribe: (_client: Client, given: Subscription, done: (error: null, given: Subscription) => void) =>
       done(null, given),
     authorizePublish: (_client: Client | null, _packet: Packet, done: () => void) => done(),
-    authorizeForward: (_client: Client, packet: Packet) => packet,
-    published: (_packet: Packet, _client: Client | null, done: () => void) => done(),
-    publish: (_packet: Packet, done: () => void) => done(),
     subscribe: (_topic: string, _listener: unknown, done: () => void) => done(),
     unsubscribe: (_topic: string, _listener: unknown, done: () => void) => done(),
   }) as unknown as SharingBroker
@@ -144,28 +136,6 @@ test("a shared subscription needs access to its filter, and a member's topic is 
   expect(await refused).toEqual(new Error(`${topic} is reserved for shared subscriptions`))
 })
 
-const long = [
-  'здание/первый-этаж/комната-переговоров/температура',
-  Array.from({ length: 32 }, (_, i) => i).join('/'),
-  `${'x'.repeat(256)}/`.repeat(3) + 'x'.repeat(253),
-]
-test.each(long)('a topic at the limits reaches a matching group: %s', async (topic) => {
-  const { persistence } = routeTable()
-  const { broker, join } = sharingBroker('b1', persistence)
-  const client = 'ä'.repeat(500)
-  const granted = await join(client, `$oshare/${'g'.repeat(1_000)}/${topic}`)
-  expect(checkFilter(granted!.topic, defaultTopicLimits)).toBeNull()
-  const sent: string[] = []
-  broker.publish = (packet, done) => {
-    sent.push(packet.topic!)
-    done()
-  }
-  await new Promise((resolve) => broker.published({ topic, qos: 1 }, null, resolve))
-  expect(sent).toEqual([granted!.topic])
-  expect(checkTopic(sent[0]!, defaultTopicLimits)).toBeNull()
-  expect(broker.authorizeForward({ id: client }, { topic: sent[0]! })).toEqual({ topic })
-})
-
 test('a member leaves its group if its session refuses the subscription, unless that is already stored', async () => {
   const { persistence, members } = routeTable()
   const { join } = sharingBroker('b1', persistence)
@@ -177,22 +147,4 @@ test('a member leaves its group if its session refuses the subscription, unless 
   await expect(subscribe('worker', '$share/workers/jobs')).rejects.toThrow('too many')
   await expect(subscribe('worker', '$share/workers/news')).rejects.toThrow('too many')
   expect(members()).toEqual(['worker'])
-})
-
-test("if a member's topic is rejected, another member gets the message and the publish succeeds", async () => {
-  const { persistence } = routeTable()
-  const { broker, join } = sharingBroker('b1', persistence)
-  const topics = [(await join('w1'))!.topic, (await join('w2'))!.topic]
-  const errors: unknown[] = []
-  broker.on('error' as never, (error: unknown) => void errors.push(error))
-  const refusal = new Error('nothing was kept of this message', { cause: { code: 'BadRequest' } })
-  const given: (string | undefined)[] = []
-  broker.publish = ({ topic }, done) => {
-    given.push(topic)
-    done(given.length === 1 ? refusal : undefined)
-  }
-  const result = await new Promise((resolve) => broker.published({ topic: 'jobs', qos: 1 }, null, resolve))
-  expect(result).toBeUndefined()
-  expect(given.sort()).toEqual(topics.sort())
-  expect(errors).toEqual([refusal])
 })

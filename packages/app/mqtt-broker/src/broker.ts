@@ -1,30 +1,28 @@
 /** Puts a broker together, and starts and stops it. */
-import type { EventEmitter } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { AedesPersistence, shareSubscriptions } from '@base-kv/aedes-persistence/internal'
 import type { Log } from '@base-kv/base/internal'
+import { type BrokerState, openBrokerState } from '@base-kv/broker-state/internal'
 import { processLimits } from '@base-kv/daemon/internal'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { Aedes, type Client } from 'aedes'
-import { Access, type Action } from './access.ts'
+import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'
 import { type ClientLog, clientLog } from './client-log.ts'
 import { ClusterProbe, untilClusterAnswers } from './cluster-probe.ts'
 import type { BrokerConfig } from './config.ts'
 import type { Credentials } from './credentials.ts'
-import { leaveForbiddenGroups } from './forbidden-groups.ts'
 import { checkAddress, createListener, listen } from './listeners.ts'
-import { CONNECT_RESULTS, createMetrics } from './metrics.ts'
+import { CONNECT_RESULTS, createMetrics, DISCARD_REASONS } from './metrics.ts'
+import { MqttServer } from './server/mqtt-server.ts'
+import type { ServerClient, ServerEvents } from './server/server-types.ts'
 import { reportStatus } from './status-reporter.ts'
 import { claimId } from './unique-id.ts'
 import { isLocalOrigin } from './websocket.ts'
 
 /** File descriptors that are kept for the cluster, the admin port and reloading. */
 const RESERVED_FILES = 256
-/** MQTT 3.1 allows only 23 characters, which few of its clients observe. */
-const CLIENT_ID_MAX = 1_024
 /** The usual ways in which a client's network connection ends. */
 const HANG_UPS = ['ECONNRESET', 'EPIPE']
 
@@ -38,16 +36,15 @@ export class Broker {
   readonly #deps: BrokerDeps
   readonly #clientLog: ClientLog
   readonly #metrics = createMetrics()
-  readonly #persistence: AedesPersistence
+  readonly #cluster: BrokerState
   readonly #emitter: ClusterEmitter
   readonly #probe: ClusterProbe
   readonly #access: Access
   readonly #admission: Admission
-  readonly #aedes: Aedes
   readonly #listeners: Server[] = []
   readonly #peers = new WeakMap<Duplex, string | undefined>()
-  /** Clients with a stored subscription that their user may not have. */
-  readonly #notRestored = new WeakSet<Client>()
+  /** Null until the broker has its ID to itself. */
+  #server: MqttServer | null = null
   #state: 'starting' | 'serving' | 'stopping' = 'starting'
   #stopWatching = (): void => {}
   #reportStopped = async (): Promise<void> => {}
@@ -62,36 +59,11 @@ export class Broker {
       this.#metrics.dropped.inc({ reason })
       this.#clientLog.warn('closed a connection before CONNECT', { reason })
     })
-    this.#access = new Access(deps.credentials.users, {
-      denied: (action, client, topic) => this.#denied(action, client, topic),
-      forwarded: () => this.#metrics.delivered.inc(),
-    })
-    const cluster = { endpoints: config.endpoints, tenant: config.tenant, ...deps.credentials.cluster }
-    this.#persistence = new AedesPersistence({
-      ...cluster,
-      queueMax: config.queueMax,
-      dropOldest: config.dropOldest,
-      sessionExpirySeconds: Math.ceil(config.sessionExpiryMs / 1_000),
-    })
-    this.#emitter = new ClusterEmitter(cluster)
-    this.#probe = new ClusterProbe(this.#persistence, deps.log)
-    const { hooks } = this.#access
-    this.#aedes = new Aedes({
-      id: config.id,
-      persistence: this.#persistence,
-      mq: this.#emitter,
-      heartbeatInterval: config.heartbeatMs,
-      drainTimeout: config.drainTimeoutMs,
-      // Admission enforces the timeout, from an earlier point.
-      connectTimeout: 2 * config.connectTimeoutMs,
-      maxClientsIdLength: CLIENT_ID_MAX,
-      ...hooks,
-      preConnect: (client, packet, done) => {
-        this.#admission.connectArrived(client.conn)
-        hooks.preConnect(client, packet, done)
-      },
-    })
-    this.#observe()
+    this.#access = new Access(deps.credentials.users)
+    const cluster = { endpoints: config.endpoints, ...deps.credentials.cluster }
+    this.#cluster = openBrokerState(cluster)
+    this.#emitter = new ClusterEmitter({ ...cluster, tenant: config.tenant })
+    this.#probe = new ClusterProbe(config.tenant, this.#cluster, deps.log)
   }
 
   /** Waits for the cluster without a time limit, and resolves when clients can connect. @throws KvError BadConfig */
@@ -105,15 +77,15 @@ export class Broker {
       usersChanged: (users) => {
         for (const client of this.#access.setUsers(users)) {
           this.#clientLog.warn('disconnected a client whose access was revoked', this.#describe(client))
-          client.close()
+          client.close(reasonError(Reason.notAuthorized, 'access was revoked'))
         }
       },
     })
     const usesTls = config.clusterTls !== null
     await untilClusterAnswers(() => this.#probe.write(), log, usesTls)
     await claimId(config.id, this.#emitter)
-    await untilClusterAnswers(() => this.#aedes.listen(), log, usesTls)
-    if (config.sharedSubscriptions) shareSubscriptions(this.#aedes, this.#persistence)
+    this.#server = this.#createServer()
+    await this.#server.start()
     for (const { protocol, bind } of config.listeners) {
       const server = createListener(protocol, {
         log,
@@ -126,7 +98,7 @@ export class Broker {
       await this.#listen(server, `mqtt.${protocol}.bind`, bind)
     }
     this.#state = 'serving'
-    this.#reportStopped = reportStatus(config, { emitter: this.#emitter, clients: () => this.#aedes.connectedClients })
+    this.#reportStopped = reportStatus(config, { emitter: this.#emitter, clients: () => this.#server?.clients ?? 0 })
     const addresses = Object.fromEntries(config.listeners.map(({ protocol, bind }) => [protocol, bind]))
     log.info('serving', { id: config.id, ...addresses, admin: config.adminBind })
   }
@@ -138,11 +110,18 @@ export class Broker {
     this.#stopWatching()
     for (const server of this.#listeners) server.close()
     this.#admission.closePending()
-    await new Promise<void>((resolve) => this.#aedes.close(resolve))
-    // Clean sessions leave their shared subscriptions in the background. A round trip sends those requests.
-    await this.#probe.problem()
-    await this.#persistence.destroy()
-    await reported
+    await Promise.all([this.#server?.close(), reported])
+    this.#emitter.close()
+    this.#cluster.close()
+  }
+
+  #createServer(): MqttServer {
+    const { sessionExpiryMs, keepAliveMaxMs = 0, disconnectOnRefusal = false, ...config } = this.#config
+    const [expirySeconds, keepAliveMaxSeconds] = [Math.ceil(sessionExpiryMs / 1_000), Math.ceil(keepAliveMaxMs / 1_000)]
+    return new MqttServer(
+      { ...config, expirySeconds, keepAliveMaxSeconds, disconnectOnRefusal },
+      { state: this.#cluster, emitter: this.#emitter, permissions: this.#access, events: this.#events() },
+    )
   }
 
   async #listen(server: Server, key: string, bind: string): Promise<void> {
@@ -152,7 +131,7 @@ export class Broker {
 
   #serve(stream: Duplex, transport: Socket): void {
     this.#peers.set(stream, transport.remoteAddress)
-    this.#aedes.handle(stream)
+    this.#server?.handle(stream)
     this.#admission.awaitConnect(stream, transport)
   }
 
@@ -166,39 +145,40 @@ export class Broker {
     return isAllowed
   }
 
-  #observe(): void {
-    const [aedes, metrics, log] = [this.#aedes, this.#metrics, this.#clientLog]
-    const callFailed = ({ message }: Error): void => {
-      metrics.clusterErrors.inc()
-      log.warn('a call to the cluster failed', { error: message })
+  #events(): ServerEvents {
+    const [metrics, log] = [this.#metrics, this.#clientLog]
+    return {
+      connectArrived: ({ stream }) => this.#admission.connectArrived(stream),
+      connackSent: (client, returnCode) => {
+        metrics.connects.inc({ result: CONNECT_RESULTS[returnCode] ?? 'other' })
+        if (returnCode === 0) log.debug('client connected', this.#describe(client))
+      },
+      disconnected: (client) => log.debug('client disconnected', this.#describe(client)),
+      connectionFailed: (client, { code = '', message }: NodeJS.ErrnoException) => {
+        if (HANG_UPS.includes(code)) return
+        metrics.clientErrors.inc()
+        log.warn('closed a connection', { ...this.#describe(client), error: message })
+      },
+      callFailed: ({ message }) => {
+        metrics.clusterErrors.inc()
+        log.warn('a call to the cluster failed', { error: message })
+      },
+      denied: (action, client, topic) => {
+        metrics.denied.inc({ action })
+        log.warn('access denied', { action, ...this.#describe(client), topic })
+      },
+      discarded: (client, reason, { message }) => {
+        metrics.discarded.inc({ reason: DISCARD_REASONS[reason] ?? 'other' })
+        if (reason !== Reason.notAuthorized)
+          log.warn('discarded a message', { ...this.#describe(client), error: message })
+      },
+      published: () => metrics.published.inc(),
+      delivered: () => metrics.delivered.inc(),
     }
-    const connectionFailed = (client: Client, { code = '', message }: NodeJS.ErrnoException): void => {
-      if (HANG_UPS.includes(code)) return
-      metrics.clientErrors.inc()
-      log.warn('closed a connection', { ...this.#describe(client), error: message })
-    }
-    ;(aedes as EventEmitter).on('error', callFailed)
-    aedes.on('clientError', connectionFailed)
-    aedes.on('connectionError', connectionFailed)
-    aedes.on('connackSent', ({ returnCode = 0 }) =>
-      metrics.connects.inc({ result: CONNECT_RESULTS[returnCode] ?? 'other' }),
-    )
-    aedes.on('publish', (_packet, client) => client && metrics.published.inc())
-    aedes.on('clientDisconnect', (client) => log.debug('client disconnected', this.#describe(client)))
-    aedes.on('clientReady', (client) => {
-      log.debug('client connected', this.#describe(client))
-      if (this.#notRestored.has(client)) leaveForbiddenGroups(client, this.#access, this.#persistence).catch(callFailed)
-    })
   }
 
-  #denied(action: Action, client: Client, topic: string): void {
-    if (action === 'subscribe' && !client.clean && client.connecting) this.#notRestored.add(client)
-    this.#metrics.denied.inc({ action })
-    this.#clientLog.warn('access denied', { action, ...this.#describe(client), topic })
-  }
-
-  #describe(client: Client) {
-    return { client: client.id, user: this.#access.userOf(client), peer: this.#peers.get(client.conn) }
+  #describe({ id, user, stream }: ServerClient) {
+    return { client: id || undefined, user, peer: this.#peers.get(stream) }
   }
 
   async #problem(): Promise<string | null> {
@@ -210,7 +190,7 @@ export class Broker {
     const { registry, ready, connections, clients, cpuSeconds, residentBytes } = this.#metrics
     ready.set(Number((await this.#problem()) === null))
     connections.set(this.#admission.connections)
-    clients.set(this.#aedes.connectedClients ?? 0)
+    clients.set(this.#server?.clients ?? 0)
     const { user, system } = process.cpuUsage()
     cpuSeconds.reset()
     cpuSeconds.inc((user + system) / 1e6)

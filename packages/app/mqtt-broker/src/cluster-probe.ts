@@ -1,7 +1,7 @@
 /** Whether the cluster can serve a broker. A linearizable read succeeds only while its range has a leader with a quorum. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AedesPersistence } from '@base-kv/aedes-persistence/internal'
 import { KvError, type Log, toKvError } from '@base-kv/base/internal'
+import type { BrokerState } from '@base-kv/broker-state/internal'
 import { throttledWarn } from '@base-kv/rpc/internal'
 
 const PROBE_MS = 2_000
@@ -11,19 +11,21 @@ const UNUSED_TOPIC = '$SYS/probe'
 const TRANSIENT = ['Unreachable', 'TryLater', 'DeadlineExceeded', 'OutcomeUnknown']
 
 export class ClusterProbe {
-  readonly #persistence: AedesPersistence
+  readonly #tenant: string
+  readonly #state: BrokerState
   readonly #log: Log
   #running: Promise<string | null> | null = null
   #wasReady = true
 
-  constructor(persistence: AedesPersistence, log: Log) {
-    this.#persistence = persistence
+  constructor(tenant: string, state: BrokerState, log: Log) {
+    this.#tenant = tenant
+    this.#state = state
     this.#log = log
   }
 
   /** Reads from one range of each MQTT service. @throws KvError */
   async #read(): Promise<void> {
-    const { state, tenant } = this.#persistence
+    const [state, tenant] = [this.#state, this.#tenant]
     await Promise.all([
       state.inboxes.getSession({ tenant, client: '$probe' }),
       state.routes.list({ tenant, filter: '$probe', limit: 1 }),
@@ -33,7 +35,7 @@ export class ClusterProbe {
 
   /** Proves that the broker may write to each MQTT service, by removing what does not exist. @throws KvError */
   async write(): Promise<void> {
-    const { state, tenant } = this.#persistence
+    const [state, tenant] = [this.#state, this.#tenant]
     const writes = [
       state.inboxes.unsubscribe({ tenant, client: '$probe', filters: [] }),
       state.routes.remove({ tenant, routes: [{ filter: UNUSED_TOPIC, receiver: '$probe' }] }),

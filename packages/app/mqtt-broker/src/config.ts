@@ -51,6 +51,9 @@ export interface BrokerConfig {
   readonly pendingConnectionsMax: number
   readonly connectTimeoutMs: number
   readonly drainTimeoutMs: number
+  /** 0 or absent: no limit. */
+  readonly keepAliveMaxMs?: number
+  readonly disconnectOnRefusal?: boolean
   readonly logLevel: string
 }
 
@@ -93,6 +96,8 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
     pendingConnectionsMax: get('mqtt.pendingConnectionsMax'),
     connectTimeoutMs: get('mqtt.connectTimeoutMs'),
     drainTimeoutMs: get('mqtt.drainTimeoutMs'),
+    keepAliveMaxMs: get('mqtt.keepAliveMaxMs'),
+    disconnectOnRefusal: get('mqtt.disconnectOnRefusal'),
     logLevel: get('log.level'),
   }
   requireDistinctAddresses(config, settings)

@@ -1,4 +1,5 @@
 /** The broker's Prometheus metrics. docs/mqtt-broker.md lists them. No label holds text from a client. */
+import { Reason } from '@base-kv/mqtt-engine/internal'
 import prometheus from 'prom-client'
 import { DROP_REASONS } from './admission.ts'
 
@@ -11,6 +12,12 @@ export const CONNECT_RESULTS = [
   'bad_credentials',
   'not_authorized',
 ] as const
+
+export const DISCARD_REASONS: Partial<Record<Reason, string>> = {
+  [Reason.notAuthorized]: 'not_authorized',
+  [Reason.topicInvalid]: 'bad_topic',
+  [Reason.packetTooLarge]: 'too_large',
+}
 
 export type Metrics = ReturnType<typeof createMetrics>
 
@@ -38,6 +45,12 @@ export function createMetrics() {
       'subscribe',
       'deliver',
     ]),
+    discarded: counter(
+      'base_kv_mqtt_discarded_total',
+      'Refused messages whose client stayed connected',
+      'reason',
+      Object.values(DISCARD_REASONS),
+    ),
     clientErrors: counter('base_kv_mqtt_client_errors_total', 'Connections that ended with an error'),
     clusterErrors: counter('base_kv_mqtt_cluster_errors_total', 'Failed background calls to the cluster'),
     cpuSeconds: counter('process_cpu_seconds_total', 'User and system CPU time'),

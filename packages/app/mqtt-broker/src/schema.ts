@@ -100,8 +100,20 @@ export const brokerSchema: readonly SettingSpec[] = [
     'mqtt.sessionExpiryMs',
     [0, 3_650 * DAY_MS],
     0,
-    'Delete the session of a client that stays disconnected this long, rounded up to seconds. 0 means never.',
+    'Delete the session of a client that stays disconnected this long, rounded up to seconds. It also caps the interval that an MQTT 5 client asks for. 0 means no limit.',
   ),
+  integer(
+    'mqtt.keepAliveMaxMs',
+    [0, 65_535_000],
+    0,
+    'The longest keep-alive interval of an MQTT 5 client, rounded up to seconds. 0 means no limit.',
+  ),
+  {
+    key: 'mqtt.disconnectOnRefusal',
+    type: { kind: 'boolean' },
+    default: false,
+    about: 'Disconnect an MQTT 3 client whose message is refused, instead of acknowledging and discarding the message.',
+  },
   integer(
     'mqtt.heartbeatMs',
     [100, 600_000],

@@ -5,8 +5,8 @@ import type { Duplex } from 'node:stream'
 import { isLoopback } from '@base-kv/rpc/internal'
 import { createWebSocketStream, type WebSocket, WebSocketServer } from 'ws'
 
-/** Has room for the largest MQTT packet that the adapter accepts. */
-const MESSAGE_BYTES_MAX = 4 * 1024 * 1024
+/** A message is buffered whole. This leaves room to answer an MQTT packet that is well over the broker's limit. */
+const MESSAGE_BYTES_MAX = 16 * 1024 * 1024
 /** The second is what MQTT 3.1 clients offer. */
 const SUBPROTOCOLS = ['mqtt', 'mqttv3.1']
 
@@ -60,7 +60,7 @@ function streamOf(webSocket: WebSocket): Duplex {
     if (!isBinary) stream.destroy(new Error('a WebSocket message is not binary'))
   })
   const stream = createWebSocketStream(webSocket, {
-    // mqtt-packet writes a packet in pieces, each of which would become a frame.
+    // The packets of one tick share a frame.
     writev: (chunks, done) => webSocket.send(Buffer.concat(chunks.map(({ chunk }) => chunk as Buffer)), done),
   })
   // After a protocol error, ws would wait 30 seconds for the peer to close.

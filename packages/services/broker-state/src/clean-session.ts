@@ -1,7 +1,7 @@
 import type { v1 } from '@base-kv/protocol/internal'
 
 /**
- * The aedes adapter stores an empty session for a clean connection, to record which connection owns the client ID.
+ * A broker stores an empty session for a clean connection, to record which connection owns the client ID.
  * This expiry interval marks such a session, and removes it if its broker crashes.
  */
 export const CLEAN_EXPIRY_SECONDS = 3_601

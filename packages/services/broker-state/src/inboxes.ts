@@ -146,11 +146,11 @@ export class Inboxes {
     return this.#page(InboxQuery.listWills, request, codecs, passOver)
   }
 
-  /** Returns one page. Pass its `next` as `from` to continue. */
-  listSessions(request: v1.ListSessionsRequest.$Properties): Promise<v1.ListSessionsReply.$Properties> {
+  /** Returns one page. Pass its `next` as `from` to continue. @param passOver as for `listWills` */
+  listSessions(request: v1.ListSessionsRequest.$Properties, passOver?: (thrown: unknown) => void): Promise<v1.ListSessionsReply.$Properties> {
     const isEmpty = ({ sessions }: v1.ListSessionsReply.$Properties) => !sessions?.length
     const codecs = { codec: v1.ListSessionsRequest, reply: v1.ListSessionsReply, isEmpty }
-    return this.#page(InboxQuery.listSessions, request, codecs)
+    return this.#page(InboxQuery.listSessions, request, codecs, passOver)
   }
 
   #page<Request extends { readonly tenant?: string | null; readonly from?: Uint8Array | null }, Reply extends Page>(

@@ -223,9 +223,9 @@ export class InboxCoprocessor implements Coprocessor {
     return found(body, state, this.#clock)
   }
 
-  /** Every broker lists the wills periodically, to find those of dead brokers. */
+  /** Every broker lists the wills and sessions periodically, to find those of dead brokers. */
   isBackground(kind: number): boolean {
-    return kind === SWEEP || kind === InboxQuery.listWills
+    return kind === SWEEP || kind === InboxQuery.listWills || kind === InboxQuery.listSessions
   }
 
   /** The sweeper's commands, and the empty unsubscribe with which a broker renews the session of an idle client. */

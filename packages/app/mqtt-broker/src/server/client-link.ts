@@ -1,0 +1,209 @@
+/** One client's connection as the engine sees it: its packets in and out, its keep-alive and its end. */
+import type { Duplex } from 'node:stream'
+import {
+  type Done,
+  type Link,
+  type LinkHandlers,
+  type LinkPacket,
+  type LivePacket,
+  type Packet,
+  type ReadProperties,
+  Reason,
+  reasonError,
+  reasonOf,
+  type SessionRequest,
+  type Subscription,
+  violation,
+} from '@base-kv/mqtt-engine/internal'
+import type mqtt from 'mqtt-packet'
+import { ClientSocket } from './client-socket.ts'
+import { MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
+import { PacketReader } from './packet-reader.ts'
+import type { ServerClient, ServerOptions } from './server-types.ts'
+
+const NEVER = 0xffff_ffff
+
+export interface ClientLinkDeps {
+  /** Runs while CONNECT is parsed, and must call `intercept` or refuse the client. */
+  connect(link: ClientLink, packet: mqtt.IConnectPacket): void
+  /** An invalid first packet. */
+  refuse(link: ClientLink, error: Error): void
+  changeSubscriptions(link: ClientLink, packet: Packet): Promise<void>
+  skipsOversized(link: ClientLink, isDuplicate: boolean): boolean
+  failed(link: ClientLink, error: Error): void
+  closed(link: ClientLink): void
+}
+
+export const propertiesOf = (packet: object): ReadProperties =>
+  (packet as { properties?: ReadProperties }).properties ?? {}
+
+export class ClientLink implements Link, ServerClient {
+  readonly client = this
+  readonly stream: Duplex
+  id = ''
+  user: string | undefined
+  version = 0
+  clean = true
+  closed = false
+  /** The connection was accepted. */
+  connackSent = false
+  requestedWill: LivePacket | null = null
+  requestedSession: SessionRequest | null = null
+  receiveMax = Infinity
+  /** Without a prototype, because the keys come from the client. */
+  readonly subscriptions: Record<string, Omit<Subscription, 'topic'> | undefined> = Object.create(null)
+  readonly #options: ServerOptions
+  readonly #deps: ClientLinkDeps
+  readonly #socket: ClientSocket
+  readonly #reader: PacketReader
+  #encoder = new PacketEncoder(0)
+  #handlers: LinkHandlers | null = null
+  #keepAliveTimer: NodeJS.Timeout | undefined
+  /** The client's topic aliases. */
+  readonly #topics: (string | undefined)[] = []
+
+  constructor(stream: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
+    this.stream = stream
+    this.#options = options
+    this.#deps = deps
+    this.#socket = new ClientSocket(stream, options.drainTimeoutMs, (error) => this.fail(error))
+    const reader = (this.#reader = new PacketReader({
+      packet: (packet) => this.closed || this.#receive(packet),
+      malformed: (error) => (this.#handlers ? this.#handlers.malformed(error) : deps.refuse(this, error)),
+      skipsOversized: (isDuplicate) => this.#handlers !== null && deps.skipsOversized(this, isDuplicate),
+      skipped: (head) => this.#handlers?.packet(head),
+    }))
+    stream.on('data', (chunk: Buffer) => this.closed || reader.read(chunk))
+    stream.on('error', (error) => this.fail(error))
+    stream.on('end', () => this.close()).on('close', () => this.close())
+  }
+
+  get isFull(): boolean {
+    return this.#socket.isFull
+  }
+
+  /** Takes the client's version and limits from CONNECT. */
+  configure(packet: mqtt.IConnectPacket): void {
+    const { protocolVersion = 0, username, clean = false, will } = packet
+    const properties = propertiesOf(packet)
+    this.version = protocolVersion
+    this.user = username || undefined
+    this.clean = clean
+    this.#encoder = new PacketEncoder(protocolVersion, properties)
+    this.receiveMax = properties.receiveMax ?? Infinity
+    this.requestedWill = (will as LivePacket | undefined) ?? null
+    if (protocolVersion !== MQTT_5) return
+    this.requestedSession = {
+      cleanStart: clean,
+      expirySeconds: this.#grantExpiry(properties.sessionExpirySeconds ?? 0),
+    }
+  }
+
+  startKeepAlive(seconds: number): void {
+    if (seconds === 0 || this.closed) return
+    const timeOut = (): void => this.fail(reasonError(Reason.keepAliveTimeout, 'keep alive timeout'))
+    // [MQTT-3.1.2-24]
+    this.#keepAliveTimer = setTimeout(timeOut, seconds * 1_500 + 1)
+  }
+
+  intercept(handlers: LinkHandlers): void {
+    this.#handlers = handlers
+  }
+
+  fits(packet: LinkPacket): boolean {
+    return this.#encoder.fits(packet)
+  }
+
+  write(packet: LinkPacket, done?: () => void): void {
+    this.#write(this.closed ? null : this.#encoder.encode(packet), done)
+  }
+
+  reply(reply: Reply, done?: () => void): void {
+    this.#write(this.closed ? null : this.#encoder.reply(reply), done)
+  }
+
+  changeSubscriptions(packet: Packet, done: Done): void {
+    this.#deps.changeSubscriptions(this, packet).then(() => done(), done)
+  }
+
+  refreshKeepAlive(): void {
+    this.#keepAliveTimer?.refresh()
+  }
+
+  refreshDrainTimeout(): void {
+    this.#socket.refreshDrainTimeout()
+  }
+
+  pause(): void {
+    if (!this.closed) this.stream.pause()
+  }
+
+  resume(): void {
+    this.stream.resume()
+  }
+
+  close(reason?: Error): void {
+    if (this.closed) return
+    // A server sends no DISCONNECT before it has accepted the connection [MQTT-3.14.0-1].
+    if (reason && this.version === MQTT_5 && this.connackSent) {
+      this.reply({ cmd: 'disconnect', reasonCode: reasonOf(reason), explanation: reason })
+    }
+    this.closed = true
+    clearTimeout(this.#keepAliveTimer)
+    this.#keepAliveTimer = undefined
+    this.#socket.close()
+    this.#handlers?.closed(this.connackSent ? this.requestedWill : null)
+    this.#deps.closed(this)
+  }
+
+  fail(thrown: unknown): void {
+    if (this.closed) return
+    const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+    this.#deps.failed(this, error)
+    this.close(error)
+  }
+
+  #write(bytes: Buffer | null, done: (() => void) | undefined): void {
+    if (bytes) this.#socket.write(bytes, done)
+    else if (done) queueMicrotask(done)
+  }
+
+  #receive(packet: mqtt.Packet): void {
+    if (packet.cmd === 'connect') return this.#deps.connect(this, packet)
+    const error =
+      packet.cmd === 'publish'
+        ? this.#resolveTopic(packet)
+        : packet.cmd === 'disconnect'
+          ? this.#changeExpiry(packet)
+          : null
+    if (error) this.#reader.fail(error)
+    else this.#handlers?.packet(packet as LinkPacket)
+  }
+
+  #resolveTopic(packet: mqtt.IPublishPacket): Error | null {
+    const { topicAlias, ...message } = propertiesOf(packet)
+    if (topicAlias !== undefined) {
+      if (topicAlias === 0 || topicAlias > TOPIC_ALIASES_MAX) {
+        return violation(`topic alias ${topicAlias} is not from 1 to ${TOPIC_ALIASES_MAX}`, Reason.topicAliasInvalid)
+      }
+      packet.topic = this.#topics[topicAlias] = packet.topic || (this.#topics[topicAlias] ?? '')
+      Object.assign(packet, { properties: message })
+    }
+    if (packet.topic === '') return violation('the topic is empty')
+    return /[+#]/.test(packet.topic) ? violation('the topic has a wildcard', Reason.topicInvalid) : null
+  }
+
+  #changeExpiry(packet: mqtt.IDisconnectPacket): Error | null {
+    const [{ sessionExpirySeconds }, before] = [propertiesOf(packet), this.requestedSession]
+    if (sessionExpirySeconds === undefined || !before) return null
+    if (before.expirySeconds === 0 && sessionExpirySeconds > 0) {
+      return violation('disconnect sets a session expiry interval, but connect had none')
+    }
+    this.requestedSession = { ...before, expirySeconds: this.#grantExpiry(sessionExpirySeconds) }
+    return null
+  }
+
+  #grantExpiry(seconds: number): number {
+    return Math.min(seconds === NEVER ? Infinity : seconds, this.#options.expirySeconds || Infinity)
+  }
+}

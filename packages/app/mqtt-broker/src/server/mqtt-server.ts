@@ -1,0 +1,224 @@
+/** Serves MQTT 3.1, 3.1.1 and 5 on streams, as a host of the MQTT engine. It knows nothing of listeners and settings files. */
+import type { Duplex } from 'node:stream'
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import {
+  type Client,
+  Engine,
+  GroupMembers,
+  type Host,
+  type Packet,
+  Reason,
+  reasonError,
+  reasonOf,
+  refusal,
+  RetainedMessages,
+  Sessions,
+} from '@base-kv/mqtt-engine/internal'
+import type mqtt from 'mqtt-packet'
+import { ClientLink, type ClientLinkDeps } from './client-link.ts'
+import { Handshake } from './handshake.ts'
+import { type LiveEmitter, LiveFilters } from './live-filters.ts'
+import { MQTT_5 } from './packet-encoder.ts'
+import { isReserved } from './reserved-topics.ts'
+import {
+  INCOMING_MAX,
+  type Permissions,
+  type ServerEvents,
+  type ServerOptions,
+  TOPIC_LEVELS_MAX,
+} from './server-types.ts'
+import { Subscriptions, type SubscriptionsDeps } from './subscriptions.ts'
+
+/** More than a broker can publish. */
+const NUMBERS_PER_MS = 1_000
+const OVERSIZED_CLIENTS_MAX = 10_000
+
+export interface ServerDeps {
+  readonly state: BrokerState
+  readonly emitter: LiveEmitter
+  readonly permissions: Permissions
+  readonly events: ServerEvents
+}
+
+export class MqttServer {
+  readonly #options: ServerOptions
+  readonly #deps: ServerDeps
+  readonly #engine: Engine
+  readonly #linkDeps: ClientLinkDeps
+  readonly #links = new Set<ClientLink>()
+  readonly #subscriptions = new WeakMap<ClientLink, Subscriptions>()
+  /** Clean clients that are leaving their groups. */
+  readonly #leaving = new Set<Promise<void>>()
+  /** The IDs of MQTT 5 clients that were disconnected for an oversized message. */
+  readonly #oversized = new Set<string>()
+  #clients = 0
+  #number = Date.now() * NUMBERS_PER_MS
+  #heartbeat: NodeJS.Timeout | undefined
+  #isClosed = false
+
+  constructor(options: ServerOptions, deps: ServerDeps) {
+    const [{ tenant, queueMax, dropOldest, expirySeconds }, { state, emitter, permissions, events }] = [options, deps]
+    this.#options = options
+    this.#deps = deps
+    const sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds }, state)
+    const retained = new RetainedMessages(tenant, state)
+    const engine = (this.#engine = new Engine(this.#host(), {
+      state,
+      sessions,
+      retained,
+      isSharing: () => options.sharedSubscriptions,
+    }))
+    const shared: SubscriptionsDeps = {
+      options,
+      sessions,
+      permissions,
+      events,
+      live: new LiveFilters(emitter),
+      groups: options.sharedSubscriptions ? this.#groups(sessions) : null,
+      announce: (event, payload) => void this.#announce(event, payload),
+    }
+    const handshake = new Handshake(options, {
+      engine,
+      permissions,
+      events,
+      restore: async (link, connection) => {
+        if (link.closed) return
+        const subscriptions = new Subscriptions(link, connection, shared)
+        this.#subscriptions.set(link, subscriptions)
+        await subscriptions.restore()
+      },
+      accepted: (link) => {
+        this.#clients++
+        void this.#announce('new/clients', link.id)
+      },
+    })
+    this.#linkDeps = {
+      connect: (link, packet) => handshake.begin(link, packet),
+      refuse: (link, error) => handshake.refuse(link, error),
+      changeSubscriptions: (link, packet) => this.#changeSubscriptions(link, packet),
+      skipsOversized: (link, isDuplicate) => this.#skipsOversized(link, isDuplicate),
+      failed: (link, error) => events.connectionFailed(link, error),
+      closed: (link) => this.#closed(link),
+    }
+  }
+
+  /** The number of accepted connections. */
+  get clients(): number {
+    return this.#clients
+  }
+
+  /** Announces the broker to the others. Clients may connect when it resolves. */
+  async start(): Promise<void> {
+    const { id, heartbeatMs } = this.#options
+    const onConnect = ({ topic, payload }: Packet, done: () => void): void => {
+      if (topic !== `$SYS/${id}/new/clients`) this.#engine.connectedElsewhere(String(payload))
+      done()
+    }
+    await new Promise((resolve) => void this.#deps.emitter.on('$SYS/+/new/clients', onConnect, resolve))
+    await this.#announce('birth', id)
+    this.#heartbeat = setInterval(() => void this.#announce('heartbeat', id), heartbeatMs)
+  }
+
+  /** The caller must close a stream that does not send CONNECT in time. */
+  handle(stream: Duplex): void {
+    if (this.#isClosed) stream.destroy()
+    else this.#links.add(new ClientLink(stream, this.#options, this.#linkDeps))
+  }
+
+  /** Disconnects the clients, publishes what they had sent, and then their wills. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    for (const link of this.#links) link.close(reasonError(Reason.shuttingDown, 'the broker is shutting down'))
+    await this.#engine.close()
+    await Promise.all(this.#leaving)
+    clearInterval(this.#heartbeat)
+    // The others take over its delayed wills without waiting for missed heartbeats.
+    await this.#announce('stopped', this.#options.id)
+  }
+
+  #host(): Host {
+    const [{ id, heartbeatMs }, { emitter, permissions, events }] = [this.#options, this.#deps]
+    const linkOf = (client: Client): ClientLink => client as ClientLink
+    return {
+      id,
+      heartbeatMs,
+      mq: emitter,
+      topicLevelsMax: TOPIC_LEVELS_MAX,
+      incomingMax: INCOMING_MAX,
+      // The stream is paused until CONNACK, so they all come from one read.
+      earlyPacketsMax: Infinity,
+      nextNumber: () => ++this.#number,
+      authorizePublish(client, { topic = '' }, done) {
+        // Without a client, this is a will that was authorized while its client was connected.
+        if (!isReserved(topic) && (!client || permissions.mayPublish(linkOf(client), topic))) return done()
+        if (client) events.denied('publish', linkOf(client), topic)
+        done(refusal(Reason.notAuthorized, new Error('not authorized to publish to this topic')))
+      },
+      authorizeForward(client, packet) {
+        const isAllowed = permissions.mayReceive(linkOf(client), packet.topic ?? '')
+        if (isAllowed) events.delivered()
+        else events.denied('deliver', linkOf(client), packet.topic ?? '')
+        return isAllowed ? packet : null
+      },
+      publish: (packet, client, done) => this.#engine.publish(packet, client, done),
+      published(_packet, client, done) {
+        if (client) events.published()
+        done()
+      },
+      discardsRefused: (client) => linkOf(client).version === MQTT_5 || !this.#options.disconnectOnRefusal,
+      discarded: (_packet, client, error) => events.discarded(linkOf(client), reasonOf(error), error),
+      failed: (error) => events.callFailed(error as Error),
+    }
+  }
+
+  #groups(sessions: Sessions): GroupMembers {
+    const [{ id, tenant }, { state, events }] = [this.#options, this.#deps]
+    return new GroupMembers(id, {
+      tenant,
+      state,
+      isClosed: () => this.#isClosed,
+      failed: (error) => events.callFailed(error as Error),
+      unsubscribe: async (client, filters) => {
+        const owned = this.#engine.connections.of(client)?.session?.owned
+        if (owned) await sessions.unsubscribe(owned, filters)
+      },
+    })
+  }
+
+  async #changeSubscriptions(link: ClientLink, packet: Packet): Promise<void> {
+    const subscriptions = this.#subscriptions.get(link)
+    if (packet.cmd === 'subscribe') await subscriptions?.subscribe(packet as mqtt.ISubscribePacket)
+    else await subscriptions?.unsubscribe(packet as mqtt.IUnsubscribePacket)
+  }
+
+  /**
+   * MQTT 5 requires DISCONNECT. A client that ignores the announced limit would retransmit the message forever, so its
+   * next attempt is refused in the acknowledgement.
+   */
+  #skipsOversized({ id, version }: ClientLink, isDuplicate: boolean): boolean {
+    if (version !== MQTT_5) return !this.#options.disconnectOnRefusal
+    if (isDuplicate || this.#oversized.has(id)) return true
+    if (this.#oversized.size >= OVERSIZED_CLIENTS_MAX) this.#oversized.clear()
+    this.#oversized.add(id)
+    return false
+  }
+
+  #closed(link: ClientLink): void {
+    this.#links.delete(link)
+    const left = this.#subscriptions.get(link)?.close()
+    if (left) {
+      this.#leaving.add(left)
+      void left.then(() => this.#leaving.delete(left))
+    }
+    if (!link.connackSent) return
+    this.#deps.events.disconnected(link)
+    this.#clients--
+    void this.#announce('disconnect/clients', link.id)
+  }
+
+  /** Never rejects: a lost announcement is like a missed live message. */
+  #announce(event: string, payload: string): Promise<unknown> {
+    const packet = { topic: `$SYS/${this.#options.id}/${event}`, payload: Buffer.from(payload) }
+    return new Promise((resolve) => this.#engine.publish(packet, null, resolve))
+  }
+}

@@ -1,0 +1,60 @@
+/** The broker's MQTT server on simulated stores and sockets. */
+import { currentSimulation } from '@base-kv/sim/stores'
+import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
+import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
+import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
+import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
+
+export { publish, subscribe } from '../../../services/mqtt-engine/test/test-client.ts'
+
+export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
+
+const defaults = {
+  tenant,
+  queueMax: 0,
+  dropOldest: false,
+  expirySeconds: 0,
+  heartbeatMs: 2_000,
+  drainTimeoutMs: 10_000,
+  sharedSubscriptions: true,
+  keepAliveMaxSeconds: 0,
+  disconnectOnRefusal: false,
+}
+
+/** @param level the feature level of the stores */
+export async function startServices(level = 3) {
+  const stores = await startMqttStores(level)
+  let count = 0
+
+  /** Everything is permitted until the test changes `permissions`. */
+  async function broker(options: Partial<ServerOptions> = {}) {
+    const { state, mq, faults, calls } = stores.access()
+    const [errors, discarded]: [string[], number[]] = [[], []]
+    const permissions: Permissions = {
+      authenticate: async () => {},
+      mayPublish: () => true,
+      maySubscribe: () => true,
+      mayReceive: () => true,
+    }
+    const events: ServerEvents = {
+      connectArrived() {},
+      connackSent() {},
+      disconnected() {},
+      denied() {},
+      published() {},
+      delivered() {},
+      connectionFailed: (_client, { message }) => void errors.push(message),
+      callFailed: ({ message }) => void errors.push(message),
+      discarded: (_client, reason) => void discarded.push(reason),
+    }
+    const all = { ...defaults, id: `b${++count}`, ...options }
+    const server = new MqttServer(all, { state, emitter: mq as ServerDeps['emitter'], permissions, events })
+    await server.start()
+    // A broker that cannot shut down fails the test.
+    currentSimulation().defer(() => server.close())
+    const clients = clientsOf((stream) => server.handle(stream))
+    return { id: all.id, server, state, mq, permissions, faults, calls, errors, discarded, ...clients }
+  }
+
+  return { ...stores, broker, twoBrokers: async () => [await broker(), await broker()] as const }
+}

@@ -1,0 +1,226 @@
+/**
+ * The life cycle of a broker's connections, including takeover. Before a connection gets its CONNACK, its predecessor is
+ * told to close, the predecessor's will is published, and the session version is raised. The last step fences the
+ * predecessor even if its broker is paused or partitioned.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { Connection, type ConnectionDeps } from './connection.ts'
+import type { Host, Link } from './host.ts'
+import { hasSameOwner, SessionLost } from './owned-session.ts'
+import type { Client, LivePacket, Packet } from './packet.ts'
+import { Reason, reasonError } from './reasons.ts'
+import type { SessionLife } from './session-life.ts'
+import type { Sessions } from './sessions.ts'
+import type { OrphanedWills, Wills } from './wills.ts'
+import { within } from './within.ts'
+
+/** How long the previous broker has to publish or discard a will. Only it knows whether DISCONNECT arrived. */
+const HANDOVER_MS = 2_000
+const POLL_MS = 25
+/** How long a session is left attached for a successor. One at a broker before 0.3.0 fails if it is detached meanwhile. */
+const SUCCESSOR_MS = 5_000
+/** How long a closing broker waits for its connections' last writes. */
+const CLOSE_MS = 10_000
+const CONCURRENCY = 32
+
+export interface ConnectionsDeps extends ConnectionDeps {
+  readonly sessions: Sessions
+  readonly life: SessionLife
+  readonly wills: Wills
+  /** A failure may have left a will or an attached session behind. */
+  requestScan(): void
+  /** The client's session was attached or released. */
+  changed(client: string): void
+}
+
+interface TakeoverNotice extends Packet {
+  readonly replaces?: string
+  /** The successor starts a new session, so a delayed will is due. */
+  readonly endsSession?: boolean
+}
+
+const takenOver = (): Error => reasonError(Reason.sessionTakenOver, 'another connection uses this client ID')
+const takeoverTopic = (broker: string): string => `$SYS/${broker}/takeover/clients`
+const versionText = (version?: v1.SessionVersion.$Properties | null): string =>
+  `${version?.incarnation} ${version?.mod}`
+
+export class Connections {
+  /** Runs `Connection.recheck` for all. */
+  readonly recheckAll = this.#sweep((connection) => connection.recheck())
+  readonly #broker: Host
+  readonly #deps: ConnectionsDeps
+  readonly #all = new WeakMap<Client, Connection>()
+  /** The newest connection of each client ID, until it has been cleaned up. */
+  readonly #newest = new Map<string, { readonly connection: Connection; readonly cleanedUp: Promise<void> }>()
+  readonly #notices = new WeakMap<Connection, TakeoverNotice>()
+  readonly #timer: NodeJS.Timeout
+
+  constructor(deps: ConnectionsDeps) {
+    const { broker } = deps
+    this.#broker = broker
+    this.#deps = deps
+    broker.mq.on(takeoverTopic(broker.id), (notice: TakeoverNotice, done) => {
+      const connection = this.byId(String(notice.payload))
+      if (connection?.session && versionText(connection.session.owned.version) === notice.replaces) {
+        this.#notices.set(connection, notice)
+        connection.link.close(takenOver())
+      }
+      done()
+    })
+    broker.mq.onGap?.(this.recheckAll)
+    const renew = this.#sweep(async ({ session, link }) => {
+      if (!session?.isClean) return
+      await deps.sessions
+        .renew(session.owned)
+        .catch((thrown: unknown) => thrown instanceof SessionLost && link.close(thrown))
+    })
+    this.#timer = setInterval(renew, (CLEAN_EXPIRY_SECONDS * 1_000) / 3).unref()
+  }
+
+  readonly orphanedWills: OrphanedWills = {
+    remainingDelayMs: async (client, delaySeconds) =>
+      this.#deps.life.remainingDelayMs(delaySeconds, await this.#deps.sessions.read(client)),
+    closeWithoutWill: (client) => {
+      const connection = this.byId(client)
+      connection?.discardWill()
+      connection?.link.close(reasonError(Reason.unspecified, 'other brokers have taken this one for dead'))
+    },
+    failed: () => this.#deps.requestScan(),
+  }
+
+  of(client: Client): Connection | undefined {
+    return this.#all.get(client)
+  }
+
+  byId(clientId: string): Connection | undefined {
+    return this.#newest.get(clientId)?.connection
+  }
+
+  /** Call it when CONNECT has arrived. */
+  accept(link: Link): Connection {
+    const connection = new Connection(link, this.#deps)
+    this.#all.set(link.client, connection)
+    return connection
+  }
+
+  /** Call it when the client is authenticated. If it rejects, refuse the connection. */
+  async open(client: Client): Promise<void> {
+    const connection = this.of(client)
+    if (!connection) return
+    const { id } = client
+    const previous = this.#newest.get(id)
+    previous?.connection.link.close(takenOver())
+    const will = connection.link.requestedWill
+    const opened = Promise.resolve(previous?.cleanedUp).then(() => this.#takeOver(connection, will))
+    const cleanUp = async (): Promise<void> => {
+      // If cleanup fails, the next scan finds the will and the session. A clean session is removed when it expires.
+      await this.#cleanUp(connection, will !== null).catch(() => this.#deps.requestScan())
+      if (this.byId(id) === connection) this.#newest.delete(id)
+      this.#deps.changed(id)
+    }
+    opened.catch(() => this.#deps.requestScan())
+    this.#newest.set(id, { connection, cleanedUp: opened.then(cleanUp, cleanUp) })
+    await opened
+    this.#deps.changed(id)
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer)
+    const all = [...this.#newest.values()]
+    for (const { connection } of all)
+      connection.link.close(reasonError(Reason.shuttingDown, 'the broker is shutting down'))
+    await within(CLOSE_MS, Promise.all(all.map(({ cleanedUp }) => cleanedUp)))
+  }
+
+  async #takeOver(connection: Connection, will: Packet | null): Promise<void> {
+    const [broker, { sessions, life, wills }, { client, requestedSession }] = [
+      this.#broker,
+      this.#deps,
+      connection.link,
+    ]
+    if (client.closed) return
+    const asked = requestedSession ?? life.requestOf(client)
+    const [found, earlier] = await Promise.all([sessions.read(client.id), wills.find(client.id)])
+    const resumes = life.resumes(asked, found)
+    const untilMs = performance.now() + HANDOVER_MS
+    if (found.session?.broker && found.session.broker !== broker.id)
+      await this.#notify(client.id, found.session, !resumes)
+    // Resuming the session in time cancels a delayed will [MQTT-3.1.3-9].
+    const isCancelled = earlier !== null && resumes && life.remainingDelayMs(earlier.delaySeconds, found) > 0
+    if (earlier && !isCancelled) {
+      const isWaiting = earlier.delaySeconds > 0 && Boolean(found.session?.detachedMs)
+      await this.#publishEarlierWill(client.id, earlier.broker, found, isWaiting ? 0 : untilMs)
+    }
+    if (client.closed) return
+    connection.attach(await life.attach(client, asked, found))
+    await wills.cancelDelay(client.id)
+    if (will) await wills.put(client.id, will)
+    else if (isCancelled) await wills.discard({ client: client.id, broker: earlier.broker })
+  }
+
+  /** Leaves it to its owner until `untilMs`. */
+  async #publishEarlierWill(
+    client: string,
+    firstOwner: string,
+    found: v1.GetSessionReply.$Properties,
+    untilMs: number,
+  ): Promise<void> {
+    const [broker, { sessions, wills }] = [this.#broker, this.#deps]
+    let owner: string | undefined = firstOwner
+    for (let ms = POLL_MS; owner !== undefined && owner !== broker.id && performance.now() < untilMs; ms *= 1.5) {
+      await sleep(Math.min(ms, Math.max(0, untilMs - performance.now())))
+      owner = (await wills.find(client))?.broker
+    }
+    if (owner === undefined) return
+    // The will may belong to a third connection that has completed its takeover meanwhile.
+    const { session } = await sessions.read(client)
+    if (session && !hasSameOwner(found.session, session)) throw new SessionLost(client)
+    await wills.claimAndPublish({ client, broker: owner }, broker)
+  }
+
+  #notify(client: string, session: v1.Session.$Properties, endsSession: boolean): Promise<void> {
+    const broker = this.#broker
+    const notice: TakeoverNotice = {
+      topic: takeoverTopic(session.broker ?? ''),
+      payload: Buffer.from(client),
+      replaces: versionText(session.version),
+      endsSession,
+      brokerId: takeoverTopic(broker.id),
+      brokerCounter: broker.nextNumber(),
+    }
+    return within(HANDOVER_MS, new Promise((resolve) => void broker.mq.emit(notice, resolve)))
+  }
+
+  async #cleanUp(connection: Connection, hasWill: boolean): Promise<void> {
+    const will: LivePacket | null = await connection.ended()
+    const [{ life, wills, inboxes, requestScan }, { session, link }] = [this.#deps, connection]
+    if (!session) return
+    const notice = this.#notices.get(connection)
+    const { expirySeconds } = link.requestedSession ?? life.requestOf(link.client)
+    const delayMs = notice?.endsSession ? 0 : Math.min(will?.properties?.delaySeconds ?? 0, expirySeconds) * 1_000
+    if (hasWill) await wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan })
+    const release = (): Promise<void> => life.release(session.owned, expirySeconds)
+    if (session.isClean) await inboxes.delete(session.owned)
+    else if (!notice) await release()
+    else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
+  }
+
+  /** @returns a function that visits all connections; calls during a pass cause one more pass */
+  #sweep(visit: (connection: Connection) => Promise<void>): () => void {
+    let passes = 0
+    const run = async (): Promise<void> => {
+      for (; passes > 0; passes--) {
+        const left = [...this.#newest.values()].values()
+        const worker = async (): Promise<void> => {
+          for (const { connection } of left) await visit(connection)
+        }
+        await Promise.all(Array.from({ length: CONCURRENCY }, worker))
+      }
+    }
+    return () => {
+      if (passes < 2 && ++passes === 1) void run()
+    }
+  }
+}

@@ -1,0 +1,97 @@
+/** Puts the engine of one broker together. docs/internals/mqtt.md describes the path of a message. */
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import { BatchGate } from './batch-gate.ts'
+import { Connections } from './connections.ts'
+import { Dispatcher } from './dispatcher.ts'
+import { FailureDetector } from './failure-detector.ts'
+import { GroupPublisher } from './group-publisher.ts'
+import type { Host } from './host.ts'
+import { MemberStates } from './member-states.ts'
+import { OrphanScan } from './orphan-scan.ts'
+import type { Client, Done, Packet } from './packet.ts'
+import { Publisher } from './publisher.ts'
+import type { RetainedMessages } from './retained-messages.ts'
+import { RetainedOrder } from './retained-order.ts'
+import { RetainedVersions } from './retained-versions.ts'
+import { SessionLife } from './session-life.ts'
+import type { Sessions } from './sessions.ts'
+import { Wills } from './wills.ts'
+
+/** Topics whose retained version a broker remembers for its clean sessions. */
+const BROKER_TOPICS = 50_000
+
+export interface EngineDeps {
+  readonly state: BrokerState
+  readonly sessions: Sessions
+  readonly retained: RetainedMessages
+  /** Whether messages also go to shared subscriptions. */
+  isSharing(): boolean
+  /** The application's own write for retained messages, if it has one. It turns off their ordering. */
+  retainOverride?(): ((packet: Packet) => Promise<void>) | null
+}
+
+/** Sessions, queues, retained messages, wills and shared subscriptions for the connections of a host. */
+export class Engine {
+  readonly connections: Connections
+  readonly wills: Wills
+  readonly #publisher: Publisher
+  readonly #members: MemberStates
+  readonly #scan: OrphanScan
+
+  /** Must run before the host announces itself. */
+  constructor(broker: Host, deps: EngineDeps) {
+    const { state, sessions, retained } = deps
+    const { tenant } = sessions.options
+    const detector = new FailureDetector(broker)
+    const life = new SessionLife(broker.id, { state, sessions, detector })
+    const wills = (this.wills = new Wills({ tenant, broker, detector }, state))
+    const scan = async (): Promise<void> => {
+      // Wills first: a dead broker's last heartbeat times their delay better than the detaching of their sessions.
+      const published = wills.publishAbandoned(broker, connections.orphanedWills)
+      await published.catch(() => {})
+      await Promise.all([published, life.releaseOrphans((client) => connections.byId(client) !== undefined)])
+    }
+    this.#scan = new OrphanScan({ broker, detector, scan, recovered: () => connections.recheckAll() })
+    const connections: Connections = (this.connections = new Connections({
+      broker,
+      publishGate: new BatchGate(),
+      retained,
+      liveVersions: new RetainedVersions(BROKER_TOPICS),
+      inboxes: state.inboxes,
+      sessions,
+      life,
+      wills,
+      requestScan: () => this.#scan.request(),
+      changed: (client) => this.#members.forget(client),
+    }))
+    const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
+    const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
+    const dispatcher = new Dispatcher(broker, { tenant, state })
+    this.#publisher = new Publisher(broker, {
+      tenant,
+      state,
+      dispatcher,
+      retained: new RetainedOrder(broker, { tenant, ...deps }),
+      groups: new GroupPublisher(broker, { tenant, state, dispatcher, members }),
+      isSharing: () => deps.isSharing(),
+    })
+  }
+
+  /** Calls back when the message is stored for all its persistent subscribers, and emitted. */
+  publish(packet: Packet, client: Client | null, done: Done): void {
+    this.#publisher.publish(packet, client, done)
+  }
+
+  /** Another broker has announced a connection with this client ID, which may be older than the one here. */
+  connectedElsewhere(clientId: string): void {
+    this.#members.forget(clientId)
+    void this.connections.byId(clientId)?.recheck()
+  }
+
+  /** Closes the connections, and resolves when they no longer need the emitter. Delayed wills are left to other brokers. */
+  async close(): Promise<void> {
+    this.#scan.close()
+    await this.connections.close()
+    this.wills.close()
+  }
+}

@@ -1,0 +1,89 @@
+/** What the engine needs from the broker that runs it. The host owns the sockets, CONNECT and SUBSCRIBE. */
+import type { Client, Done, LinkPacket, Packet, Subscription } from './packet.ts'
+
+export type Listener = (packet: Packet, done: () => void) => void
+
+/** Carries live messages between all brokers of a tenant. */
+export interface Emitter {
+  emit(packet: Packet, done: Done): unknown
+  on(topic: string, listener: Listener, done?: Done): unknown
+  /** Reports that live messages may have been missed. */
+  onGap?(run: () => void): unknown
+}
+
+export interface Host {
+  readonly id: string
+  readonly mq: Emitter
+  /** The host publishes its ID on `$SYS/ID/birth` at start, and on `$SYS/ID/heartbeat` at this interval. */
+  readonly heartbeatMs: number
+  readonly topicLevelsMax: number
+  /** A client's QoS 2 messages that await PUBREL; 0: no limit. */
+  readonly incomingMax: number
+  /** Packets that may follow CONNECT before the client is authenticated. */
+  readonly earlyPacketsMax: number
+  /** The next `brokerCounter`. It must also rise across restarts. */
+  nextNumber(): number
+  /** @param client null for a will that is published after its connection has gone */
+  authorizePublish(client: Client | null, packet: Packet, done: Done): void
+  /** @returns the packet to send, or nothing to discard it */
+  authorizeForward(client: Client, packet: Packet): Packet | null | void
+  /** Must lead to `Engine.publish`. */
+  publish(packet: Packet, client: Client | null, done: Done): void
+  /** The message is stored and emitted. It is acknowledged when this calls back. */
+  published(packet: Packet, client: Client | null, done: Done): void
+  /** Whether the client's refused messages are acknowledged and discarded, instead of closing its connection. */
+  discardsRefused(client: Client): boolean
+  /** A call to the cluster has failed in the background. */
+  failed(error: unknown): void
+  /** @param packet undefined unless it came from the queue */
+  acknowledged?(packet: Packet | undefined, client: Client): void
+  pinged?(packet: Packet, client: Client): void
+  discarded?(packet: Packet, client: Client, refusal: Error): void
+}
+
+export interface SessionRequest {
+  /** Discards an existing session. */
+  readonly cleanStart: boolean
+  /** How long the session outlives the connection. May be 0 or infinite. */
+  readonly expirySeconds: number
+}
+
+export interface LinkHandlers {
+  /** Any packet after the first CONNECT. */
+  packet(packet: LinkPacket): void
+  /** A packet violates the protocol or is too large, and no more will be parsed. */
+  malformed(error: Error): void
+  /** @param will null if there is none or the connection was never accepted */
+  closed(will: Packet | null): void
+}
+
+/** One client's socket and subscriptions. */
+export interface Link {
+  readonly client: Client
+  readonly requestedWill: Packet | null
+  /** Null in MQTT 3, where `client.clean` decides. DISCONNECT may change it. */
+  readonly requestedSession: SessionRequest | null
+  /** By filter. */
+  readonly subscriptions: Readonly<Record<string, Omit<Subscription, 'topic'> | undefined>>
+  /** The client's Receive Maximum. */
+  readonly receiveMax: number
+  /** Whether the socket has asked to wait. */
+  readonly isFull: boolean
+  /** Whether a message is within the client's Maximum Packet Size. */
+  fits(packet: LinkPacket): boolean
+  intercept(handlers: LinkHandlers): void
+  /** Does nothing on a closed connection. @param done called when the socket can take more */
+  write(packet: LinkPacket, done?: () => void): void
+  /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It need not call back if the connection closes. */
+  changeSubscriptions(packet: Packet, done: Done): void
+  refreshKeepAlive(): void
+  /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */
+  refreshDrainTimeout(): void
+  pause(): void
+  /** Reads on. Must not be called while a packet is being parsed. */
+  resume(): void
+  /** Closes the connection after pending writes have been handed to the socket. @param reason for an MQTT 5 client */
+  close(reason?: Error): void
+  /** Like `close`, and reports the error. */
+  fail(error: unknown): void
+}

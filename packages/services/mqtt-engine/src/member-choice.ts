@@ -1,0 +1,74 @@
+/** Chooses the members of shared subscriptions for one batch of messages, reading as few of their sessions as it can. */
+import { hash } from 'node:crypto'
+import type { Route } from './enqueue.ts'
+import { type MemberState, type MemberStates, Rank, rankOf } from './member-states.ts'
+
+/** A message that one member of a group must get. */
+export interface Job {
+  /** The members that have not been tried, in the order of preference among equals. */
+  readonly candidates: Route[]
+  readonly qos: number
+  /** The first candidate of at least this rank is taken. Failing that, the best one is. */
+  readonly sufficient: Rank
+}
+
+/** Random without a key; otherwise by rendezvous hashing, so that a membership change moves few keys. */
+export function inOrderOfPreference(members: readonly Route[], key: string | undefined): Route[] {
+  const weightOf = ({ receiver }: Route): string | number =>
+    key === undefined ? Math.random() : hash('sha1', `${receiver}\n${key}`)
+  const weighted = members.map((one) => [weightOf(one), one] as const)
+  return weighted.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one)
+}
+
+export class MemberChoice {
+  readonly #states: MemberStates
+  readonly #known = new Map<Route, MemberState>()
+
+  constructor(states: MemberStates) {
+    this.#states = states
+  }
+
+  /** Reads the first candidates of all jobs at once. */
+  prepare(jobs: readonly Job[]): Promise<void> {
+    return this.#read(jobs.flatMap(({ candidates }) => (candidates.length > 1 ? candidates.slice(0, 1) : [])))
+  }
+
+  /** Removes the chosen member from the job's candidates. @returns undefined if there is none */
+  async take(job: Job): Promise<Route | undefined> {
+    const { candidates } = job
+    let best = 0
+    for (let at = 0; candidates.length > 1 && at < candidates.length; at++) {
+      const one = candidates[at] as Route
+      if (!this.#known.has(one)) await this.#read(candidates.slice(at, 2 * at + 1))
+      const isSufficient = this.#rank(one, job) <= job.sufficient
+      if (isSufficient || this.#isBetter(one, candidates[best] as Route, job)) best = at
+      if (isSufficient) break
+    }
+    const [chosen] = candidates.splice(best, 1)
+    const state = chosen && this.#known.get(chosen)
+    if (state && job.qos > 0) state.room--
+    return chosen
+  }
+
+  /** Notes that a member's queue has refused the job. @returns whether another candidate may have room for it */
+  refused(member: Route, job: Job): boolean {
+    const state = this.#known.get(member)
+    if (state) state.room = 0
+    return job.candidates.some((one) => this.#rank(one, job) < Rank.fullAndConnected)
+  }
+
+  #rank(member: Route, { qos }: Job): Rank {
+    const state = this.#known.get(member)
+    return state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
+  }
+
+  #isBetter(one: Route, other: Route, job: Job): boolean {
+    const roomOf = (member: Route): number => this.#known.get(member)?.room ?? 0
+    return (this.#rank(other, job) - this.#rank(one, job) || roomOf(one) - roomOf(other)) > 0
+  }
+
+  async #read(members: readonly Route[]): Promise<void> {
+    const missing = new Set(members.filter((one) => !this.#known.has(one)))
+    await Promise.all(Array.from(missing, async (one) => this.#known.set(one, await this.#states.of(one))))
+  }
+}

@@ -1,0 +1,213 @@
+/** Sends messages to one client: from its queue if it has one and the QoS is above 0, otherwise directly. */
+import { publishedTopic, QUEUED_ID_MAX, recordToken, type SeenTokens } from '@base-kv/broker-state/internal'
+import type { Host, Link } from './host.ts'
+import { bufferedBytes } from './message-limits.ts'
+import type { LinkPacket, LivePacket, Packet } from './packet.ts'
+import { QueueSender } from './queue-sender.ts'
+import { Reason, reasonError } from './reasons.ts'
+import type { RetainedMessages } from './retained-messages.ts'
+import { RetainedSender } from './retained-sender.ts'
+import { RetainedVersions } from './retained-versions.ts'
+import { SendBuffer } from './send-buffer.ts'
+import type { StoredQueue } from './stored-queue.ts'
+import { type Match, SubscriptionIndex } from './subscription-index.ts'
+
+/** Publishers whose live QoS 2 messages are deduplicated. */
+const PUBLISHERS_MAX = 1_024
+/** Above this, no live message is accepted for the client. The queue and retained messages have windows instead. */
+export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
+/** Topics whose retained version a persistent session remembers. */
+const SESSION_TOPICS = 2_048
+
+export interface OutboundDeps {
+  readonly broker: Host
+  readonly retained: RetainedMessages
+  /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
+  readonly liveVersions: RetainedVersions
+}
+
+export class Outbound {
+  readonly subscriptions: SubscriptionIndex
+  /** Null for a clean session. */
+  readonly sender: QueueSender | null
+  readonly retained: RetainedSender
+  readonly #deps: OutboundDeps
+  readonly #link: Link
+  readonly #buffer: SendBuffer
+  readonly #versions: RetainedVersions
+  #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
+  readonly #seen = new Map<string, SeenTokens>()
+  /** Live messages that wait while delivery is paused, as it is until CONNACK. */
+  #held: { readonly deliveries: (() => void)[]; bytes: number } | null = { deliveries: [], bytes: 0 }
+
+  constructor(link: Link, queue: StoredQueue | null, deps: OutboundDeps) {
+    const { broker } = deps
+    this.#deps = deps
+    this.#link = link
+    this.subscriptions = new SubscriptionIndex(link)
+    this.#versions = queue ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
+    const isTaken = (id: number): boolean => this.sender?.isInFlight(id) ?? false
+    const buffer = (this.#buffer = new SendBuffer(queue ? QUEUED_ID_MAX + 1 : 1, { link, isTaken }))
+    this.sender =
+      queue &&
+      new QueueSender({
+        broker,
+        link,
+        queue,
+        prepare: (packet) => this.#prepareQueued(packet),
+        send: (packet) => buffer.add(packet),
+        sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet)),
+      })
+    this.retained = new RetainedSender({
+      broker,
+      link,
+      messages: deps.retained,
+      room: () => buffer.room(),
+      hasBacklog: () => this.sender?.hasBacklog ?? false,
+      send: (packet, version) => this.#sendRetained(packet, version),
+    })
+  }
+
+  /** Holds back everything except retained messages. */
+  pause(): void {
+    this.#held ??= { deliveries: [], bytes: 0 }
+    this.sender?.pause()
+  }
+
+  resume(): void {
+    const held = this.#held?.deliveries ?? []
+    this.#held = null
+    for (const deliver of held) deliver()
+    this.sender?.resume()
+  }
+
+  close(): void {
+    this.#held = null
+    this.#buffer.close()
+  }
+
+  /** Takes a message from the emitter, and leaves it unchanged for other clients. */
+  deliverLive(shared: LivePacket): void {
+    const found = this.subscriptions.find(shared)
+    if (!found) return
+    const packet = { ...shared, qos: Math.min(shared.qos ?? 0, found.qos), retain: Boolean(shared.retain) && found.rap }
+    // The publisher's broker may have another time.
+    if (shared.properties?.expirySeconds) packet.messageExpiry = Date.now() + shared.properties.expirySeconds * 1_000
+    this.deliver(packet, false)
+  }
+
+  /**
+   * Takes the client's own copy of a message that is not queued. It may come once for each matching filter.
+   * @param atQos0 the filter has QoS 0
+   * @param done called when the socket can take more
+   */
+  deliver(packet: LivePacket, atQos0: boolean, done?: () => void): void {
+    // Retained messages have no origin.
+    const held = packet.brokerId || !this.#link.client.connackSent ? this.#held : null
+    if (!held) this.#deliver(packet, atQos0)
+    else if (this.#isFull) this.#refuse(qosOf(packet, this.subscriptions.find(packet), atQos0))
+    else {
+      held.bytes += bufferedBytes(packet)
+      held.deliveries.push(() => this.#deliver(packet, atQos0))
+    }
+    if (done) this.#buffer.afterDrain(done)
+  }
+
+  /** Handles PUBACK, PUBREC or PUBCOMP. @returns the PUBREL to send at once, if any */
+  acknowledge(packet: LinkPacket): Packet | null {
+    const { cmd, messageId = 0, reasonCode = 0 } = packet
+    // A PUBREC that refuses the message ends its delivery [MQTT-4.4.0-2].
+    const isFinal = cmd !== 'pubrec' || reasonCode >= Reason.unspecified
+    const isQueued = this.sender?.acknowledge(packet, isFinal)
+    if (isFinal) this.#buffer.completed(messageId)
+    if (isQueued) return null
+    if (isFinal) {
+      this.#deps.broker.acknowledged?.(undefined, this.#link.client)
+    } else if (!this.sender) {
+      return { cmd: 'pubrel', messageId }
+    } else if (messageId > QUEUED_ID_MAX || !this.sender.isBehind) {
+      // Releasing a message that is about to be resent would deliver it twice.
+      this.sender.releaseUnqueued(messageId)
+    }
+    return null
+  }
+
+  get #isFull(): boolean {
+    return this.#buffer.bytes + (this.#held?.bytes ?? 0) > UNSENT_BYTES_MAX
+  }
+
+  #deliver(packet: LivePacket, atQos0: boolean): void {
+    const { brokerId, brokerCounter = 0 } = packet
+    const { client } = this.#link
+    const found = this.subscriptions.find(packet)
+    if (client.closed || found === null) return
+    const qos = qosOf(packet, found, atQos0)
+    if (brokerId) {
+      // Overlapping filters deliver the same message consecutively.
+      const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
+      this.#previous = { brokerId, brokerCounter }
+      if (isRepeat) return
+      if (qos > 0 && this.sender) {
+        if (packet.properties?.overflowed?.includes(client.id)) this.sender.addOverflow(packet)
+        return this.sender.wake()
+      }
+      if (this.#isRetransmission(packet)) return
+    }
+    if (this.#isFull) return this.#refuse(qos)
+    this.#noteSent(packet)
+    this.#send(this.#authorize(packet, qos, found))
+  }
+
+  /** Drops a live message. A clean session that loses one above QoS 0 is ended, so that the client knows. */
+  #refuse(qos: number): void {
+    if (qos === 0 || this.sender) return
+    const message = `the client is too slow: over ${UNSENT_BYTES_MAX} bytes of messages are waiting for it`
+    this.#link.fail(reasonError(Reason.quotaExceeded, message))
+  }
+
+  #noteSent(packet: LivePacket): void {
+    this.retained.noteSent(packet, !this.#versions.record(packet))
+  }
+
+  #sendRetained(packet: LinkPacket, retainedVersion: number): void {
+    const found = this.subscriptions.find(packet)
+    this.#versions.record({ ...packet, properties: { retainedVersion } })
+    this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
+  }
+
+  #isRetransmission({ properties }: LivePacket): boolean {
+    const id = properties?.publishId
+    if (!id) return false
+    const seen = this.#seen.get(id.publisher) ?? { floor: 0, tokens: [] }
+    this.#seen.delete(id.publisher)
+    const [oldest = ''] = this.#seen.set(id.publisher, seen).keys()
+    if (this.#seen.size > PUBLISHERS_MAX) this.#seen.delete(oldest)
+    return !recordToken(seen, id)
+  }
+
+  #prepareQueued(packet: Packet): Packet | null {
+    const found = this.subscriptions.find(packet)
+    if (found === null || (!found && this.subscriptions.isRevoked(packet.topic ?? ''))) return null
+    if (found) this.#noteSent(packet)
+    // [MQTT-3.3.1-9]
+    packet.retain = Boolean(packet.retain && found?.rap)
+    return this.#authorize(packet, Math.min(packet.qos ?? 1, found?.qos ?? 2), found)
+  }
+
+  /** @returns the packet to send, or null if the client may not or cannot receive it */
+  #authorize(packet: LinkPacket, qos: number, found: Match | null | undefined): Packet | null {
+    packet.topic = publishedTopic(packet.topic ?? '')
+    if (found?.ids) packet.subscriptionIds ??= found.ids
+    const allowed = this.#deps.broker.authorizeForward(this.#link.client, packet)
+    if (!allowed) return null
+    const sent = { ...allowed, cmd: 'publish', qos: Math.min(qos, allowed.qos ?? 0), dup: false }
+    return this.#link.fits(sent) ? sent : null
+  }
+
+  #send(packet: Packet | null): void {
+    if (packet) this.#buffer.addUnqueued(packet)
+  }
+}
+
+const qosOf = ({ qos = 0 }: Packet, found: Match | null | undefined, atQos0: boolean): number =>
+  Math.min(qos, found?.qos ?? (atQos0 ? 0 : 2))

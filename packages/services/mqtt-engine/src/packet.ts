@@ -1,0 +1,80 @@
+/** Packets, clients and subscriptions as the engine sees them. Released brokers store and exchange the same fields. */
+import type { PublishId } from '@base-kv/broker-state/internal'
+
+export interface Packet {
+  cmd?: string
+  topic?: string
+  payload?: Uint8Array | string
+  qos?: number
+  retain?: boolean
+  /** The publishing broker and its counter, which together identify the message. */
+  brokerId?: string
+  brokerCounter?: number
+  /** The MQTT packet identifier. */
+  messageId?: number
+  dup?: boolean
+  /** The No Local option of the matching subscription. */
+  nl?: boolean
+  /** The publisher. */
+  clientId?: string
+  /** Unix time in milliseconds. */
+  messageExpiry?: number
+}
+
+/** What a publisher has set in MQTT 5. */
+export interface MessageProperties {
+  /** The properties that subscribers get unaltered, as they were encoded. */
+  readonly forwarded?: Uint8Array | undefined
+  /** Message Expiry Interval. */
+  readonly expirySeconds?: number | undefined
+  /** Will Delay Interval. */
+  readonly delaySeconds?: number | undefined
+}
+
+/** A message on the emitter or in a store. `properties` is the only extensible field that released brokers copy. */
+export interface LivePacket extends Packet {
+  properties?: MessageProperties & {
+    readonly publishId?: PublishId | undefined
+    /** Set if the message was published with RETAIN: its version in retain.store, or 0 below feature level 3. */
+    readonly retainedVersion?: number | undefined
+    /** Clients whose queue had no room for the message. */
+    readonly overflowed?: readonly string[]
+    /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
+    readonly detaches?: boolean
+  }
+}
+
+/** A packet between the engine and a link. */
+export interface LinkPacket extends LivePacket {
+  /** Of a client's acknowledgement or DISCONNECT. */
+  readonly reasonCode?: number
+  /** Why a PUBLISH is refused. A link sets it on one that it could not read, and the engine on the reply. */
+  readonly refusal?: Error | undefined
+  /** Subscription Identifiers for the client. */
+  subscriptionIds?: readonly number[]
+}
+
+export interface Client {
+  readonly id: string
+  /** The session has no queue, and ends with the connection. */
+  readonly clean?: boolean
+  readonly closed?: boolean
+  readonly connackSent?: boolean
+}
+
+export type Done = (error?: Error | null) => void
+
+export interface Subscription {
+  topic: string
+  qos: number
+  /** Retain Handling. */
+  rh?: number
+  /** Retain As Published. */
+  rap?: boolean
+  /** No Local. */
+  nl?: boolean
+  subscriptionIdentifier?: number
+}
+
+/** IDs of QoS 2 messages from persistent sessions, keyed by the packet that is passed to `Host.publish`. */
+export const publishIds = new WeakMap<Packet, PublishId>()

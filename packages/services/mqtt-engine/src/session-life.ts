@@ -1,0 +1,146 @@
+/**
+ * The life of a stored session. A persistent one is attached while its client is connected and cannot expire then, not
+ * even in an outage. Its broker detaches it, which starts the expiry interval; if that broker dies, another one does.
+ */
+import { allPages, type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { FailureDetector } from './failure-detector.ts'
+import type { SessionRequest } from './host.ts'
+import type { OwnedSession } from './owned-session.ts'
+import type { Client } from './packet.ts'
+import type { Sessions } from './sessions.ts'
+
+type Session = v1.Session.$Properties
+type Found = v1.GetSessionReply.$Properties
+
+/** The stored expiry interval of a resumed session that ends with its connection. A stored 0 means never. */
+const UNTIL_DISCONNECT = 0xffff_ffff
+/**
+ * Detaching a session disconnects its client if the broker was only paused. A session with a longer expiry interval is
+ * therefore left until its broker has been dead for this long.
+ */
+const DEAD_BROKER_GRACE_SECONDS = 600
+
+export interface AttachedSession {
+  readonly owned: OwnedSession
+  /** It has no queue and no stored subscriptions. */
+  readonly isClean: boolean
+  /** Session Present in CONNACK. */
+  readonly wasPresent: boolean
+  readonly subscriptions: readonly v1.Subscription.$Properties[]
+}
+
+export interface SessionLifeDeps {
+  readonly state: BrokerState
+  readonly sessions: Sessions
+  readonly detector: FailureDetector
+}
+
+export class SessionLife {
+  readonly #broker: string
+  readonly #deps: SessionLifeDeps
+
+  constructor(broker: string, deps: SessionLifeDeps) {
+    this.#broker = broker
+    this.#deps = deps
+  }
+
+  /** What an MQTT 3 client asks for. */
+  requestOf({ clean }: Client): SessionRequest {
+    const { expirySeconds } = this.#deps.sessions.options
+    return { cleanStart: Boolean(clean), expirySeconds: clean ? 0 : expirySeconds || Infinity }
+  }
+
+  /** Whether a connection with this request continues the stored session. */
+  resumes({ cleanStart }: SessionRequest, { session }: Found): boolean {
+    if (cleanStart || !session || isCleanSession(session)) return false
+    // The store has checked the expiry of a detached session.
+    return Boolean(session.detachedMs) || this.#disconnectedMs(session) < expiryOf(session) * 1_000
+  }
+
+  /** How much longer a will with this delay waits. It is due at the latest when the session ends. */
+  remainingDelayMs(delaySeconds: number, { session }: Found): number {
+    if (!session || isCleanSession(session)) return 0
+    return Math.min(delaySeconds, expiryOf(session)) * 1_000 - this.#disconnectedMs(session)
+  }
+
+  /** Makes the connection the session's owner, which fences all earlier ones. @param found an earlier `read` */
+  async attach(to: Client, asked: SessionRequest, found: Found): Promise<AttachedSession> {
+    const { state, sessions } = this.#deps
+    const [{ options }, client] = [sessions, to.id]
+    const resumes = this.resumes(asked, found)
+    const isClean = !resumes && asked.expirySeconds === 0
+    if (found.session && !resumes && !(isClean && isCleanSession(found.session))) {
+      await sessions.delete(client, found, () => !to.closed)
+    }
+    const { session } = await state.inboxes.attach({
+      ...options,
+      client,
+      broker: this.#broker,
+      clean: asked.cleanStart || isClean,
+      expirySeconds: isClean ? CLEAN_EXPIRY_SECONDS : storedExpiry(asked.expirySeconds),
+      expiresAttached: isClean,
+      rewrites: Boolean(found.session),
+    })
+    const wasPresent = Boolean(session?.version?.mod)
+    const owned = { tenant: options.tenant, client, version: session?.version ?? null }
+    if (!wasPresent) return { owned, isClean, wasPresent, subscriptions: [] }
+    const subscriptions =
+      (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
+    // Repairs a subscription whose broker crashed between its two writes.
+    sessions.addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
+    return { owned, isClean, wasPresent, subscriptions }
+  }
+
+  /** Ends a session or starts its expiry interval. Does nothing if another connection has taken it over. */
+  async release(owned: OwnedSession, expirySeconds: number): Promise<void> {
+    const { state, sessions } = this.#deps
+    if (expirySeconds > 0)
+      return void (await state.inboxes.detach({ ...owned, expirySeconds: storedExpiry(expirySeconds) }))
+    const found = await sessions.read(owned.client)
+    const { incarnation, mod } = found.session?.version ?? {}
+    if (incarnation !== owned.version?.incarnation || mod !== owned.version?.mod) return
+    await sessions.delete(owned.client, found, () => false)
+  }
+
+  /**
+   * Releases the attached sessions of dead brokers, and those of this broker that have no connection.
+   * @throws the first failure; the next scan finds that session again
+   */
+  async releaseOrphans(isConnected: (client: string) => boolean): Promise<void> {
+    const { state, sessions, detector } = this.#deps
+    const { tenant } = sessions.options
+    const failures: unknown[] = []
+    const failed = (thrown: unknown): void => void failures.push(thrown)
+    const release = async ({ client, session }: v1.ListedSession.$Properties): Promise<void> => {
+      if (!client || !session?.broker || session.detachedMs) return
+      const [expiry, deadSeconds] = [expiryOf(session), Math.floor(this.#disconnectedMs(session) / 1_000)]
+      const isOrphan =
+        session.broker === this.#broker
+          ? !isConnected(client)
+          : detector.isDead(session.broker) &&
+            (expiry <= DEAD_BROKER_GRACE_SECONDS || deadSeconds >= DEAD_BROKER_GRACE_SECONDS)
+      if (!isOrphan) return
+      // An expired session is detached too, because deleting it would delete a will that is not yet published.
+      await this.release({ tenant, client, version: session.version ?? null }, Math.max(1, expiry - deadSeconds))
+    }
+    for await (const page of allPages((from) => state.inboxes.listSessions({ tenant, from }, failed))) {
+      await Promise.all((page.sessions ?? []).map((one) => release(one).catch(failed)))
+    }
+    if (failures.length > 0) throw failures[0]
+  }
+
+  #disconnectedMs({ detachedMs, broker }: Session): number {
+    return detachedMs ? Math.max(0, Date.now() - detachedMs) : this.#deps.detector.deadForMs(broker ?? '')
+  }
+}
+
+function storedExpiry(seconds: number): number {
+  if (seconds === 0) return UNTIL_DISCONNECT
+  if (seconds >= UNTIL_DISCONNECT) return 0
+  // A persistent session must not be mistaken for a clean one.
+  return seconds === CLEAN_EXPIRY_SECONDS ? seconds + 1 : seconds
+}
+
+const expiryOf = ({ expirySeconds }: Session): number =>
+  expirySeconds === UNTIL_DISCONNECT ? 0 : expirySeconds || Infinity
