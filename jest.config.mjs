@@ -21,7 +21,7 @@ const sources = Object.keys(workspaces).flatMap((folder) =>
   ]),
 )
 
-// A file's name decides its project; docs/testing.md describes the tiers.
+// A file's name decides its project; docs/internals/testing.md describes the tiers.
 const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   displayName,
   testMatch: testMatch.map((glob) => `<rootDir>/${glob}`),

@@ -1,4 +1,4 @@
-// Runs one tier of tests (docs/testing.md): `test.mjs TIER [PATTERN…]`. Every test runs once. The last line is
+// Runs one tier of tests (docs/internals/testing.md): `test.mjs TIER [PATTERN…]`. Every test runs once. The last line is
 // `N passed, N failed`, in which the compiler and each lint step count as one test.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -31,7 +31,7 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
       const found = registry.find(service, name)
       if (!found.found) continue
       await found.factory.prepareRules?.(rulesOf(rules)).catch((thrown: unknown) => {
-        throw configError(origin, toKvError(thrown).message, 'see docs/custom-balancers.md')
+        throw configError(origin, toKvError(thrown).message, 'see docs/internals/custom-balancers.md')
       })
     }
     const { balancers, problems } = configure(registry, service, { named, builtin: { zombieProbeDelayMs } })
@@ -55,7 +55,7 @@ async function addCustomBalancers(registry: FactoryRegistry, config: NodeConfig)
       for (const factory of await isolatedFactories({ name, folder, kind })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/custom-balancers.md')
+      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/internals/custom-balancers.md')
     }
   }
   for (const plugin of config.plugins) await load('plugin', plugin)

@@ -27,7 +27,7 @@ const RULE = /^[A-Za-z][A-Za-z0-9]{0,39}$/
 export function pluginFactories(exported: unknown): BalancerFactory[] {
   const { balancers } = (exported ?? {}) as Partial<BalancerPlugin>
   if (typeof balancers !== 'object' || balancers === null) {
-    throw new KvError('BadConfig', 'the export has no "balancers"', { hint: 'see docs/custom-balancers.md' })
+    throw new KvError('BadConfig', 'the export has no "balancers"', { hint: 'see docs/internals/custom-balancers.md' })
   }
   return Object.entries(balancers).map(([className, balancer]) => {
     if (NAME.test(className)) return customFactory(className, balancer)
@@ -40,7 +40,9 @@ export function pluginFactories(exported: unknown): BalancerFactory[] {
 /** @param className as the configuration names it @throws KvError BadConfig */
 export function customFactory(className: string, exported: unknown): BalancerFactory {
   const refuse = (what: string) =>
-    new KvError('BadConfig', `${className} is not a balancer: ${what}`, { hint: 'see docs/custom-balancers.md' })
+    new KvError('BadConfig', `${className} is not a balancer: ${what}`, {
+      hint: 'see docs/internals/custom-balancers.md',
+    })
   if (className.length > NAME_LENGTH_MAX) throw refuse(`its name is longer than ${NAME_LENGTH_MAX} characters`)
   if (typeof exported !== 'object' || exported === null) throw refuse('the export is not an object')
   const { services, rules = [], make } = exported as Partial<CustomBalancer>

@@ -1,4 +1,4 @@
-/** Jest's `test`, with a fresh simulation for each test. docs/testing.md describes `SIM_SEED` and `SIM_TRACE`. */
+/** Jest's `test`, with a fresh simulation for each test. docs/internals/testing.md describes `SIM_SEED` and `SIM_TRACE`. */
 import { relative } from 'node:path'
 import { afterEach, expect, test as jestTest } from '@jest/globals'
 import { Simulation } from './simulation.ts'
