@@ -2,6 +2,7 @@
 import { currentSimulation } from '@base-kv/sim/stores'
 import { Aedes, type AedesOptions } from 'aedes'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
+import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
 import { AedesPersistence, type PersistenceOptions, shareSubscriptions } from '../src/internal.ts'
 
@@ -25,8 +26,30 @@ export async function startServices(level = 3) {
     const close = () => new Promise<void>((resolve) => aedes.close(resolve))
     // A broker that cannot shut down fails the test.
     currentSimulation().defer(() => close().then(() => persistence.destroy()))
-    return { aedes, persistence, faults, calls, errors, close, ...clientsOf(aedes.handle) }
+    return { aedes, persistence, mq, faults, calls, errors, close, ...clientsOf(aedes.handle) }
   }
 
+  return { ...stores, broker, twoBrokers: () => Promise.all([broker(), broker()]) }
+}
+
+/** For the shared suites. */
+export const startHost: StartServices = async (level) => {
+  const stores = await startServices(level)
+  async function broker({ expirySeconds, heartbeatMs, drainTimeoutMs, ...queue }: BrokerOptions = {}) {
+    const hooks = defaultHooks()
+    const one = await stores.broker(
+      { ...queue, ...(expirySeconds && { sessionExpirySeconds: expirySeconds }) },
+      {
+        ...(heartbeatMs && { heartbeatInterval: heartbeatMs }),
+        ...(drainTimeoutMs && { drainTimeout: drainTimeoutMs }),
+        authenticate: (_client, user, _password, done) => done(null, hooks.mayConnect(user)),
+        authorizeSubscribe: (_client, asked, done) => done(null, hooks.maySubscribe(asked.topic) ? asked : null),
+        authorizeForward: (_client, packet) => (hooks.mayReceive(packet.topic) ? packet : null),
+      },
+    )
+    const { aedes, persistence } = one
+    aedes.on('connackSent', ({ returnCode = 0 }) => hooks.connackSent(returnCode))
+    return { ...one, id: aedes.id, state: persistence.state, hooks, clientCount: () => aedes.connectedClients }
+  }
   return { ...stores, broker, twoBrokers: () => Promise.all([broker(), broker()]) }
 }

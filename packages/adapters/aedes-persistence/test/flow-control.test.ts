@@ -1,124 +1,20 @@
-/** Every path that sends or buffers has a bound, and a slow client gets what fits within it. */
+/** The shared suite, and the cases that concern only aedes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, jest } from '@jest/globals'
-import { KvError, limits, withResolvers } from '@base-kv/base/internal'
+import { limits, withResolvers } from '@base-kv/base/internal'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import type { PublishPacket } from 'aedes'
-import { retainedMessage, UNSENT_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
-import { type Broker, publish, startServices, subscribe } from './brokers.ts'
+import { flowControlSuite } from '../../../services/mqtt-engine/test/suites/flow-control.ts'
+import { type Broker, publish, startHost, startServices } from './brokers.ts'
 
 const MIB = 1024 * 1024
 const clean = { clean: true }
 
-async function storeRetained({ persistence }: Broker, count: number, qos: number, payload = 'on') {
-  const all = Array.from({ length: count }, (_, at) =>
-    retainedMessage({ topic: `d/${at}`, payload, qos, retain: true }),
-  )
-  await persistence.state.retained.retain({ tenant: 't', messages: all })
-}
-
 const emit = ({ aedes }: Broker, payload: Buffer | string, qos: number) =>
   new Promise((resolve) => aedes.publish(publish(payload, qos) as PublishPacket, resolve))
 
-test.each([
-  [1, false],
-  [2, false],
-  [1, true],
-])('retained QoS %i messages are sent as the client acknowledges them (clean: %s)', async (qos, isClean) => {
-  const one = await (await startServices()).broker()
-  await storeRetained(one, 2_500, qos)
-  const sub = await (await one.connect('sub', { clean: isClean }, ['publish'])).subscribe('d/#', qos)
-  await sleep(20_000)
-  const first = sub.all('publish')
-  expect(first).toHaveLength(1_000)
-  sub.ignores = []
-  sub.send(...first.map(({ messageId }) => ({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId })))
-  const all = await sub.expect('publish', 2_500)
-  expect(new Set(all.map(({ topic }) => topic)).size).toBe(2_500)
-  expect(one.errors).toEqual([])
-})
-
-test('retained QoS 0 messages are read as the socket drains', async () => {
-  const one = await (await startServices()).broker()
-  await storeRetained(one, 1_000, 0, 'x'.repeat(2_000))
-  const match = jest.spyOn(one.persistence.state.retained, 'match')
-  const sub = await one.connect('sub', clean)
-  sub.socket.pause()
-  sub.send(subscribe('d/#', 0))
-  await sleep(10_000)
-  expect(match.mock.calls.length).toBeLessThanOrEqual(2)
-  sub.socket.resume()
-  expect(await sub.expect('publish', 1_000)).toHaveLength(1_000)
-})
-
-test('a client whose socket stays full is disconnected only when it stops acknowledging', async () => {
-  const one = await (await startServices()).broker({}, { drainTimeout: 3_000 })
-  await storeRetained(one, 300, 1, 'x'.repeat(2_000))
-  const sub = await (await one.connect('sub', {}, ['publish'])).subscribe('d/0', 1)
-  for (let count = 1; count < 10; count++) await sub.subscribe(`d/${count}`, 1)
-  const received = await sub.expect('publish', 10)
-  // As if the kernel's buffers held more than the client reads within the timeout.
-  sub.socket.pause()
-  sub.send(subscribe('d/#', 1))
-  for (const { messageId } of received) {
-    await sleep(1_000)
-    sub.send({ cmd: 'puback', messageId })
-  }
-  expect(one.errors).toEqual([])
-  await until('it is disconnected', () => one.errors.includes('drain timeout'))
-})
-
-test.each(['unsubscribe', 'disconnect'])('%s ends the retained messages', async (cmd) => {
-  const one = await (await startServices()).broker()
-  await storeRetained(one, 1_500, 1)
-  const sub = await (await one.connect('sub', clean, ['publish'])).subscribe('d/#', 1)
-  const first = await sub.expect('publish', 1_000)
-  const match = jest.spyOn(one.persistence.state.retained, 'match')
-  sub.send({ cmd, unsubscriptions: ['d/#'] })
-  await (cmd === 'unsubscribe' ? sub.expect('unsuback') : sub.closed())
-  sub.send(...first.map(({ messageId }) => ({ cmd: 'puback', messageId })))
-  await sleep(2_000)
-  expect(match).not.toHaveBeenCalled()
-})
-
-test('overlapping filters of one SUBSCRIBE give one copy, and an outage only delays it', async () => {
-  const one = await (await startServices()).broker()
-  await storeRetained(one, 3, 1)
-  one.faults.aroundRetained = () => Promise.reject(new KvError('TryLater', 'no leader'))
-  const sub = await one.connect('sub', { keepalive: 0 })
-  sub.send({ cmd: 'subscribe', subscriptions: ['d/+', 'd/1', '#'].map((topic) => ({ topic, qos: 1 })) })
-  await sleep(90_000)
-  one.faults.aroundRetained = (_call, run) => run()
-  await sleep(3_000)
-  expect(
-    sub
-      .all('publish')
-      .map(({ topic }) => topic)
-      .sort(),
-  ).toEqual(['d/0', 'd/1', 'd/2'])
-})
-
-test('a client that does not read loses the QoS 0 messages beyond its buffer, and stays connected', async () => {
-  const one = await (await startServices()).broker()
-  const sub = await (await one.connect('sub', clean)).subscribe('a/b', 0)
-  sub.socket.pause()
-  for (let count = 0; count < 50; count++) await emit(one, Buffer.alloc(MIB), 0)
-  expect(sub.far.writableLength).toBeLessThan(2 * MIB)
-  sub.socket.resume()
-  await sleep(1_000)
-  expect(sub.all('publish')).toHaveLength(UNSENT_BYTES_MAX / MIB + 1)
-  await emit(one, 'last', 0)
-  await until('the next message', () => sub.received.at(-1)?.payload?.length === 4)
-})
-
-test('a clean session that falls too far behind at QoS 1 is disconnected', async () => {
-  const one = await (await startServices()).broker()
-  const sub = await (await one.connect('sub', clean)).subscribe('a/b', 1)
-  sub.socket.pause()
-  for (let count = 0; count < 40; count++) await emit(one, Buffer.alloc(MIB), 1)
-  expect(one.errors).toEqual([expect.stringContaining('the client is too slow')])
-})
+flowControlSuite(startHost)
 
 test('messages wait for a free packet identifier', async () => {
   const one = await (await startServices()).broker()
@@ -144,15 +40,6 @@ test('client.publish calls back when the socket has drained', async () => {
   expect(done).not.toHaveBeenCalled()
   sub.socket.resume()
   await until('the callback', () => done.mock.calls.length === 1)
-})
-
-test('a client that pings without reading is disconnected', async () => {
-  const one = await (await startServices()).broker()
-  const client = await one.connect('c', clean)
-  client.socket.pause()
-  client.socket.write(Buffer.alloc(2 * 200_000, Buffer.of(0xc0, 0)))
-  await until('the error', () => one.errors.length > 0)
-  expect(one.errors).toEqual(['the client sends requests but does not read'])
 })
 
 test('broker.publish refuses messages while too many wait for the cluster', async () => {

@@ -1,6 +1,8 @@
 /** The broker's MQTT server on simulated stores and sockets. */
+import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
+import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
 import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
 import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
@@ -53,8 +55,31 @@ export async function startServices(level = 3) {
     // A broker that cannot shut down fails the test.
     currentSimulation().defer(() => server.close())
     const clients = clientsOf((stream) => server.handle(stream))
-    return { id: all.id, server, state, mq, permissions, faults, calls, errors, discarded, ...clients }
+    return { id: all.id, server, state, mq, permissions, events, faults, calls, errors, discarded, ...clients }
   }
 
   return { ...stores, broker, twoBrokers: async () => [await broker(), await broker()] as const }
+}
+
+/** For the shared suites. */
+export const startHost: StartServices = async (level) => {
+  const stores = await startServices(level)
+  async function broker(options: BrokerOptions = {}) {
+    const hooks = defaultHooks()
+    const one = await stores.broker({
+      heartbeatMs: 60_000,
+      drainTimeoutMs: 60_000,
+      disconnectOnRefusal: true,
+      ...options,
+    })
+    const { server, permissions, events } = one
+    permissions.authenticate = async ({ user }) => {
+      if (!hooks.mayConnect(user)) throw reasonError(Reason.notAuthorized, 'not authorized')
+    }
+    permissions.maySubscribe = (_client, filter) => hooks.maySubscribe(filter)
+    permissions.mayReceive = (_client, topic) => hooks.mayReceive(topic)
+    events.connackSent = (_client, returnCode) => hooks.connackSent(returnCode)
+    return { ...one, hooks, clientCount: () => server.clients, close: () => server.close() }
+  }
+  return { ...stores, broker, twoBrokers: () => Promise.all([broker(), broker()]) }
 }

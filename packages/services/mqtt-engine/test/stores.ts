@@ -12,6 +12,8 @@ import type { Packet } from '../src/internal.ts'
 
 type Call = Parameters<StateCaller['call']>[0]
 
+export type SessionReader = (client: string) => Promise<v1.Session.$Properties | null | undefined>
+
 export const tenant = 't'
 
 /** One store for each MQTT service. @param level their feature level */
@@ -71,13 +73,14 @@ export async function startMqttStores(level = 3) {
     return { state, mq, faults, calls }
   }
 
+  const session: SessionReader = async (client) => (await inboxes.getSession({ tenant, client })).session
+
   return {
     access,
     upgrade,
     inbox,
     dist,
     retain,
-    session: async (client: string): Promise<v1.Session.$Properties | null | undefined> =>
-      (await inboxes.getSession({ tenant, client })).session,
+    session,
   }
 }
