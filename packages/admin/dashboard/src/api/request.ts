@@ -8,8 +8,7 @@ export const READ_TIMEOUT_MS = 10_000
 /** Kept for this tab only. */
 export const token = stored('sessionStorage', 'token')
 
-export const authorization = (): Record<string, string> =>
-  token.get() ? { authorization: `Bearer ${token.get()}` } : {}
+const authorization = (): Record<string, string> => (token.get() ? { authorization: `Bearer ${token.get()}` } : {})
 
 interface Problem {
   readonly detail?: string
