@@ -23,8 +23,8 @@ const GRPC = {
 }
 const rows = Object.entries(errorCodes).map(
   ([code, row]) =>
-    `| \`${code}\` | \`${codeWord(code)}\` | ${row.grpc} ${GRPC[row.grpc]} | ${row.http} | ${row.exit} | ` +
-    `${row.applied === 'no' ? 'not applied' : 'unknown'} | ${row.retry ? 'yes' : 'no'} | ${nextSteps[code]} |`,
+    `| \`${code}\`, \`${codeWord(code)}\` | ${row.grpc} ${GRPC[row.grpc]} | ${row.http}${code === 'BadVersion' ? ' or 412' : ''} | ${row.exit} | ` +
+    `${row.applied === 'no' ? 'no' : 'unknown'} | ${row.retry ? 'yes' : 'no'}${code === 'BadVersion' ? ', except 412' : ''} | ${nextSteps[code]} |`,
 )
 const text = `# Errors
 
@@ -37,11 +37,12 @@ comparison.
 If the outcome is unknown, the write may have been applied, so check the current state before retrying. A client-side timeout
 or broken connection also has an unknown outcome, whatever status the gRPC library reports.
 
-| Code | CLI code | gRPC status | HTTP status | Exit code | Outcome | Retryable | Default hint |
-|---|---|---|---|---|---|---|---|
+| Code, CLI spelling | gRPC status | HTTP status | Exit code | Applied | Retryable | Default hint |
+|---|---|---|---|---|---|---|
 ${rows.join('\n')}
 
-A batch that fails with "keys … are in different ranges" is explained under [Batches and ranges](kv-api.md#batches-and-ranges).
+\`BadVersion\` with HTTP status 412 means that an \`If-Match\` or \`If-None-Match\` condition does not hold. Do not repeat that request:
+read the key again, and decide from its current value.
 `
 const path = join(dirname(fileURLToPath(import.meta.url)), '../docs/errors.md')
 if (process.argv.includes('--check')) {

@@ -1,4 +1,4 @@
-/** Nodes under the least memory limit that they accept. Each test prints the peak memory that docs/limits.md quotes. */
+/** Nodes under the least memory limit that they accept. Each test prints the peak memory for docs/internals/performance.md. */
 import { randomBytes } from 'node:crypto'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'

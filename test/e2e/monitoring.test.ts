@@ -19,12 +19,15 @@ const total = (prefix: string, nodes?: string[]) => metricTotal(cluster, prefix,
 const exceeds = (prefix: string, floor: number, nodes?: string[]) => metricExceeds(cluster, prefix, floor, nodes)
 const cli = (...args: string[]) => cluster.ok(args, { inProcess: true })
 
-test('the guide lists every metric and alert, and the alerts use only metrics that exist', async () => {
+test('the manual lists every metric and alert, and the alerts use only metrics that exist', async () => {
   const guide = readFileSync(new URL('monitoring.md', docs), 'utf8')
+  const reference = readFileSync(new URL('http-api.md', docs), 'utf8')
   const rules = readFileSync(new URL('prometheus/alerts.yaml', docs), 'utf8')
   const exported: string[] = (await scrape('n1')).match(/(?<=^# TYPE )\w+/gm)!
-  expect([...exported, ...rules.match(/BaseKv\w+/g)!].filter((name) => !guide.includes(`\`${name}\``))).toEqual([])
-  const used = (guide + rules).match(/base_kv_\w+/g)!.map((name) => name.replace(/_(bucket|count)$/, ''))
+  const listed: string[] = reference.match(/(?<=^\| `)\w+(?=[`{])/gm)!
+  expect(exported.filter((name) => !listed.includes(name))).toEqual([])
+  expect(rules.match(/BaseKv\w+/g)!.filter((name) => !guide.includes(`\`${name}\``))).toEqual([])
+  const used = (guide + reference + rules).match(/base_kv_\w+/g)!.map((name) => name.replace(/_(bucket|count)$/, ''))
   expect(used.filter((name) => !exported.includes(name))).toEqual([])
 })
 

@@ -15,7 +15,7 @@ export interface RequestCounts {
   readonly reads: readonly number[]
   readonly writes: readonly number[]
   readonly errors: number
-  /** The part of `reads` and `writes` that succeeded. Nodes of release 0.1.0 omit it. */
+  /** The part of `reads` and `writes` that succeeded. Nodes of release 0.1.x omit it. */
   readonly succeeded?: Readonly<Record<Kind, number>>
 }
 

@@ -1,4 +1,4 @@
-/** The metrics of a node, read from its parts at each scrape. docs/monitoring.md lists them. */
+/** The metrics of a node, read from its parts at each scrape. docs/http-api.md lists them. */
 import { performance } from 'node:perf_hooks'
 import type { MetricFamily } from '@base-kv/http/internal'
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'

@@ -118,7 +118,7 @@ describe('a mistake is rejected with its position, the given value and a suggest
     [
       'neither names nor rules',
       'kvStoreConfig: { balanceConfig: { balancers: all } }\n',
-      'FILE:3:46: kvStoreConfig.balanceConfig.balancers is "all"; allowed: a map of balancer class names',
+      'FILE:3:46: kvStoreConfig.balanceConfig.balancers is "all"; allowed: a map of balancer names',
     ],
     [
       'a mistyped key of the section',

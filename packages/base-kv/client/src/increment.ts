@@ -21,7 +21,7 @@ export function incrementRequest(name: Bytes, delta: number, options: IncrementO
 
 export const decodeIncrement = (reply: Uint8Array): number => v1.IncrementReply.decode(reply).value
 
-/** A node of release 0.1.0 cannot tell which operation it does not know. */
+/** A node of release 0.1.x cannot tell which operation it does not know. */
 export function explainOldNode(thrown: unknown): never {
   throw thrown instanceof KvError && thrown.code === 'Unimplemented' ? needsUpgrade('increment') : thrown
 }

@@ -127,7 +127,7 @@ class Waiter {
     }
   }
 
-  /** For nodes of release 0.1.0, which keep no queue. */
+  /** For nodes of release 0.1.x, which keep no queue. */
   async #untilFree(): Promise<void> {
     const watch = this.#deps.watch({ key: this.#key }, { initial: true, keepMs: WAITER_KEEP_MS, signal: this.#stop })
     let isHeld = false

@@ -12,7 +12,7 @@ export interface ServiceUpgrade {
   readonly unavailable?: boolean
 }
 
-/** Release 29a642a1 sends none of the optional members. */
+/** Release 0.1.1 sends none of the optional members. */
 export interface UpgradeStatus {
   readonly targetLevel: number
   /** The lowest level of the ranges that have a leader. */

@@ -42,7 +42,7 @@ export interface GatewayRequest {
   readonly deadline?: Deadline | null
   /**
    * Shortens the time for which the operation may be parked, counted from `execute`. Whole milliseconds; 0 sets no limit.
-   * A leader of release 0.1.0 ignores it, and waits for a locked key for up to 200 ms.
+   * A leader of release 0.1.x ignores it, and waits for a locked key for up to 200 ms.
    */
   readonly maxWaitMs?: number
   /** When the operation, or the work that it is part of, began, on this node's monotonic clock. Default: when it first waits. */

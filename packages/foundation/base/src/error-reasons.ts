@@ -7,7 +7,7 @@
 const patterns = {
   /** The service has no such command or query, because the node runs an earlier release. */
   unknownKind: /^\S+ has no (?:command|query) /,
-  /** Release 91a567a decodes a pipeline operation that it does not know as an empty one. */
+  /** Release 0.1.0 decodes a pipeline operation that it does not know as an empty one. */
   unknownOperation: /^an operation of the pipeline is empty$/,
   /** A batch spans ranges before `cluster upgrade`. */
   spansRanges: /^keys .* are in different ranges$/s,

@@ -13,7 +13,7 @@ import { KvState } from './state/kv-state.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
-/** A scan has an RPC stream of its own, whereas other requests share one. See docs/speed.md for the measurement. */
+/** A scan has an RPC stream of its own, whereas other requests share one. See docs/internals/performance.md. */
 const SCAN_STREAM_COST = 12
 const NODE_QUERIES = new Set<number>([
   KvQuery.poll,

@@ -153,7 +153,7 @@ export class KvRuntime implements KvReplicaDeps {
       voters: () => this.#started?.store.rangeOf(key)?.describe().config.voters ?? [],
       ask: (voter, answer) =>
         this.#started?.gateway.queryAt(voter, staleQuery(key, KvQuery.counterAges), (error, reply) =>
-          // A voter of release 0.1.0 does not know the query.
+          // A voter of release 0.1.x does not know the query.
           answer(reply ?? (error?.code === 'BadRequest' ? EMPTY : null)),
         ),
     })

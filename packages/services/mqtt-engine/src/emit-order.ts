@@ -1,5 +1,5 @@
 /**
- * Brokers of release 91a567a drop a message whose number is below one they have seen, so messages are emitted in
+ * Brokers of release 0.1.0 drop a message whose number is below one they have seen, so messages are emitted in
  * numbering order. A message that waits for an unavailable range then delays those of all other clients. Without such a
  * broker the wait is bounded, because each client's own order does not depend on it.
  */

@@ -1,6 +1,6 @@
 import { assert, limits } from '@base-kv/base/internal'
 
-/** Fixed limits of the three MQTT services. Their table in docs/configuration.md is generated from this. */
+/** Fixed limits of the three MQTT services. Their table in docs/limits.md is generated from this. */
 export const stateLimits = {
   /** Enough for a UUID with a prefix. */
   tenantBytesMax: 128,

@@ -1,4 +1,4 @@
-/** The generated parts of README.md and docs/speed.md, rendered from the result files in bench/. */
+/** The generated parts of README.md and the two performance pages, rendered from the result files in bench/. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { elasticTable } from './capped/elastic-report.ts'
@@ -27,7 +27,7 @@ const markdown = ([header = [], ...rows]: Table): string =>
 
 const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n')
 
-/** The result files that docs/speed.md shows. */
+/** The result files that the performance pages show. */
 const FILES = [
   'latest',
   'sharding',
@@ -76,27 +76,25 @@ function memoryTable({ rest, memoryUnderLoad }: Results): Table {
 
 function catchUpTable({ snapshot }: Results): Table {
   if (!snapshot) return []
-  const share = (during: number, without: number): string => `${(during / without).toFixed(2)}×`
+  // The catch-up has no ratio: its baseline is measured afterwards, on a larger database.
   return [
     ['Transfer', 'Speed', 'Put rate meanwhile'],
     ['Snapshot, idle cluster', `${mb(snapshot.pullBytesPerSecond)}/s`, '-'],
     [
       'Snapshot, under load',
       `${mb(snapshot.loadedPullBytesPerSecond)}/s`,
-      share(snapshot.putsMeanwhile, snapshot.putsWithout),
+      `${(snapshot.putsMeanwhile / snapshot.putsWithout).toFixed(2)}×`,
     ],
-    [
-      `${count(snapshot.missedWrites)} missed writes, under load`,
-      `${snapshot.catchUpSeconds.toFixed(1)} s`,
-      share(snapshot.putsDuringCatchUp, snapshot.putsAfterCatchUp),
-    ],
+    [`${count(snapshot.missedWrites)} missed writes, under load`, `${snapshot.catchUpSeconds.toFixed(1)} s`, '-'],
   ]
 }
 
-const overloadTable = ({ verdicts }: OverloadResults): Table => [
-  ['Under overload', 'Measured'],
-  ...verdicts.map(({ what, found }) => [what, found]),
-]
+/** If backpressure made rejections unnecessary, the rows about them measure nothing and are left out. */
+function overloadTable({ steps, verdicts }: OverloadResults): Table {
+  const hasRejections = steps.some(({ refused }) => Object.keys(refused).length > 0)
+  const shown = verdicts.filter(({ what }) => hasRejections || !what.includes('rejection'))
+  return [['Under overload', 'Measured'], ...shown.map(({ what, found }) => [what, found])]
+}
 
 export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points)),

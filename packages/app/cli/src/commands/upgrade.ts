@@ -107,7 +107,7 @@ class UpgradeApi {
 
   /** Starts the upgrade that `status` describes. @throws KvError */
   async start(status: UpgradeStatus): Promise<UpgradeStatus> {
-    // Release 29a642a1 rejects the parameter in a PUT. Its target is always 2.
+    // Release 0.1.1 rejects the parameter in a PUT. Its target is always 2.
     this.#level = isCurrent(status) ? String(status.targetLevel) : undefined
     const started = await this.#call('PUT', this.#endpoint, CALL_TIMEOUT_MS).catch((thrown: unknown) => {
       const error = toKvError(thrown)

@@ -1,4 +1,4 @@
-/** Divides a node's memory limit among its buffers. docs/limits.md has the resulting sizes and the measurements behind them. */
+/** Divides a node's memory limit among its buffers. docs/internals/performance.md has the resulting sizes and measurements. */
 import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base/internal'
 import type { NodeConfig } from './node-config.ts'
 import { configError, type Origin, originText } from './origin.ts'

@@ -96,7 +96,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'plugins' },
     default: [],
     about:
-      'Packages that register custom balancers, resolved relative to the configuration file. See custom-balancers.md.',
+      'Packages that register [custom balancers](internals/custom-balancers.md), resolved relative to the configuration file.',
     tradeOff: 'Their balancers stay disabled until listed in `balancers` or enabled at run time.',
   },
   {
@@ -127,8 +127,7 @@ export const schema: readonly SettingSpec[] = [
     defaultText: '127.0.0.1, with the port of `rpc.bind` + 390',
     about: 'Listen address of the admin HTTP API. A non-loopback address requires `tls` or `insecure: true`.',
     tradeOff:
-      'Unless `auth.file` is set: without `tls`, any caller can administer the cluster. With `tls` the API uses HTTPS, and changes from ' +
-      'a remote host require a client certificate.',
+      'Without `tls` or `auth.file`, any caller can administer the cluster. With `tls` the API uses HTTPS; see [Access](http-api.md#access).',
   },
   {
     key: 'admin.keys',
@@ -262,7 +261,7 @@ export const schema: readonly SettingSpec[] = [
     about:
       'Size of a file that reserves disk space. If the disk fills up, delete the file so that the node can ' +
       'start and compact.',
-    tradeOff: '0: none.',
+    tradeOff: 'With 0, there is no such file.',
   },
   {
     key: 'storage.logEngine',
@@ -270,15 +269,15 @@ export const schema: readonly SettingSpec[] = [
     default: 'leveldb',
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
     tradeOff:
-      '`journal` uses append-only files, which need no compaction. Release 91a567a cannot open a `leveldb` store, so ' +
-      'use `journal` for a node that you may need to roll back.',
+      '`journal` uses append-only files, which need no compaction. Only such a store can be ' +
+      '[rolled back](upgrade.md#rollback) to release 0.1.0.',
   },
   {
     key: 'storage.scrubBytesPerSecond',
     type: { kind: 'bytes', min: 64 * KIB, max: GIB },
     default: 8 * MIB,
     about: 'Rate at which each store verifies the checksums of its tables in the background.',
-    tradeOff: 'Higher: corruption is found sooner, at the cost of disk reads and CPU time.',
+    tradeOff: 'A higher rate finds corruption sooner, at the cost of disk reads and CPU time.',
   },
   {
     key: 'storage.logCacheBytes',
@@ -407,7 +406,7 @@ export function allowedText(type: SettingType): string {
     case 'texts':
       return 'a map of up to 32 names to strings of up to 256 characters'
     case 'balancers':
-      return 'a map of balancer class names to optional rules, or a list of class names'
+      return 'a map of balancer names to optional rules, or a list of names'
     case 'plugins':
       return 'a list of distinct npm:<package>#<export> entries'
     case 'stores':

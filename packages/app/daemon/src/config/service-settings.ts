@@ -39,7 +39,7 @@ const parts: readonly Part[] = [
     type: { kind: 'balancers' },
     default: null,
     defaultText: 'the default balancers',
-    about: 'Balancers enabled at startup, by class name, with their rules.',
+    about: '[Balancers](#balancers) enabled at startup, such as `replica-count`, with their rules.',
     tradeOff:
       'Replaces the default list; `{}` enables none. Unlisted balancers can be enabled at run time. Run-time ' +
       'overrides take precedence and survive restarts.',

@@ -21,7 +21,7 @@ import {
 export const UNSCANNED = 0
 
 const MARKS_MAX = 16_384
-/** Appended to the epoch of a cursor that a node of release 0.1.0 would resume wrongly, so that it reports HistoryLost. */
+/** Appended to the epoch of a cursor that a node of release 0.1.x would resume wrongly, so that it reports HistoryLost. */
 const INTERLEAVED = '/interleaved'
 
 export interface Cursor {
