@@ -14,7 +14,7 @@ const TYPES_ENTRY = 'base-kv/client/dist/public'
 /** The path in the package of each page of the repository. */
 const PAGES = new Map([
   ['packages/base-kv/client/README.md', 'README.md'],
-  ...['data-api', 'errors', 'kv-api', 'limits'].map((name) => [`docs/${name}.md`, `docs/${name}.md`] as const),
+  ...['client', 'data-api', 'errors', 'limits'].map((name) => [`docs/${name}.md`, `docs/${name}.md`] as const),
 ])
 
 const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8')

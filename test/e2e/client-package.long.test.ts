@@ -47,10 +47,10 @@ test('import and require give the documented names, and one KvError class', asyn
   expect(printed).toBe('KvError,decodeJson,decodeText,encodeJson,mirror,openClient true\n')
 })
 
-test('the README example runs as an ES module, and a CommonJS program reads what it wrote', async () => {
+test('the example of the guide runs as an ES module, and a CommonJS program reads what it wrote', async () => {
   await using cluster = await TestCluster.start({ nodes: 1 })
   const endpoints = JSON.stringify(cluster.endpoints)
-  const [, example] = /```js\n(.*?)```/s.exec(readFileSync(join(installed, 'README.md'), 'utf8'))!
+  const [, example] = /```js\n(.*?)```/s.exec(readFileSync(join(installed, 'docs/client.md'), 'utf8'))!
   const code = example!.replace(/\['127\.0\.0\.1:7701'.*?\]/, endpoints)
   expect(code).toContain(endpoints)
   expect(await project.evaluate(code)).toContain('fruit/fig violet')

@@ -119,7 +119,7 @@ test('the libraries import without changing global state', async () => {
 test('the README examples and the samples compile under tsc --strict', async () => {
   const readmes = globSync(
     [
-      'README.md',
+      'docs/client.md',
       'docs/internals/custom-balancers.md',
       'packages/base-kv/client/README.md',
       'packages/adapters/*/README.md',

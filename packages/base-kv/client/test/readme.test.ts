@@ -6,8 +6,13 @@ import { FakeCluster } from './fake-cluster.ts'
 
 const packageFolder = new URL('..', import.meta.url)
 
-test('the example of the README runs as it stands', async () => {
-  const readme = await readFile(new URL('README.md', packageFolder), 'utf8')
+const GUIDE_OUTPUT = ['red', '{ apples: 3 }', 'true', 'fruit/apple yellow', 'fruit/fig violet', 'fruit/pear green']
+
+test.each([
+  ['README.md', ['hello']],
+  ['../../../docs/client.md', GUIDE_OUTPUT],
+])('the first example of %s runs as it stands', async (page, output) => {
+  const readme = await readFile(new URL(page, packageFolder), 'utf8')
   const example = /```js\n(.*?)```/s.exec(readme)?.[1] ?? ''
   const cluster = await FakeCluster.start(3)
   try {
@@ -16,14 +21,7 @@ test('the example of the README runs as it stands', async () => {
     expect(code).toContain(endpoints)
     const args = ['--no-warnings', '--conditions=source', '--input-type=module', '-e', code]
     const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: packageFolder, timeout: 20_000 })
-    expect(stdout.trim().split('\n')).toEqual([
-      'red',
-      '{ apples: 3 }',
-      'true',
-      'fruit/apple yellow',
-      'fruit/fig violet',
-      'fruit/pear green',
-    ])
+    expect(stdout.trim().split('\n')).toEqual(output)
   } finally {
     await cluster.stop()
   }

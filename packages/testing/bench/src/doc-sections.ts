@@ -27,6 +27,9 @@ const markdown = ([header = [], ...rows]: Table): string =>
 
 const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n')
 
+/** The workloads that the README shows. */
+const HEADLINES = new Set(['64 puts per request, 8 in flight', 'Put, 64 in flight', 'Linearizable get, 64 in flight'])
+
 /** The result files that the performance pages show. */
 const FILES = [
   'latest',
@@ -97,7 +100,7 @@ function overloadTable({ steps, verdicts }: OverloadResults): Table {
 }
 
 export const sections: Readonly<Record<string, () => string>> = {
-  headline: () => markdown(throughputTable(read('latest').points)),
+  headline: () => markdown(throughputTable(read('latest').points.filter(({ name }) => HEADLINES.has(name)))),
   hardware: () => markdown(hardwareTable()),
   rounds: () => rounds(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),

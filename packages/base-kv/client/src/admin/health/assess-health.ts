@@ -36,8 +36,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
   KeysUnserved:
     'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
-  ReplicasDiffer:
-    'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/reliability.md',
+  ReplicasDiffer: 'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',

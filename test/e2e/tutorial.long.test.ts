@@ -1,0 +1,81 @@
+/** Types the commands of the README and of docs/tutorial.md at a terminal, as they stand on those pages. */
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { Terminal } from '../harness/terminal.ts'
+
+const hasCurl = spawnSync('curl', ['--version']).status === 0
+if (!hasCurl) process.stderr.write('skipped, the tutorial: curl is not on PATH\n')
+const withCurl = hasCurl ? test : test.skip
+
+/** A page's code blocks of one language, with the cluster's ports and folder in place of the defaults. */
+function blocksOf(page: string, language: string, cluster: TestCluster): string[] {
+  const text = readFileSync(join(root, page), 'utf8')
+    .replaceAll(/127\.0\.0\.1:770(\d)/g, (_, digit) => cluster.rpcAddress(`n${digit}`))
+    .replaceAll(/127\.0\.0\.1:809(\d)/g, (_, digit) => cluster.adminAddress(`n${digit}`))
+    .replaceAll('rm -r .base-kv', `rm -r ${cluster.folder}`)
+    .replaceAll('cluster up', `cluster up --base-port ${cluster.basePort}`)
+  return Array.from(text.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')), ([, block]) => block!)
+}
+
+/** Expects the command to succeed. @returns the lines that it printed, each with a newline */
+async function run(terminal: Terminal, command: string): Promise<string> {
+  const before = terminal.lines.length
+  const code = await terminal.type(command)
+  const printed = terminal.lines.slice(before).map((line) => `${stripVTControlCharacters(line)}\n`)
+  expect(code === 0 ? '' : `${command}: exit code ${code}\n${printed.join('')}`).toBe('')
+  return printed.join('')
+}
+
+/** Skips the time that npx and the launcher add to every command. foreground.test.ts runs the real npx. */
+const NPX = `npx() { test "$1" = base-kv && "${process.execPath}" "${root}packages/app/cli/main.mjs" "\${@:2}"; }`
+
+/** In a listing, `…` stands for any text, and a line of its own for any number of lines. */
+function patternOf(listing: string): RegExp {
+  const literal = listing.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+  return new RegExp(`^${literal.replaceAll(/(?<=^|\n)…\n/g, '(?:.*\n)*').replaceAll('…', '.*')}$`)
+}
+
+test('the quick start of the README works as written', async () => {
+  await using cluster = await TestCluster.up()
+  await using terminal = new Terminal(cluster.environment)
+  // Job control, as in an interactive shell. A failed step must not leave the load running.
+  await run(terminal, `set -m; trap 'kill %1 2>/dev/null' EXIT; ${NPX}`)
+  const [, guidedPath] = blocksOf('README.md', 'sh', cluster)
+  const steps = guidedPath!.trimEnd().split('\n')
+  const cleanUp = steps.pop()!
+
+  for (const step of steps) await run(terminal, step)
+  expect(terminal.lines).toContain('hello')
+  expect(await run(terminal, 'jobs')).toMatch(/Running .* load /)
+  expect(await run(terminal, cleanUp)).toContain('stopped n1, n2, n3, n4')
+})
+
+withCurl('the tutorial prints what it shows', async () => {
+  await using cluster = await TestCluster.reserve()
+  // A link to this clone stands in for the installation, which package.long.test.ts covers.
+  using project = temporaryFolder()
+  mkdirSync(join(project.path, 'node_modules'))
+  symlinkSync(root, join(project.path, 'node_modules/base-kv'))
+  for (const program of blocksOf('docs/tutorial.md', 'js', cluster)) {
+    writeFileSync(join(project.path, /^\/\/ (\S+)/.exec(program)![1]!), program)
+  }
+  await using terminal = new Terminal(cluster.environment)
+  await run(terminal, `cd ${project.path}; ${NPX}`)
+
+  const steps = blocksOf('docs/tutorial.md', 'console', cluster).flatMap((block) => block.split(/^\$ /m).slice(1))
+  // The page supposes that n3 leads.
+  let killed: string | undefined
+  for (const step of steps) {
+    const [command, ...listing] = step.split('\n')
+    const printed = await run(terminal, command!.replace('start n3', `start ${killed}`))
+    killed ??= /^killed (n\d)/m.exec(printed)?.[1]
+    expect(printed).toMatch(patternOf(listing.join('\n').replace('killed n3', `killed ${killed}`)))
+  }
+  expect(killed).toBeDefined()
+})
