@@ -4,7 +4,8 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from '@jest/globals'
-import { root } from '../harness/cli.ts'
+import { until } from '@base-kv/test-kit/internal'
+import { root, startCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { Terminal } from '../harness/terminal.ts'
@@ -44,16 +45,20 @@ function patternOf(listing: string): RegExp {
 test('the quick start of the README works as written', async () => {
   await using cluster = await TestCluster.up()
   await using terminal = new Terminal(cluster.environment)
-  // Job control, as in an interactive shell. A failed step must not leave the load running.
-  await run(terminal, `set -m; trap 'kill %1 2>/dev/null' EXIT; ${NPX}`)
-  const [, guidedPath] = blocksOf('README.md', 'sh', cluster)
-  const steps = guidedPath!.trimEnd().split('\n')
-  const cleanUp = steps.pop()!
-
-  for (const step of steps) await run(terminal, step)
-  expect(terminal.lines).toContain('hello')
-  expect(await run(terminal, 'jobs')).toMatch(/Running .* load /)
-  expect(await run(terminal, cleanUp)).toContain('stopped n1, n2, n3, n4')
+  await run(terminal, NPX)
+  // The first block has `npm start`, for which the cluster above stands in.
+  const [, load, changes, cleanUp] = blocksOf('README.md', 'sh', cluster).map((block) => block.trimEnd())
+  const loading = startCli(load!.replace('npx base-kv ', '').split(' '), { env: cluster.environment })
+  try {
+    await until('the load writes', async () => (await cluster.kv.count({ prefix: 'base-kv-load/' })) > 0)
+    for (const command of changes!.split('\n')) await run(terminal, command)
+    expect(terminal.lines).toContain('hello')
+    expect(loading.child.exitCode).toBeNull()
+  } finally {
+    loading.child.kill('SIGINT')
+    await loading.ended
+  }
+  expect(await run(terminal, cleanUp!)).toContain('stopped n1, n2, n3, n4')
 })
 
 withCurl('the tutorial prints what it shows', async () => {
