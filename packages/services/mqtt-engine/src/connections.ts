@@ -4,7 +4,7 @@
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
+import { CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import type { Host, Link } from './host.ts'
@@ -150,7 +150,9 @@ export class Connections {
     // Resuming the session in time cancels a delayed will [MQTT-3.1.3-9].
     const isCancelled = earlier !== null && resumes && life.remainingDelayMs(earlier.delaySeconds, found) > 0
     if (earlier && !isCancelled) {
-      const isWaiting = earlier.delaySeconds > 0 && Boolean(found.session?.detachedMs)
+      // A clean session is stored as detached, also while its client is connected.
+      const isDetached = Boolean(found.session?.detachedMs && !isCleanSession(found.session))
+      const isWaiting = earlier.delaySeconds > 0 && isDetached
       await this.#publishEarlierWill(client.id, earlier.broker, found, isWaiting ? 0 : untilMs)
     }
     if (client.closed) return
