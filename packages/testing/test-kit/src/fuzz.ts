@@ -16,6 +16,8 @@ export interface FuzzTarget {
   take(bytes: Uint8Array): unknown
   /** The number of inputs outside `npm run fuzz`; default 3,000. */
   readonly share?: number
+  /** One of `fuzzBatches()`. The run then has `share` inputs, also in `npm run fuzz`, and each batch has different ones. */
+  readonly batch?: number
   /** What one input may allocate; default 32 MiB. */
   readonly allocatedBytesMax?: number
 }
@@ -27,15 +29,25 @@ export interface FuzzFindings {
 
 /** CPU time, which other load on the machine does not inflate. */
 const CPU_MS_MAX = 1_000
+const INPUTS_PER_BATCH = 10_000
+
+/** For a target so slow that `npm run fuzz` gives it one batch per `INPUTS_PER_BATCH`. Other runs have one batch. */
+export const fuzzBatches = (): number[] =>
+  Array.from({ length: Math.ceil(Number(process.env.BASE_KV_FUZZ_INPUTS ?? 1) / INPUTS_PER_BATCH) }, (_, at) => at)
+
+/** The randomness of one batch of this run. */
+export const fuzzRandom = (batch = 0): Random =>
+  seededRandom(Number(process.env.BASE_KV_FUZZ_SEED ?? 1) + batch * 1_000_003)
 
 /** @throws Error with the seed, and the input in base64 */
 export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
-  const { name, corpus, take, share = 3_000, allocatedBytesMax = 32 * 2 ** 20 } = target
-  const { BASE_KV_FUZZ_INPUTS: asked, BASE_KV_FUZZ_SEED: seed = '1' } = process.env
+  const { name, corpus, take, batch, share = 3_000, allocatedBytesMax = 32 * 2 ** 20 } = target
+  const seed = process.env.BASE_KV_FUZZ_SEED ?? '1'
+  const asked = batch === undefined ? process.env.BASE_KV_FUZZ_INPUTS : undefined
   const inputs = Number(asked ?? share)
   // A Buffer's slices would share its memory.
   const samples = corpus.map((sample) => new Uint8Array(sample))
-  const random = seededRandom(Number(seed))
+  const random = fuzzRandom(batch)
   // Identifies the target if the run hangs.
   if (asked) process.stderr.write(`${name}: ${inputs} inputs, seed ${seed} …\n`)
   const begunMs = performance.now()

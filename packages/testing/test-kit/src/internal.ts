@@ -1,7 +1,7 @@
 /** testing/test-kit: utilities shared by the tests of several packages. */
 export { type Event, EventHeap } from './event-heap.ts'
 export { freeBasePort, freePorts, releasePorts } from './free-ports.ts'
-export { fuzz } from './fuzz.ts'
+export { fuzz, fuzzBatches, fuzzRandom } from './fuzz.ts'
 export * from './linearizability.ts'
 export * from './command-text.ts'
 export { BalancerHarness } from './balancer-harness.ts'
