@@ -100,7 +100,7 @@ test.each(['verify', 'load'])(
     const quiet = { verify: (): void => {}, load: (): void => {} }
     const expectRefusal = async (): Promise<void> => {
       const { code, stdout, stderr } = await nodes.startNode('n1').ended
-      expect([code, stdout + stderr]).toEqual([78, expect.stringContaining('`base-kv restore`')])
+      expect([code, stdout + stderr]).toEqual([78, expect.stringContaining('`base-kv backup restore`')])
     }
     // The copy is what SIGKILL would leave, and the error is what SIGTERM causes.
     const interrupt = (): never => {
@@ -109,7 +109,7 @@ test.each(['verify', 'load'])(
     }
     await expect(restoreNode(backup, config, { ...quiet, [phase]: interrupt })).rejects.toMatchObject({
       code: 'Cancelled',
-      hint: expect.stringContaining('`base-kv restore`'),
+      hint: expect.stringContaining('`base-kv backup restore`'),
     })
     await expectRefusal()
 

@@ -71,7 +71,7 @@ export async function takeCut(nodes: BackupNodes, options: CutOptions, signal: A
       await release(nodes, session, plan.leaders)
       if (!isTransient(cause)) throw cause
       if (performance.now() >= deadlineMs && (!options.allowPartial || ++partialAttempts > PARTIAL_ATTEMPTS_MAX)) {
-        const wayOut = options.allowPartial ? '' : '; to save the rest, use --allow-partial or --store'
+        const wayOut = options.allowPartial ? '' : '; to save the rest, use --allow-partial or --service'
         throw new KvError('TryLater', `cannot take a consistent backup: ${cause.message}`, {
           hint: `every range needs a leader that this machine can reach; see \`base-kv status\`${wayOut}`,
           cause,

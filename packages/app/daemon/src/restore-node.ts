@@ -65,7 +65,7 @@ export async function restoreNode(
 export async function refuseUnfinishedRestore(dataDir: string, fileAt: (path: string) => DurableFile): Promise<void> {
   if ((await fileAt(join(dataDir, STAGING, PID_FILE)).read()) === undefined) return
   throw new KvError('BadConfig', `data directory ${dataDir} holds an unfinished restore`, {
-    hint: `wait for \`base-kv restore\` to finish, or run it again; to start without the backup, empty ${dataDir}`,
+    hint: `wait for \`base-kv backup restore\` to finish, or run it again; to start without the backup, empty ${dataDir}`,
   })
 }
 
@@ -93,7 +93,7 @@ const isCancelled = (thrown: unknown): boolean => thrown instanceof KvError && t
 
 const interrupted = (dataDir: string): KvError =>
   new KvError('Cancelled', 'interrupted', {
-    hint: `the node refuses to start until you run \`base-kv restore\` again or empty ${dataDir}`,
+    hint: `the node refuses to start until you run \`base-kv backup restore\` again or empty ${dataDir}`,
   })
 
 /** @returns the IDs of the new stores, and their epochs by service */

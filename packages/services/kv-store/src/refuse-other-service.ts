@@ -1,9 +1,9 @@
 import { KvError } from '@base-kv/base/internal'
 
 const INSTEAD = new Map([
-  ['dist.worker', '`base-kv sub` or the DistWorker gRPC service'],
-  ['inbox.store', '`base-kv inbox` or the InboxStore gRPC service'],
-  ['retain.store', '`base-kv retain` or the RetainStore gRPC service'],
+  ['dist.worker', '`base-kv mqtt subscription` or the DistWorker gRPC service'],
+  ['inbox.store', '`base-kv mqtt session` or the InboxStore gRPC service'],
+  ['retain.store', '`base-kv mqtt retained` or the RetainStore gRPC service'],
 ])
 
 /**

@@ -94,7 +94,7 @@ export class LifecycleControl implements Lifecycle {
     const isEmpty = assessHealth(observation).nodes.find(({ name }) => name === node)?.replicas === 0
     for (const { service } of isEmpty ? [] : own) {
       if (observation.votersPerRange?.get(service) !== null) continue
-      const hint = `run \`base-kv balancer enable replica-count --store ${service}\``
+      const hint = `run \`base-kv balancer enable replica-count --service ${service}\``
       refuse(action, [`the replica-count balancer of ${service} is disabled`], hint)
     }
     await this.#request(node, { kind: 'decommission', stores: own.map(({ id }) => id) })

@@ -86,7 +86,7 @@ export function recoveryRefusal(range: RangeView, survivor: string): KvError | n
   const [best] = replicas
   if (best && byAdvance(chosen, best) > 0) {
     return new KvError('BadRequest', `${best.node} has a more recent replica of range ${range.id}`, {
-      hint: `choose --store ${best.node} (entry ${best.lastIndex} of term ${best.lastTerm}), or stop it first`,
+      hint: `choose --node ${best.node} (entry ${best.lastIndex} of term ${best.lastTerm}), or stop it first`,
     })
   }
   return null
