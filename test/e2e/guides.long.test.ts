@@ -34,33 +34,35 @@ const INTACT = 'test "$(base-kv get greeting)" = hello'
 
 /** What to check after a block, or to bring about for the next one. */
 const after: Record<string, string> = {
-  'operations.md: Check health 1': `test "$(curl -so /dev/null -w '%{http_code}' --cacert certs/ca.crt https://n1.example.com:8091/cluster/health)" = 401`,
+  'monitoring.md: Check health 1': `test "$(curl -so /dev/null -w '%{http_code}' --cacert certs/ca.crt https://n1.example.com:8091/cluster/health)" = 401`,
   'operations.md: Add a node 1': healthy(4),
   'operations.md: Remove a node 1': healthy(3),
   'operations.md: Replace a node or its disk 1': `${healthy(3)}; ${INTACT}`,
-  'operations.md: Full disk 1': 'ssh n2 systemctl kill; ssh n3 systemctl kill',
-  'operations.md: Lost quorum 1': `${healthy(1)}; ${INTACT}`,
   'backup.md: Create and verify 1': 'base-kv put greeting overwritten',
-  'backup.md: Restore 1': `${healthy(3)}; ${INTACT}`,
+  'backup.md: Restore 1': `${healthy(3)}; ${INTACT}; ssh n2 systemctl kill; ssh n3 systemctl kill`,
+  'backup.md: Lost quorum 1': `${healthy(1)}; ${INTACT}`,
+  'backup.md: Lost quorum 2': `${healthy(3)}; ${INTACT}`,
 }
 
 withCurl(
   'the commands in the guides work as written',
   async () => {
     const [certificates, ...security] = commandsOf('security.md')
-    const [deploy, ...operations] = commandsOf('operations.md')
+    // The other block of this page needs Docker.
+    const [deploy] = commandsOf('deploy.md')
     const blocks = [
       certificates!,
       deploy!,
       ...security,
       ...commandsOf('upgrade.md'),
-      ...operations,
+      ...commandsOf('monitoring.md'),
+      ...commandsOf('operations.md'),
       ...commandsOf('backup.md'),
     ]
     expect(blocks.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(after)))
 
     const folder = temporaryFolder()
-    for (const { language, text } of blocksOf('operations.md')) {
+    for (const { language, text } of blocksOf('deploy.md')) {
       if (language !== 'sh') writeFileSync(join(folder.path, /^# (\S+)/.exec(text)![1]!), text)
     }
     const script = [
