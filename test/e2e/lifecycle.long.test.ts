@@ -64,7 +64,7 @@ test('an empty replacement is not ready, and keys without a reachable replica ar
   const strict = async (name: string) => (await nodes.admin<{ detail?: string }>(name, '/readyz?strict')).json.detail
 
   await nodes.ok(['balancer', 'disable', 'replica-count'])
-  expect((await nodes.run(['node', 'decommission', 'n3'])).stderr).toContain('balancer enable replica-count')
+  expect((await nodes.run(['node', 'decommission', 'n3'])).stderr).toContain('enable replica-count --service')
   expect(JSON.parse(await nodes.ok(['node', 'drain', 'n3']))).toMatchObject({ lifecycle: 'drained', leaders: 0 })
   await nodes.wipe('n3')
   nodes.startNode('n3')

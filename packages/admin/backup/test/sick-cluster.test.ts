@@ -56,7 +56,7 @@ test('a service whose nodes have been down for long fails a backup, unless it is
 
   await expect(backUp()).rejects.toMatchObject({
     message: expect.stringContaining('retain.store'),
-    hint: expect.stringContaining('--allow-partial'),
+    hint: expect.stringContaining('--allow-partial or --service'),
   })
   expect(await lastBackup(first, 'kv.store')).toBe(completeAt)
   await expect(backUp({ services: ['kv'] })).rejects.toMatchObject({ code: 'NotFound' })

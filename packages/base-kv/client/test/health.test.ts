@@ -8,7 +8,9 @@ import {
   type KvClient,
   missingReplicas,
   planRemoval,
+  type RangeView,
   recoverCluster,
+  recoveryRefusal,
   stopObstacles,
 } from '../src/internal.ts'
 
@@ -197,6 +199,21 @@ describe('recovery plan', () => {
       ranges: [{ range: '1_0', survivor: 'b', outcome: 'planned' }],
       unrecoverable: ['kv: keys from "m" on'],
     })
+  })
+
+  test('names the option that chooses a more recent replica', () => {
+    const replicas = ['a', 'b'].map((node, at) => ({
+      node,
+      store: node,
+      damage: '',
+      member: 'voter',
+      lastTerm: 1,
+      lastIndex: 5 + at,
+    }))
+    const voters = 'abcde'.split('').map((node) => ({ node, store: node }))
+    const range = { id: '1_0', voters, replicas } as unknown as RangeView
+    expect(recoveryRefusal(range, 'a')?.hint).toContain('choose --node b')
+    expect(recoveryRefusal(range, 'b')).toBeNull()
   })
 
   test.each([

@@ -84,7 +84,10 @@ test.each(['dist.worker', 'inbox.store', 'retain.store'])(
     const body = v1.GetRequest.encode({ key }).finish()
     const message = `${store} does not support key-value operations`
     for (const method of ['Put', 'Get', 'Delete', 'CompareAndSet', 'Batch']) {
-      await expect(channel.unary(`/basekv.v1.KV/${method}`, body, options)).rejects.toThrow(message)
+      await expect(channel.unary(`/basekv.v1.KV/${method}`, body, options)).rejects.toMatchObject({
+        message: expect.stringContaining(message),
+        hint: expect.stringContaining('`base-kv mqtt '),
+      })
     }
     await expect(
       channel.serverStream('/basekv.v1.KV/Scan', body, options)[Symbol.asyncIterator]().next(),
