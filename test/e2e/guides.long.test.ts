@@ -48,11 +48,9 @@ withCurl(
   'the commands in the guides work as written',
   async () => {
     const [certificates, ...security] = commandsOf('security.md')
-    // The other block of this page needs Docker.
-    const [deploy] = commandsOf('deploy.md')
     const blocks = [
       certificates!,
-      deploy!,
+      ...commandsOf('deploy.md'),
       ...security,
       ...commandsOf('upgrade.md'),
       ...commandsOf('monitoring.md'),
