@@ -95,7 +95,7 @@ ${serviceRows.join('\n')}
 
 ## Balancers
 
-\`balanceConfig.balancers\` lists the [balancers](operations.md) enabled at startup. In addition, \`unreachable-replica\`
+\`balanceConfig.balancers\` lists the [balancers](operations.md#balancing) enabled at startup. In addition, \`unreachable-replica\`
 always runs: it removes a member whose store is alive but no longer has the replica.
 
 | Name | Enabled by default | Apache BifroMQ class name, also accepted |
