@@ -47,7 +47,8 @@ export class Outbound {
     this.subscriptions = new SubscriptionIndex(link)
     this.#versions = queue ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
     const isTaken = (id: number): boolean => this.sender?.isInFlight(id) ?? false
-    const buffer = (this.#buffer = new SendBuffer(queue ? QUEUED_ID_MAX + 1 : 1, { link, isTaken }))
+    const expired = (id: number): void => this.sender?.discard(id)
+    const buffer = (this.#buffer = new SendBuffer(queue ? QUEUED_ID_MAX + 1 : 1, { link, isTaken, expired }))
     this.sender =
       queue &&
       new QueueSender({

@@ -114,14 +114,22 @@ export class QueueSender {
     if (!due.includes(cmd ?? '')) this.#deps.link.fail(violation(`unexpected ${cmd}`))
     else if (!isFinal) this.#release.set(messageId, one)
     else {
-      this.#inFlight.delete(messageId)
-      this.#inFlightBytes -= one.bytes
-      this.#release.delete(messageId)
-      this.#remove.push(one)
+      this.discard(messageId)
       this.#deps.broker.acknowledged?.(one.packet, this.#deps.link.client)
     }
     this.#schedule()
     return true
+  }
+
+  /** Removes a message in flight from the queue. */
+  discard(messageId: number): void {
+    const one = this.#inFlight.get(messageId)
+    if (!one) return
+    this.#inFlight.delete(messageId)
+    this.#inFlightBytes -= one.bytes
+    this.#release.delete(messageId)
+    this.#remove.push(one)
+    this.#schedule()
   }
 
   releaseUnqueued(messageId: number): void {

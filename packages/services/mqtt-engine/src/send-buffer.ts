@@ -14,7 +14,11 @@ export interface SendBufferDeps {
   readonly link: Link
   /** Whether a message from the session's queue has this identifier. */
   isTaken(messageId: number): boolean
+  /** A message from the session's queue has expired while it waited here. */
+  expired(messageId: number): void
 }
+
+const isExpired = ({ messageExpiry }: Packet): boolean => Boolean(messageExpiry && messageExpiry <= Date.now())
 
 export class SendBuffer {
   readonly #deps: SendBufferDeps
@@ -95,18 +99,24 @@ export class SendBuffer {
   }
 
   #flush(): void {
-    for (let first; (first = this.#waiting.at(0)) && this.#tryWrite(first);) {
+    for (let first; (first = this.#waiting.at(0)) && (this.#dropsQueued(first) || this.#tryWrite(first));) {
       // A failed write closes the connection, which empties the list.
       if (this.#waiting.shift()) this.#bytes -= bufferedBytes(first)
     }
     if (this.#whenRoom.length > 0 && this.#hasRoom) for (const resolve of this.#whenRoom.splice(0)) resolve()
   }
 
+  /** The store has checked the expiry only up to the time of the read. A delivery that has begun is completed. */
+  #dropsQueued(packet: Packet): boolean {
+    if (!packet.messageId || !packet.qos || packet.dup || !isExpired(packet)) return false
+    this.#deps.expired(packet.messageId)
+    return true
+  }
+
   /** @returns false if the message must wait */
   #tryWrite(packet: Packet): boolean {
     const { link } = this.#deps
-    // The store checks the expiry of queued messages.
-    if (packet.messageId === 0 && packet.messageExpiry && packet.messageExpiry <= Date.now()) return true
+    if (packet.messageId === 0 && isExpired(packet)) return true
     if (this.#isSocketFull || this.#unreleased.wouldOvertake(packet)) return false
     const isCounted = Boolean(packet.qos) && link.receiveMax < ID_MAX
     if (isCounted && this.#receiving.size >= link.receiveMax) return false

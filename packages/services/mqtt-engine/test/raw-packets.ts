@@ -27,3 +27,8 @@ export const [CLEAN, WILL, WILL_QOS_1, WILL_QOS_2, WILL_RETAIN, PASSWORD, USER] 
 /** A CONNECT of MQTT 3.1.1 without keep-alive. */
 export const connect = (flags: number, ...payload: Part[]) => raw(0x10, 'MQTT', 4, flags, uint16(0), ...payload)
 export const connect31 = (flags: number, ...payload: Part[]) => raw(0x10, 'MQIsdp', 3, flags, uint16(0), ...payload)
+
+/** The properties of an MQTT 5 packet, with their length. */
+export const properties = (...parts: Part[]) => raw(0, ...parts).subarray(1)
+export const connect5 = (flags: number, own: Buffer, ...payload: Part[]) =>
+  raw(0x10, 'MQTT', 5, flags, uint16(0), own, ...payload)

@@ -35,6 +35,8 @@ export class TestClient {
       const packet = parsed as Received
       this.received.push(packet)
       const cmd = answers[`${packet.cmd}${packet.qos}`]
+      // A refusal ends the handshake.
+      if ((packet.reasonCode ?? 0) >= 0x80) return
       if (cmd && !this.ignores.includes(packet.cmd!)) this.send({ cmd, messageId: packet.messageId, reasonCode: 0 })
     })
     this.socket = socket

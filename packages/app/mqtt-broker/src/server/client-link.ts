@@ -37,6 +37,9 @@ export interface ClientLinkDeps {
 export const propertiesOf = (packet: object): ReadProperties =>
   (packet as { properties?: ReadProperties }).properties ?? {}
 
+export const replyTooLarge = (cmd: string): Error =>
+  reasonError(Reason.packetTooLarge, `${cmd} exceeds the client's Maximum Packet Size`)
+
 export class ClientLink implements Link, ServerClient {
   readonly client = this
   readonly stream: Duplex
@@ -69,11 +72,14 @@ export class ClientLink implements Link, ServerClient {
     this.#socket = new ClientSocket(stream, options.drainTimeoutMs, (error) => this.fail(error))
     const reader = (this.#reader = new PacketReader({
       packet: (packet) => this.closed || this.#receive(packet),
-      malformed: (error) => (this.#handlers ? this.#handlers.malformed(error) : deps.refuse(this, error)),
+      malformed: (error, version) => this.#malformed(error, version),
       skipsOversized: (isDuplicate) => this.#handlers !== null && deps.skipsOversized(this, isDuplicate),
-      skipped: (head) => this.#handlers?.packet(head),
     }))
-    stream.on('data', (chunk: Buffer) => this.closed || reader.read(chunk))
+    stream.on('data', (chunk: Buffer) => {
+      if (!this.closed) reader.read(chunk)
+      // A client cannot ping in the middle of a long message, and would retransmit it after every timeout.
+      if (reader.isWithinPublish) this.refreshKeepAlive()
+    })
     stream.on('error', (error) => this.fail(error))
     stream.on('end', () => this.close()).on('close', () => this.close())
   }
@@ -118,8 +124,11 @@ export class ClientLink implements Link, ServerClient {
     this.#write(this.closed ? null : this.#encoder.encode(packet), done)
   }
 
-  reply(reply: Reply, done?: () => void): void {
-    this.#write(this.closed ? null : this.#encoder.reply(reply), done)
+  /** @returns false if the reply exceeds the client's Maximum Packet Size, or the connection has closed */
+  reply(reply: Reply, done?: () => void): boolean {
+    const bytes = this.closed ? null : this.#encoder.reply(reply)
+    this.#write(bytes, done)
+    return bytes !== null
   }
 
   changeSubscriptions(packet: Packet, done: Done): void {
@@ -166,6 +175,13 @@ export class ClientLink implements Link, ServerClient {
   #write(bytes: Buffer | null, done: (() => void) | undefined): void {
     if (bytes) this.#socket.write(bytes, done)
     else if (done) queueMicrotask(done)
+  }
+
+  #malformed(error: Error, version: number | undefined): void {
+    if (this.#handlers) return this.#handlers.malformed(error)
+    // Only MQTT 5 has a CONNACK for a malformed CONNECT.
+    if (version === MQTT_5) this.#encoder = new PacketEncoder((this.version = version))
+    this.#deps.refuse(this, error)
   }
 
   #receive(packet: mqtt.Packet): void {

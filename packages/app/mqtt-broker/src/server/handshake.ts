@@ -14,7 +14,7 @@ import {
   withReason,
 } from '@base-kv/mqtt-engine/internal'
 import type mqtt from 'mqtt-packet'
-import { type ClientLink, propertiesOf } from './client-link.ts'
+import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import { MQTT_5, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
 import { isBridgeState, isReserved } from './reserved-topics.ts'
 import {
@@ -93,7 +93,8 @@ export class Handshake {
     const keepAlive = this.#keepAliveOf(packet)
     const properties = link.version === MQTT_5 ? this.#announced(link, packet, keepAlive) : {}
     const sessionPresent = connection.session?.wasPresent ?? false
-    link.reply({ cmd: 'connack', returnCode: 0, reasonCode: 0, sessionPresent, properties })
+    if (!link.reply({ cmd: 'connack', returnCode: 0, reasonCode: 0, sessionPresent, properties }))
+      throw replyTooLarge('connack')
     link.connackSent = true
     events.connackSent(link, 0)
     link.startKeepAlive(keepAlive)

@@ -123,7 +123,7 @@ function writeProperties(
 const varintBytes = (value: number): number => (value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x20_0000 ? 3 : 4)
 
 /** @returns the offset after it */
-function writeVarint(bytes: Buffer, value: number, from: number): number {
+export function writeVarint(bytes: Buffer, value: number, from: number): number {
   let [at, rest] = [from, value]
   for (; rest >= 0x80; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80
   bytes[at] = rest

@@ -1,29 +1,28 @@
-/** Parses one client's bytes. A PUBLISH over the size limit is not buffered: its head is kept, and the rest skipped. */
+/** Parses one client's bytes. A PUBLISH over the size limit is parsed up to the limit, and the rest is skipped. */
 import {
-  type LinkPacket,
   makeStrict,
   MESSAGE_BYTES_MAX,
   type PrivateParser,
   PUBLISH_HEADER_BYTES,
   Reason,
+  reasonOf,
   tooLarge,
-  violation,
+  withReason,
 } from '@base-kv/mqtt-engine/internal'
 import mqtt from 'mqtt-packet'
+import { writeVarint } from './packet-encoder.ts'
 
 const PUBLISH = 3
-/** The longest topic, with its length and a packet identifier. */
-const HEAD_BYTES = 65_535 + PUBLISH_HEADER_BYTES
+const LENGTH_MAX = MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES
 const LENGTH_BYTES_MAX = 4
 
 export interface PacketReaderDeps {
+  /** An oversized PUBLISH has a `refusal`, and no payload. */
   packet(packet: mqtt.Packet): void
-  /** Called once. Nothing is parsed afterwards. */
-  malformed(error: Error): void
+  /** Called once. Nothing is parsed afterwards. @param version that of a CONNECT, if it could be read */
+  malformed(error: Error, version: number | undefined): void
   /** Whether to skip an oversized PUBLISH instead of treating it as malformed. */
   skipsOversized(isDuplicate: boolean): boolean
-  /** @param head has a `refusal`, and no payload */
-  skipped(head: LinkPacket): void
 }
 
 export class PacketReader {
@@ -34,15 +33,25 @@ export class PacketReader {
   #length = 0
   /** Bytes of the current packet that are yet to come; null within its fixed header. */
   #left: number | null = null
-  /** Set while a packet is skipped. */
-  #head: Buffer[] | null = null
+  /** The parsed part of an oversized PUBLISH. */
+  #head: mqtt.Packet | null = null
   #hasFailed = false
 
   constructor(deps: PacketReaderDeps) {
     this.#deps = deps
     makeStrict(this.#parser, 5)
-    this.#parser.on('packet', (packet: mqtt.Packet) => this.#hasFailed || deps.packet(packet))
-    this.#parser.on('error', (error: Error) => this.fail(error))
+    this.#parser.on('packet', (packet: mqtt.Packet) => {
+      if (this.#length > LENGTH_MAX) this.#head = packet
+      else if (!this.#hasFailed) deps.packet(packet)
+    })
+    // The errors of mqtt-packet itself have no reason code.
+    this.#parser.on('error', (error: Error) =>
+      this.fail(reasonOf(error) === Reason.unspecified ? withReason(Reason.malformedPacket, error) : error),
+    )
+  }
+
+  get isWithinPublish(): boolean {
+    return this.#left !== null && (this.#header[0] ?? 0) >> 4 === PUBLISH
   }
 
   /** Gives the parser one packet at a time, because it would read a missing field from the next. */
@@ -54,8 +63,8 @@ export class PacketReader {
       }
       const part = chunk.subarray(at, at + this.#left)
       at += part.length
-      if (!this.#head) this.#parser.parse(part)
-      else if (this.#length - this.#left < HEAD_BYTES) this.#head.push(part)
+      const room = LENGTH_MAX - (this.#length - this.#left)
+      if (room > 0) this.#parser.parse(part.length > room ? part.subarray(0, room) : part)
       this.#left -= part.length
       if (this.#left === 0) this.#endPacket()
     }
@@ -64,7 +73,7 @@ export class PacketReader {
   fail(error: Error): void {
     if (this.#hasFailed) return
     this.#hasFailed = true
-    this.#deps.malformed(error)
+    this.#deps.malformed(error, (this.#parser.packet as Partial<mqtt.IConnectPacket>).protocolVersion)
   }
 
   #readHeader(byte: number): void {
@@ -73,26 +82,24 @@ export class PacketReader {
     this.#length += (byte & 0x7f) * 0x80 ** (count - 1)
     if (byte >= 0x80 && count < LENGTH_BYTES_MAX) return
     const [first = 0] = this.#header
-    const isOversized = this.#length > MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES && byte < 0x80
     this.#left = this.#length
-    if (isOversized && first >> 4 === PUBLISH && this.#deps.skipsOversized(Boolean(first & 0x08))) this.#head = []
-    else this.#parser.parse(Buffer.from(this.#header))
-    if (isOversized && !this.#head) this.fail(tooLarge(this.#length))
+    if (this.#length <= LENGTH_MAX || byte >= 0x80) this.#parser.parse(Buffer.from(this.#header))
+    else if (first >> 4 === PUBLISH && this.#deps.skipsOversized(Boolean(first & 0x08))) {
+      const header = Buffer.alloc(1 + LENGTH_BYTES_MAX, first)
+      this.#parser.parse(header.subarray(0, writeVarint(header, LENGTH_MAX, 1)))
+    } else {
+      // The parser may have a more specific objection.
+      this.#parser.parse(Buffer.from(this.#header))
+      this.fail(tooLarge(this.#length))
+    }
     if (this.#left === 0) this.#endPacket()
   }
 
   #endPacket(): void {
-    const [[first = 0], head, length] = [this.#header, this.#head, this.#length]
+    const [head, length] = [this.#head, this.#length]
     this.#header = []
     this.#length = 0
     this.#left = this.#head = null
-    if (!head) return
-    const [bytes, qos] = [Buffer.concat(head), (first >> 1) & 3]
-    const topicEnd = 2 + bytes.readUInt16BE()
-    const messageId = qos > 0 ? bytes.readUInt16BE(topicEnd) : 0
-    if (qos === 3 || (qos > 0 && messageId === 0))
-      return this.fail(violation('publish is malformed', Reason.malformedPacket))
-    const topic = bytes.toString('utf8', 2, topicEnd)
-    this.#deps.skipped({ cmd: 'publish', topic, qos, messageId, refusal: tooLarge(length) })
+    if (head) this.#deps.packet(Object.assign(head, { payload: '', refusal: tooLarge(length) }))
   }
 }

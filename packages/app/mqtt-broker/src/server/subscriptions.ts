@@ -25,7 +25,7 @@ import {
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits, stateLimits } from '@base-kv/topics/internal'
 import type mqtt from 'mqtt-packet'
-import { type ClientLink, propertiesOf } from './client-link.ts'
+import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import type { LiveFilters } from './live-filters.ts'
 import { MQTT_5, type Reply } from './packet-encoder.ts'
 import { type Permissions, type ServerEvents, type ServerOptions, TOPIC_LEVELS_MAX } from './server-types.ts'
@@ -121,9 +121,12 @@ export class Subscriptions {
 
   async unsubscribe({ messageId = 0, unsubscriptions }: mqtt.IUnsubscribePacket): Promise<void> {
     const [link, { groups, sessions }] = [this.#link, this.#deps]
+    const seen = new Set<string>()
     const granted = unsubscriptions.map((filter) => {
       const member = memberOf(filter, link)
-      return this.#current(member ? privateFilter(member) : filter) ? 0 : Reason.noSubscriptionExisted
+      const exists = !seen.has(filter) && this.#current(member ? privateFilter(member) : filter)
+      seen.add(filter)
+      return exists ? 0 : Reason.noSubscriptionExisted
     })
     // A filter that cannot be subscribed to needs no removal.
     const valid = unsubscriptions.filter(
@@ -276,7 +279,9 @@ export class Subscriptions {
   }
 
   #reply(reply: Reply): Promise<void> {
-    return new Promise((resolve) => this.#link.reply(reply, resolve))
+    return new Promise((resolve) => {
+      if (!this.#link.reply(reply, resolve)) this.#link.fail(replyTooLarge(reply.cmd ?? ''))
+    })
   }
 }
 
