@@ -113,6 +113,14 @@ describe.each([0, 60])('with Session Expiry Interval %i', (expiry) => {
     expect(propertyOf(sub, 'subscriptionIdentifier')).toEqual([2, 1])
   })
 
+  test('3.8.3-3: No Local also excludes own retained messages', async () => {
+    const { open, pub } = await begin(expiry)
+    await send(pub, retain('other'))
+    const sub = await send(await open('sub'), retain('own', 1, 'a/c'), subscribe('a/+', 1, { nl: true }))
+    expect(sub.payloads).toEqual(['other'])
+    expect((await send(sub, subscribe('a/c', 1))).payloads).toEqual(['other', 'own'])
+  })
+
   test.each([0, 1])('3.3.1-12, 3.3.1-13: Retain As Published at QoS %i', async (qos) => {
     const { open, pub } = await begin(expiry)
     const subs = [

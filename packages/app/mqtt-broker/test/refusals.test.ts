@@ -226,6 +226,11 @@ describe('a Mosquitto bridge', () => {
   const topic = '$SYS/broker/connection/host.bridge/state'
   const hello = raw(0x10, 'MQTT', 0x84, WILL | WILL_QOS_1 | WILL_RETAIN, uint16(60), 'host.bridge', topic, '0')
 
+  test('gets its own retained messages when it subscribes', async () => {
+    const bridge = await exchange((await start()).open(), hello)
+    expect((await send(bridge, publish('own', 1, { retain: true }), subscribe('a/b', 1))).payloads).toEqual(['own'])
+  })
+
   test.each([true, false])('connects with its default will (may publish its state: %s)', async (mayPublish) => {
     const at = await start()
     at.permissions.mayPublish = (_client, name) => mayPublish || name !== topic

@@ -137,13 +137,16 @@ export class RetainedSender {
 
   #send({ filter, request }: Job, messages: readonly v1.RetainedMessage.$Properties[], sent: SentMeanwhile): void {
     const { link, send } = this.#deps
+    // No Local [MQTT-3.8.3-3]. An MQTT 3 bridge has it too, but only for live messages.
+    const excludesOwn = request && link.requestedSession && link.subscriptions[filter]?.nl
     try {
       for (const { topic, packet, version } of messages) {
         if (!packet || (request && request.firstMatch(topic ?? '') !== filter)) continue
         // The page may be older than a message that was sent while it was read. Version 0 is unknown.
         const other = sent.get(topic ?? '')
         if (other === 0 || (other !== undefined && other >= (version ?? 0))) continue
-        const { qos = 0, payload = '', properties, messageExpiry } = fromBytes<LivePacket>(packet)
+        const { qos = 0, payload = '', properties, messageExpiry, clientId } = fromBytes<LivePacket>(packet)
+        if (excludesOwn && clientId === link.client.id) continue
         const limited = request ? qos : Math.min(qos, 1)
         const copy: LinkPacket = keptPacket({ topic: topic ?? '', payload, qos: limited, retain: true })
         const { forwarded, expirySeconds } = properties ?? {}
