@@ -20,9 +20,12 @@ export function inOrderOfPreference(members: readonly Route[], key: string | und
   return weighted.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one)
 }
 
+const keyOf = ({ incarnation, receiver }: Route): string => `${incarnation} ${receiver}`
+
 export class MemberChoice {
   readonly #states: MemberStates
-  readonly #known = new Map<Route, MemberState>()
+  /** By `keyOf`, because each topic's look-up returns route objects of its own. */
+  readonly #known = new Map<string, MemberState>()
 
   constructor(states: MemberStates) {
     this.#states = states
@@ -39,36 +42,36 @@ export class MemberChoice {
     let best = 0
     for (let at = 0; candidates.length > 1 && at < candidates.length; at++) {
       const one = candidates[at] as Route
-      if (!this.#known.has(one)) await this.#read(candidates.slice(at, 2 * at + 1))
+      if (!this.#known.has(keyOf(one))) await this.#read(candidates.slice(at, 2 * at + 1))
       const isSufficient = this.#rank(one, job) <= job.sufficient
       if (isSufficient || this.#isBetter(one, candidates[best] as Route, job)) best = at
       if (isSufficient) break
     }
     const [chosen] = candidates.splice(best, 1)
-    const state = chosen && this.#known.get(chosen)
+    const state = chosen && this.#known.get(keyOf(chosen))
     if (state && job.qos > 0) state.room--
     return chosen
   }
 
   /** Notes that a member's queue has refused the job. @returns whether another candidate may have room for it */
   refused(member: Route, job: Job): boolean {
-    const state = this.#known.get(member)
+    const state = this.#known.get(keyOf(member))
     if (state) state.room = 0
     return job.candidates.some((one) => this.#rank(one, job) < Rank.fullAndConnected)
   }
 
   #rank(member: Route, { qos }: Job): Rank {
-    const state = this.#known.get(member)
+    const state = this.#known.get(keyOf(member))
     return state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
   }
 
   #isBetter(one: Route, other: Route, job: Job): boolean {
-    const roomOf = (member: Route): number => this.#known.get(member)?.room ?? 0
+    const roomOf = (member: Route): number => this.#known.get(keyOf(member))?.room ?? 0
     return (this.#rank(other, job) - this.#rank(one, job) || roomOf(one) - roomOf(other)) > 0
   }
 
   async #read(members: readonly Route[]): Promise<void> {
-    const missing = new Set(members.filter((one) => !this.#known.has(one)))
-    await Promise.all(Array.from(missing, async (one) => this.#known.set(one, await this.#states.of(one))))
+    const missing = new Map(members.map((one) => [keyOf(one), one] as const).filter(([key]) => !this.#known.has(key)))
+    await Promise.all(Array.from(missing, async ([key, one]) => this.#known.set(key, await this.#states.of(one))))
   }
 }

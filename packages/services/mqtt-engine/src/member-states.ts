@@ -74,14 +74,17 @@ export const membershipOfRoute = ({ group, filter, receiver, ordered }: Route): 
   ordered: ordered ?? false,
 })
 
-export function rankOf({ presence, capacity, reserve, room }: MemberState, qos: number): Rank {
+const isHalfEmpty = ({ room, capacity }: MemberState): boolean => 2 * room > capacity
+
+export function rankOf(state: MemberState, qos: number): Rank {
+  const { presence, capacity, reserve, room } = state
   const isQueued = qos > 0 && capacity < Infinity
   if (presence === 'unknown' || presence === 'absent') return Rank[presence]
   if (!isQueued) return presence === 'connected' ? Rank.idle : presence === 'uncertain' ? Rank.suspect : Rank.absent
   if (room <= 0) return presence === 'connected' ? Rank.fullAndConnected : Rank.full
   if (room <= reserve) return Rank.offline
   if (presence !== 'connected') return Rank[presence]
-  return 2 * room > capacity ? Rank.idle : Rank.busy
+  return isHalfEmpty(state) ? Rank.idle : Rank.busy
 }
 
 const withoutQueue = (presence: MemberState['presence']): MemberState => ({
@@ -105,7 +108,7 @@ export class MemberStates {
     const [broker, client, incarnation] = [brokerOf(route), route.receiver ?? '', route.incarnation ?? 0]
     const isLeaving = this.#deps.isLeaving(client)
     // A clean member lives only as long as its broker.
-    if (broker) return withoutQueue(isLeaving || this.#deps.detector.isSuspect(broker) ? 'uncertain' : 'connected')
+    if (broker) return withoutQueue(isLeaving ? 'uncertain' : this.#presenceAt(broker))
     const known = this.#cached.get(client)?.get(incarnation)
     const state = await (known && isFresh(known) ? known : this.#startRead(route)).read
     return isLeaving && state.presence === 'connected' ? { ...state, presence: 'offline' } : state
@@ -132,6 +135,12 @@ export class MemberStates {
     }
   }
 
+  /** The presence of a client that was last connected to this broker. */
+  #presenceAt(broker: string): MemberState['presence'] {
+    const { detector } = this.#deps
+    return detector.isDead(broker) ? 'offline' : detector.isSuspect(broker) ? 'uncertain' : 'connected'
+  }
+
   #startRead(route: Route): Cached {
     if (this.#cached.size >= CACHED_MAX) this.#cached.clear()
     let state = withoutQueue('unknown')
@@ -156,7 +165,7 @@ export class MemberStates {
     const [broker, capacity] = [found.session.broker ?? '', queueMax ?? 0]
     const isAttached = !detachedMs || detector.hidesConnections(broker)
     return {
-      presence: isAttached ? (detector.isSuspect(broker) ? 'uncertain' : 'connected') : 'offline',
+      presence: isAttached ? this.#presenceAt(broker) : 'offline',
       capacity,
       reserve: dropOldest ? Math.floor(capacity * RESERVE_SHARE) : 0,
       room: capacity - (qos12?.count ?? 0),
@@ -171,7 +180,9 @@ function isFresh({ done }: Cached): boolean {
   if (!done) return true
   const { state, atMs } = done
   const ageMs = performance.now() - atMs
-  if (state.presence === 'connected') return ageMs < IDLE_MS && rankOf(state, 1) === Rank.idle
+  // A member that may be connected may also be making room.
+  const isActive = state.presence === 'connected' || state.presence === 'uncertain'
+  if (isActive) return ageMs < IDLE_MS && isHalfEmpty(state)
   // A member that is absent may be joining.
   return ageMs < (state.presence === 'absent' ? 0 : OFFLINE_MS)
 }
