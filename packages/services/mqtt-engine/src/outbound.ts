@@ -57,6 +57,7 @@ export class Outbound {
         queue,
         prepare: (packet) => this.#prepareQueued(packet),
         send: (packet) => buffer.add(packet),
+        receiveMax: () => link.receiveMax - buffer.unqueuedInFlight,
         sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet)),
       })
     this.retained = new RetainedSender({
@@ -123,6 +124,7 @@ export class Outbound {
     if (isFinal) this.#buffer.completed(messageId)
     if (isQueued) return null
     if (isFinal) {
+      this.sender?.roomGrew()
       this.#deps.broker.acknowledged?.(undefined, this.#link.client)
     } else if (!this.sender) {
       return { cmd: 'pubrel', messageId }

@@ -30,6 +30,8 @@ export interface QueueSenderDeps {
   prepare(packet: Packet): Packet | null
   send(packet: Packet): void
   sendUnqueued(packet: Packet): void
+  /** What the Receive Maximum leaves for queued messages. The others stay in the queue, where they can expire. */
+  receiveMax(): number
 }
 
 interface InFlight extends QueueEntry {
@@ -81,6 +83,11 @@ export class QueueSender {
 
   wake(): void {
     this.#mayHaveMore = true
+    this.#schedule()
+  }
+
+  /** Call it when `receiveMax` has risen. */
+  roomGrew(): void {
     this.#schedule()
   }
 
@@ -149,7 +156,7 @@ export class QueueSender {
 
   get #room(): number {
     if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    return Math.min(WINDOW_MESSAGES, this.#deps.link.receiveMax) - this.#inFlight.size
+    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size)
   }
 
   #schedule(): void {

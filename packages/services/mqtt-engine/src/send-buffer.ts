@@ -48,6 +48,11 @@ export class SendBuffer {
     return this.#bytes
   }
 
+  /** The number of unacknowledged messages that are not from the queue. */
+  get unqueuedInFlight(): number {
+    return this.#inFlight.size
+  }
+
   /** Adds a message that gets its identifier here. */
   addUnqueued(packet: Packet): void {
     packet.messageId = 0
