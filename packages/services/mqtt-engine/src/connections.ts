@@ -4,7 +4,7 @@
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
+import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import type { Host, Link } from './host.ts'
@@ -55,6 +55,8 @@ export class Connections {
   /** The newest connection of each client ID, until it has been cleaned up. */
   readonly #newest = new Map<string, { readonly connection: Connection; readonly cleanedUp: Promise<void> }>()
   readonly #notices = new WeakMap<Connection, TakeoverNotice>()
+  /** The connections that have cancelled a delayed will. */
+  readonly #cancellers = new WeakSet<Connection>()
   readonly #timer: NodeJS.Timeout
 
   constructor(deps: ConnectionsDeps) {
@@ -116,7 +118,7 @@ export class Connections {
     const opened = Promise.resolve(previous?.cleanedUp).then(() => this.#takeOver(connection, will))
     const cleanUp = async (): Promise<void> => {
       // If cleanup fails, the next scan finds the will and the session. A clean session is removed when it expires.
-      await this.#cleanUp(connection, will !== null).catch(() => this.#deps.requestScan())
+      await this.#cleanUp(connection, will).catch(() => this.#deps.requestScan())
       if (this.byId(id) === connection) this.#newest.delete(id)
       this.#deps.changed(id)
     }
@@ -148,15 +150,16 @@ export class Connections {
     if (found.session?.broker && found.session.broker !== broker.id)
       await this.#notify(client.id, found.session, !resumes)
     // Resuming the session in time cancels a delayed will [MQTT-3.1.3-9].
-    const isCancelled = earlier !== null && resumes && life.remainingDelayMs(earlier.delaySeconds, found) > 0
+    const isDelayed = earlier !== null && life.remainingDelayMs(earlier.delaySeconds, found) > 0
+    const isCancelled = isDelayed && resumes
     if (earlier && !isCancelled) {
-      // A clean session is stored as detached, also while its client is connected.
-      const isDetached = Boolean(found.session?.detachedMs && !isCleanSession(found.session))
-      const isWaiting = earlier.delaySeconds > 0 && isDetached
+      // The owner of a will that is due may be publishing it.
+      const isWaiting = isDelayed && Boolean(found.session?.detachedMs)
       await this.#publishEarlierWill(client.id, earlier.broker, found, isWaiting ? 0 : untilMs)
     }
     if (client.closed) return
     connection.attach(await life.attach(client, asked, found))
+    if (isCancelled) this.#cancellers.add(connection)
     await wills.cancelDelay(client.id)
     if (will) await wills.put(client.id, will)
     else if (isCancelled) await wills.discard({ client: client.id, broker: earlier.broker })
@@ -195,14 +198,18 @@ export class Connections {
     return within(HANDOVER_MS, new Promise((resolve) => void broker.mq.emit(notice, resolve)))
   }
 
-  async #cleanUp(connection: Connection, hasWill: boolean): Promise<void> {
-    const will: LivePacket | null = await connection.ended()
+  async #cleanUp(connection: Connection, requestedWill: Packet | null): Promise<void> {
+    const ended = await connection.ended()
     const [{ life, wills, inboxes, requestScan }, { session, link }] = [this.#deps, connection]
     if (!session) return
+    // A failed attempt to resume must not leave an absent client without any will.
+    const hasFailedToResume = this.#cancellers.has(connection) && !link.client.connackSent
+    const will: LivePacket | null = hasFailedToResume ? requestedWill : ended
     const notice = this.#notices.get(connection)
     const { expirySeconds } = link.requestedSession ?? life.requestOf(link.client)
     const delayMs = notice?.endsSession ? 0 : Math.min(will?.properties?.delaySeconds ?? 0, expirySeconds) * 1_000
-    if (hasWill) await wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan })
+    if (!session.isClean) life.disconnected(session.owned, expirySeconds)
+    if (requestedWill) await wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan })
     const release = (): Promise<void> => life.release(session.owned, expirySeconds)
     if (session.isClean) await inboxes.delete(session.owned)
     else if (!notice) await release()

@@ -36,9 +36,17 @@ export interface SessionLifeDeps {
   readonly detector: FailureDetector
 }
 
+interface Disconnection {
+  readonly version: OwnedSession['version']
+  readonly expirySeconds: number
+  readonly atMs: number
+}
+
 export class SessionLife {
   readonly #broker: string
   readonly #deps: SessionLifeDeps
+  /** By client ID, until the session is released. */
+  readonly #disconnections = new Map<string, Disconnection>()
 
   constructor(broker: string, deps: SessionLifeDeps) {
     this.#broker = broker
@@ -92,15 +100,22 @@ export class SessionLife {
     return { owned, isClean, wasPresent, subscriptions }
   }
 
+  /** Call it before `release`. If that fails, `releaseOrphans` needs the time and the interval, which DISCONNECT may set. */
+  disconnected({ client, version }: OwnedSession, expirySeconds: number): void {
+    this.#disconnections.set(client, { version, expirySeconds, atMs: performance.now() })
+  }
+
   /** Ends a session or starts its expiry interval. Does nothing if another connection has taken it over. */
   async release(owned: OwnedSession, expirySeconds: number): Promise<void> {
     const { state, sessions } = this.#deps
-    if (expirySeconds > 0)
-      return void (await state.inboxes.detach({ ...owned, expirySeconds: storedExpiry(expirySeconds) }))
-    const found = await sessions.read(owned.client)
-    const { incarnation, mod } = found.session?.version ?? {}
-    if (incarnation !== owned.version?.incarnation || mod !== owned.version?.mod) return
-    await sessions.delete(owned.client, found, () => false)
+    const { client, version } = owned
+    if (expirySeconds > 0) {
+      await state.inboxes.detach({ ...owned, expirySeconds: storedExpiry(expirySeconds) })
+    } else {
+      const found = await sessions.read(client)
+      if (isSameVersion(found.session?.version, version)) await sessions.delete(client, found, () => false)
+    }
+    if (this.#disconnectionOf(client, version)) this.#disconnections.delete(client)
   }
 
   /**
@@ -111,10 +126,13 @@ export class SessionLife {
     const { state, sessions, detector } = this.#deps
     const { tenant } = sessions.options
     const failures: unknown[] = []
+    const settled = [...this.#disconnections].filter(([client]) => !isConnected(client))
     const failed = (thrown: unknown): void => void failures.push(thrown)
     const release = async ({ client, session }: v1.ListedSession.$Properties): Promise<void> => {
       if (!client || !session?.broker || session.detachedMs) return
-      const [expiry, deadSeconds] = [expiryOf(session), Math.floor(this.#disconnectedMs(session) / 1_000)]
+      const known = this.#disconnectionOf(client, session.version)
+      const expiry = known?.expirySeconds ?? expiryOf(session)
+      const deadSeconds = Math.floor((known ? performance.now() - known.atMs : this.#disconnectedMs(session)) / 1_000)
       const isOrphan =
         session.broker === this.#broker
           ? !isConnected(client)
@@ -128,12 +146,23 @@ export class SessionLife {
       await Promise.all((page.sessions ?? []).map((one) => release(one).catch(failed)))
     }
     if (failures.length > 0) throw failures[0]
+    // Those that remain were taken over.
+    for (const [client, one] of settled)
+      if (this.#disconnections.get(client) === one) this.#disconnections.delete(client)
+  }
+
+  #disconnectionOf(client: string, version: Session['version']): Disconnection | undefined {
+    const known = this.#disconnections.get(client)
+    return isSameVersion(known?.version, version) ? known : undefined
   }
 
   #disconnectedMs({ detachedMs, broker }: Session): number {
     return detachedMs ? Math.max(0, Date.now() - detachedMs) : this.#deps.detector.deadForMs(broker ?? '')
   }
 }
+
+const isSameVersion = (one: Session['version'], other: Session['version']): boolean =>
+  one?.incarnation === other?.incarnation && one?.mod === other?.mod
 
 function storedExpiry(seconds: number): number {
   if (seconds === 0) return UNTIL_DISCONNECT

@@ -7,11 +7,9 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { Host } from './host.ts'
 import type { Client, LivePacket, Packet } from './packet.ts'
 import type { FailureDetector } from './failure-detector.ts'
+import { LongTimers } from './long-timers.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
 import { isPermanent } from './retry.ts'
-
-/** The longest delay that a timer of Node.js takes. */
-const TIMER_MAX_MS = 2 ** 31 - 1
 
 export interface WillsOptions {
   readonly tenant: string
@@ -61,7 +59,7 @@ export class Wills {
   readonly #local = new Map<string, LocalWill>()
   readonly #running = new Map<string, Promise<void>>()
   /** The timers of delayed wills that this broker owns. */
-  readonly #delayed = new Map<string, NodeJS.Timeout>()
+  readonly #delayed = new LongTimers()
   #isPublishing = false
 
   constructor(options: WillsOptions, { inboxes }: BrokerState) {
@@ -99,8 +97,7 @@ export class Wills {
   /** Call it before a new connection replaces or discards the client's will. */
   async cancelDelay(client: string): Promise<void> {
     while (this.#running.has(client)) await this.#running.get(client)?.catch(() => {})
-    clearTimeout(this.#delayed.get(client))
-    this.#delayed.delete(client)
+    this.#delayed.cancel(client)
   }
 
   /** Removes a delayed will unpublished, also if another broker has just claimed it. */
@@ -111,17 +108,12 @@ export class Wills {
   }
 
   close(): void {
-    for (const timer of this.#delayed.values()) clearTimeout(timer)
+    this.#delayed.cancelAll()
   }
 
   #publishLater(client: string, by: PublishingBroker, { delayMs, failed }: Delay): void {
-    const due = (): void => {
-      this.#delayed.delete(client)
-      if (delayMs > TIMER_MAX_MS) this.#publishLater(client, by, { delayMs: delayMs - TIMER_MAX_MS, failed })
-      else this.claimAndPublish({ client, broker: this.#options.broker.id }, by).catch(failed)
-    }
-    clearTimeout(this.#delayed.get(client))
-    this.#delayed.set(client, setTimeout(due, Math.min(delayMs, TIMER_MAX_MS)).unref())
+    const will = { client, broker: this.#options.broker.id }
+    this.#delayed.start(client, delayMs, () => void this.claimAndPublish(will, by).catch(failed))
   }
 
   async put(client: string, packet: Packet): Promise<void> {
@@ -242,7 +234,10 @@ export class Wills {
     if (!isAbandoned()) return
     if (delayMs <= 0) return this.claimAndPublish(one, by)
     await this.#inTurn(client, async () => {
-      if (await this.#claim(one)) this.#publishLater(client, by, { delayMs, failed: () => orphans.failed() })
+      const isClaimed = await this.#claim(one)
+      // If the client has resumed here meanwhile, the timer would publish the will of its new connection.
+      if (!isClaimed || this.#local.get(client)?.connections) return
+      this.#publishLater(client, by, { delayMs, failed: () => orphans.failed() })
     })
   }
 
