@@ -5,13 +5,20 @@ import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import type { ServerOptions } from '../src/server/server-types.ts'
-import { type FailingBroker, HEARTBEAT_MS, lasting, startCluster, unavailable } from './failing-brokers.ts'
+import {
+  type FailingBroker,
+  HEARTBEAT_MS,
+  lasting,
+  startCluster,
+  tenant,
+  type TestClient,
+  unavailable,
+} from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
-type Client = Awaited<ReturnType<FailingBroker['connect']>>
-
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at)
-const jobsOf = (...clients: Client[]) => clients.flatMap(({ payloads }) => payloads.map(Number)).sort((a, b) => a - b)
+const jobsOf = (...clients: TestClient[]) =>
+  clients.flatMap(({ payloads }) => payloads.map(Number)).sort((a, b) => a - b)
 const isAbout = (client: string, { body }: { body: Uint8Array }) => Buffer.from(body).includes(client)
 
 /** The publisher is connected to the third broker. Each job has a topic of its own. */
@@ -131,7 +138,7 @@ test.each([0, 1])('a member whose session has expired gets no QoS %i job, and le
   await sleep(2_000)
   await send(50, qos)
   expect(jobsOf(worker)).toEqual(numbers(50))
-  const { routes } = await one.state.routes.list({ tenant: 't' })
+  const { routes } = await one.state.routes.list({ tenant })
   expect(routes?.filter(({ receiver }) => receiver === 'gone')).toEqual([])
 })
 

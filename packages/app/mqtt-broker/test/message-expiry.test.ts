@@ -1,14 +1,12 @@
 /** The Message Expiry Interval, wherever a message waits. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { type FailingBroker, lasting, startCluster } from './failing-brokers.ts'
+import { type FailingBroker, lasting, startCluster, type TestClient } from './failing-brokers.ts'
 import { publish } from './servers.ts'
-
-type Client = Awaited<ReturnType<FailingBroker['connect']>>
 
 const expiring = (payload: string, messageExpiryInterval: number, more = {}) =>
   publish(payload, 1, { properties: { messageExpiryInterval }, ...more })
-const intervalsOf = (client: Client) => client.all('publish').map((one) => one.properties?.messageExpiryInterval)
+const intervalsOf = (client: TestClient) => client.all('publish').map((one) => one.properties?.messageExpiryInterval)
 
 async function send(broker: FailingBroker, ...packets: object[]): Promise<void> {
   const publisher = await broker.connect('publisher', lasting(0))

@@ -2,15 +2,21 @@
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { type FailingBroker, HEARTBEAT_MS, lasting, startCluster, unavailable } from './failing-brokers.ts'
+import {
+  type FailingBroker,
+  HEARTBEAT_MS,
+  lasting,
+  startCluster,
+  tenant,
+  type TestClient,
+  unavailable,
+} from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
-type Client = Awaited<ReturnType<FailingBroker['connect']>>
-
 const NEVER = 0xffff_ffff
-const isPresent = (client: Client) => client.all('connack')[0]?.sessionPresent
+const isPresent = (client: TestClient) => client.all('connack')[0]?.sessionPresent
 const resumes = async (broker: FailingBroker, id: string) => isPresent(await broker.connect(id, lasting(60)))
-const leave = (client: Client, sessionExpiryInterval: number) => {
+const leave = (client: TestClient, sessionExpiryInterval: number) => {
   client.send({ cmd: 'disconnect', reasonCode: 0, properties: { sessionExpiryInterval } })
   return client.closed()
 }
@@ -48,7 +54,7 @@ test('a session that is resumed with interval 0 delivers its queue and ends with
   await client.disconnect()
   await until('it has ended', async () => !(await cluster.session('c')), 100)
   await sleep(100)
-  expect((await one.state.routes.list({ tenant: 't' })).routes).toEqual([])
+  expect((await one.state.routes.list({ tenant })).routes).toEqual([])
 })
 
 test('DISCONNECT changes the expiry interval, unless CONNECT had none', async () => {

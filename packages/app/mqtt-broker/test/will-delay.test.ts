@@ -3,7 +3,7 @@ import { expect } from '@jest/globals'
 import { inboxCalls } from '@base-kv/broker-state/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { HEARTBEAT_MS, lasting, sleepUntil, startCluster, unavailable } from './failing-brokers.ts'
+import { HEARTBEAT_MS, lasting, sleepUntil, startCluster, tenant, unavailable } from './failing-brokers.ts'
 
 const withWill = (willDelayInterval: number, expirySeconds = 300, payload = 'gone') =>
   lasting(expirySeconds, { will: { topic: 'will', payload, qos: 1, properties: { willDelayInterval } } })
@@ -30,7 +30,7 @@ async function start() {
   }
 
   const { state } = cluster.access()
-  const owner = async () => (await state.inboxes.getWill({ tenant: 't', client: 'c' })).will?.broker
+  const owner = async () => (await state.inboxes.getWill({ tenant, client: 'c' })).will?.broker
   return { cluster, one, two, three, watcher, expectWill, expectNone, owner }
 }
 
