@@ -113,7 +113,7 @@ Examples
   npm run bench -- --only ours --suite balance
   npm run bench -- --only ours --suite overload --seconds 60
   npm run bench -- --only ours --suite services
-  npm run bench -- --suite mqtt                      (aedes on base-kv and on Redis; needs redis-server)
+  npm run bench -- --suite mqtt                      (against aedes on Redis; needs redis-server)
   npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 

@@ -10,12 +10,20 @@ export type BrokerPorts = readonly [publishers: number, subscribers: number]
 export const BACKLOG = 1_000
 const PAYLOAD = Buffer.alloc(100, 'x')
 const CONNECTING = 100
+const SESSION_SECONDS = 86_400
 const WITHIN_MS = 30_000
 /** Lets subscriptions spread and the last writes finish, which plain aedes does not report. */
 const SETTLE_MS = 200
 
-export function connect(port: number, clientId: string, onMessage?: () => void): Promise<MqttClient> {
-  const options = { clientId, clean: !onMessage, reconnectPeriod: 0 }
+/** A client with `onMessage` has a persistent session. */
+export function connect(
+  port: number,
+  clientId: string,
+  onMessage?: () => void,
+  protocolVersion: 4 | 5 = 4,
+): Promise<MqttClient> {
+  const properties = { sessionExpiryInterval: onMessage ? SESSION_SECONDS : 0 }
+  const options = { clientId, clean: !onMessage, reconnectPeriod: 0, protocolVersion, properties }
   const client = new MqttClient(() => dial({ host: '127.0.0.1', port, noDelay: true }), options)
   if (onMessage) client.on('message', onMessage)
   return new Promise((resolve, reject) => client.once('connect', () => resolve(client)).on('error', reject))
@@ -26,27 +34,30 @@ export interface Traffic {
   readonly pairs: number
   /** Messages of each pair between PUBLISH and delivery. PUBACK is no measure: plain aedes sends it before storing. */
   readonly inFlight: number
+  /** Default: MQTT 3.1.1. */
+  readonly version?: 5
 }
 
 /** @param cpuSeconds of all brokers and stores so far */
 export async function runTraffic(
   ports: BrokerPorts,
-  { pairs, inFlight }: Traffic,
+  { pairs, inFlight, version }: Traffic,
   seconds: number,
   cpuSeconds: () => number,
 ) {
   let [sent, delivered, isRunning] = [0, 0, true]
   const openPair = async () => {
     const topic = randomUUID()
-    const publisher = await connect(ports[0], `p-${topic}`)
+    const publisher = await connect(ports[0], `p-${topic}`, undefined, version)
     const send = (): void => {
       sent++
       publisher.publish(topic, PAYLOAD, { qos: 1 })
     }
-    const subscriber = await connect(ports[1], `s-${topic}`, () => {
+    const onMessage = (): void => {
       delivered++
       if (isRunning) send()
-    })
+    }
+    const subscriber = await connect(ports[1], `s-${topic}`, onMessage, version)
     await subscriber.subscribeAsync(topic, { qos: 1 })
     return { send, clients: [publisher, subscriber] }
   }
