@@ -375,7 +375,7 @@ export function hostOf(given: AedesBroker): Host {
 }
 
 /** One client's socket and its state in aedes. */
-export class AedesLink implements Link {
+class AedesLink implements Link {
   readonly requestedSession = null
   readonly receiveMax = Infinity
   readonly #client: PrivateClient
