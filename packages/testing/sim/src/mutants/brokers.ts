@@ -107,6 +107,62 @@ export const brokersMutants: readonly Mutant[] = [
     seed: 1,
   },
   {
+    id: 'unclaimed-will-taken',
+    bug: 'a broker that has published a will removes the one that the client has set since',
+    among: 'inbox.store',
+    edits: [
+      {
+        package: 'inbox-store',
+        file: 'packet-commands.ts',
+        find: '(claimedOnly && !will.claimed)',
+        replace: 'false',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'attached-session-expires',
+    bug: 'a session expires while its client is connected',
+    among: 'inbox.store',
+    edits: [
+      {
+        package: 'inbox-store',
+        file: 'owner-commands.ts',
+        find: 'expiresAttached ? latestMs(request) : 0',
+        replace: 'latestMs(request)',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'detach-forgets-interval',
+    bug: 'a session never expires unless its detach repeats the interval',
+    among: 'inbox.store',
+    edits: [
+      {
+        package: 'inbox-store',
+        file: 'owner-commands.ts',
+        find: 'expirySeconds ?? session.expirySeconds',
+        replace: 'expirySeconds ?? 0',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'replace-forgets-expiry',
+    bug: 'a retained message that is written with a version never expires',
+    among: 'retain.store',
+    edits: [
+      {
+        package: 'retain-store',
+        file: 'replace.ts',
+        find: 'expiresMs: message.expiresMs ?? 0',
+        replace: 'expiresMs: 0',
+      },
+    ],
+    seed: 1,
+  },
+  {
     id: 'expired-retained',
     bug: 'a retained message is delivered after it has expired',
     among: 'retain.store',

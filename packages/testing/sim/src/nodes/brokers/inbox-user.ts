@@ -5,13 +5,32 @@
 import { v1 } from '@base-kv/protocol/internal'
 import { nameText } from '@base-kv/topics/internal'
 import { QueueModel } from './queue-model.ts'
-import { endOf, isShort, mustBe, one, outlive, someLife, type User, type UserDeps, type UserKind } from './user.ts'
+import {
+  describeLife,
+  endOf,
+  inAnyRanges,
+  isShort,
+  mustBe,
+  one,
+  outlive,
+  someLife,
+  type User,
+  type UserDeps,
+  type UserKind,
+} from './user.ts'
 
 const { INBOX_DONE, NO_SESSION, CONFLICT, ABSENT, LIMIT_REACHED } = v1.InboxResult
 const CLIENT = 'c'
 const QUEUE_MAX = 6
 /** Messages per fetch; fewer than a queue holds. */
 const PAGE = 4
+const HEIRS = ['one', 'two']
+
+interface Will {
+  readonly broker: string
+  readonly text: string
+  readonly claimed: boolean
+}
 
 export const inboxUser: UserKind = {
   paths: [nameText(CLIENT)],
@@ -24,6 +43,8 @@ class InboxUser implements User {
   #version: v1.SessionVersion.$Properties | null = null
   /** 'away': the client has disconnected. 'over': its session has also expired. */
   #is: 'there' | 'away' | 'over' = 'there'
+  #expirySeconds = 0
+  #will: Will | null = null
   #dropOldest = false
   #queue = new QueueModel()
   #qos0 = new QueueModel()
@@ -54,7 +75,9 @@ class InboxUser implements User {
       () => this.#commits(),
       () => this.#subscribes(),
       () => this.#receives(),
+      () => this.#idles(),
       () => this.#leavesWill(),
+      () => this.#takesWill(),
       () => this.#getsMessages(),
       () => this.#getsMessages(),
     ]
@@ -67,12 +90,16 @@ class InboxUser implements User {
     const former = this.#version
     const broker = `b${++this.#count}`
     const dropOldest = random.below(2) === 0
-    const { session } = await inboxes.attach({ ...this.#of, broker, clean, queueMax: QUEUE_MAX, dropOldest })
+    const expirySeconds = someLife(this.#deps)
+    const settings = { queueMax: QUEUE_MAX, dropOldest, expirySeconds }
+    const { session } = await inboxes.attach({ ...this.#of, broker, clean, ...settings })
     const isNew = clean || this.#is === 'over'
     this.#version = session?.version ?? null
     this.#is = 'there'
     this.#dropOldest = dropOldest
+    this.#expirySeconds = expirySeconds
     if (isNew) {
+      this.#will = null
       this.#queue = new QueueModel()
       this.#qos0 = new QueueModel()
       this.#filters.clear()
@@ -93,11 +120,25 @@ class InboxUser implements User {
     mustBe('what a former broker gets', results, [CONFLICT, CONFLICT, CONFLICT, CONFLICT, CONFLICT, CONFLICT])
   }
 
-  /** Disconnects, briefly or until the session expires. */
+  /** Stays connected for longer than a short expiry interval, which ends the session only with `expiresAttached`. */
+  async #idles(): Promise<void> {
+    const { random, state } = this.#deps
+    const expirySeconds = this.#expirySeconds
+    if (!isShort(expirySeconds)) return
+    if (random.below(3) === 0) {
+      const request = { ...this.#of, broker: 'b', expirySeconds, expiresAttached: true }
+      this.#version = (await state.inboxes.attach(request)).session?.version ?? null
+      this.#is = 'over'
+    }
+    await outlive(this.#deps)
+  }
+
+  /** Disconnects, briefly or until the session expires. It may replace the interval that it attached with. */
   async #leaves(): Promise<void> {
     const { inboxes } = this.#deps.state
-    const expirySeconds = someLife(this.#deps)
-    const { session } = await inboxes.detach({ ...this.#of, version: this.#version, expirySeconds })
+    const changed = this.#deps.random.below(2) === 0 ? someLife(this.#deps) : null
+    const expirySeconds = changed ?? this.#expirySeconds
+    const { session } = await inboxes.detach({ ...this.#of, version: this.#version, expirySeconds: changed })
     this.#version = session?.version ?? null
     this.#is = isShort(expirySeconds) ? 'over' : 'away'
     if (this.#is === 'over') await outlive(this.#deps)
@@ -115,7 +156,7 @@ class InboxUser implements User {
     const { results } = await state.inboxes.insert({ tenant: this.#of.tenant, messages, targets })
     if (this.#is === 'over') return mustBe('what becomes of messages to nobody', results ?? [], [NO_SESSION])
     const room = { queueMax: QUEUE_MAX, dropOldest: this.#dropOldest }
-    const added = messages.map(({ qos, brokerCounter }) => this.#queueOf(qos === 0).add(brokerCounter, room))
+    const added = messages.map(({ qos, brokerCounter }) => this.#queueOf(qos === 0).add(brokerCounter, life > 0, room))
     mustBe('what becomes of messages', results ?? [], [added.includes(false) ? LIMIT_REACHED : INBOX_DONE])
     if (!isShort(life)) return
     for (const { qos, brokerCounter } of messages) this.#queueOf(qos === 0).end(brokerCounter)
@@ -187,27 +228,50 @@ class InboxUser implements User {
     }
   }
 
-  /** The client's broker dies, and two others compete to publish the will. */
+  /** Stores a will, which replaces even a claimed one. Its broker may die, and two others then compete for it. */
   async #leavesWill(): Promise<void> {
-    const { inboxes } = this.#deps.state
-    await inboxes.putWill({ ...this.#of, broker: 'dead', packet: Buffer.from('farewell') })
-    const claims = await Promise.all(
-      ['one', 'two'].map((heir) => inboxes.takeWill({ ...this.#of, broker: 'dead', heir })),
+    const { random, state } = this.#deps
+    const [broker, text] = ['first', String(++this.#count)]
+    await state.inboxes.putWill({ ...this.#of, broker, packet: Buffer.from(text) })
+    this.#will = { broker, text, claimed: false }
+    if (random.below(2) === 0) return
+    const claims = await inAnyRanges(
+      Promise.all(HEIRS.map((heir) => state.inboxes.takeWill({ ...this.#of, broker, heir }))),
     )
-    const results = claims.map(({ result }) => result).sort()
-    mustBe('what two heirs get', results, [INBOX_DONE, CONFLICT].sort())
+    const results = claims.map(({ result }) => result)
+    mustBe('what two heirs get', results.toSorted(), [INBOX_DONE, CONFLICT].sort())
+    this.#will = { broker: HEIRS[results.indexOf(INBOX_DONE)] ?? '', text, claimed: true }
+  }
+
+  /** Claims or removes the will, on a condition that may not hold. */
+  async #takesWill(): Promise<void> {
+    const { random, state } = this.#deps
+    const will = this.#will
+    const broker = one(random, ['', 'first', ...HEIRS])
+    const [heir, claimedOnly] = [one(random, ['', ...HEIRS]), random.below(2) === 0]
+    const { result } = await state.inboxes.takeWill({ ...this.#of, broker, heir, claimedOnly })
+    if (!will) return mustBe('the result of taking no will', [result], [ABSENT])
+    const isTaken = (!broker || broker === will.broker) && (will.claimed || !claimedOnly)
+    mustBe('the result of taking a will', [result], [isTaken ? INBOX_DONE : CONFLICT])
+    if (isTaken) this.#will = heir ? { ...will, broker: heir, claimed: true } : null
   }
 
   async #looks(): Promise<void> {
     const { inboxes } = this.#deps.state
     const owned = { ...this.#of, version: this.#version }
-    mustBe('the queue', await this.#fetched(false), this.#queue.counters)
-    mustBe('the queue of quality 0', await this.#fetched(true), this.#qos0.counters)
+    mustBe('the queue', await this.#fetched(false), this.#queue.fetched)
+    mustBe('the queue of quality 0', await this.#fetched(true), this.#qos0.fetched)
     const { subscriptions } = await inboxes.getSession(this.#of)
     mustBe(
       'what it is subscribed to',
       (subscriptions ?? []).map(({ filter }) => filter).sort(),
       [...this.#filters].sort(),
+    )
+    const { will } = await inboxes.getWill(this.#of)
+    mustBe(
+      'the will',
+      will ? [will.broker, Buffer.from(will.packet ?? []).toString(), will.claimed] : [],
+      this.#will ? [this.#will.broker, this.#will.text, this.#will.claimed] : [],
     )
     const [messageId] = this.#incoming.keys()
     if (messageId === undefined) return
@@ -216,13 +280,13 @@ class InboxUser implements User {
   }
 
   /** A whole queue, page by page. */
-  async #fetched(qos0: boolean): Promise<number[]> {
+  async #fetched(qos0: boolean): Promise<string[]> {
     const { inboxes } = this.#deps.state
-    const counters: number[] = []
+    const found: string[] = []
     for (let after: number | null = null; ;) {
       const { messages } = await inboxes.fetch({ ...this.#of, version: this.#version, qos0, after, limit: PAGE })
-      if (!messages?.length) return counters
-      counters.push(...messages.map(({ brokerCounter }) => brokerCounter ?? 0))
+      if (!messages?.length) return found
+      found.push(...messages.map(({ brokerCounter, expiresMs }) => describeLife(brokerCounter, Boolean(expiresMs))))
       after = messages.at(-1)?.sequence ?? null
     }
   }

@@ -1,7 +1,9 @@
 /** The reference model of one of a session's two queues. */
+import { describeLife } from './user.ts'
 
 export interface Queued {
   readonly counter: number
+  readonly expires: boolean
   /** Expired: no longer delivered, but it occupies its slot until that is needed. */
   isOver: boolean
   /** Its packet identifier. */
@@ -17,18 +19,18 @@ export class QueueModel {
   messages: Queued[] = []
 
   /** The messages that a fetch returns. */
-  get counters(): number[] {
-    return this.messages.flatMap(({ counter, isOver }) => (isOver ? [] : counter))
+  get fetched(): string[] {
+    return this.messages.flatMap(({ counter, expires, isOver }) => (isOver ? [] : describeLife(counter, expires)))
   }
 
   /** @returns false if the queue was full */
-  add(counter: number, { queueMax, dropOldest }: Room): boolean {
+  add(counter: number, expires: boolean, { queueMax, dropOldest }: Room): boolean {
     if (this.messages.length >= queueMax) {
       const over = this.messages.findIndex(({ isOver }) => isOver)
       if (over < 0 && !dropOldest) return false
       this.messages.splice(Math.max(over, 0), 1)
     }
-    this.messages.push({ counter, isOver: false, id: null })
+    this.messages.push({ counter, expires, isOver: false, id: null })
     return true
   }
 

@@ -1,7 +1,18 @@
 /** Checks retain.store against a map of topics. */
 import { allPages } from '@base-kv/broker-state/internal'
 import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
-import { endOf, inAnyRanges, isShort, mustBe, one, outlive, someLife, type UserDeps, type UserKind } from './user.ts'
+import {
+  describeLife,
+  endOf,
+  inAnyRanges,
+  isShort,
+  mustBe,
+  one,
+  outlive,
+  someLife,
+  type UserDeps,
+  type UserKind,
+} from './user.ts'
 
 const TOPICS = ['a', 'a/b', 'a/c', 'b/c', '$s/a']
 
@@ -17,23 +28,27 @@ export const retainedUser: UserKind = {
     let count = 0
     return {
       async step() {
-        const some = Array.from({ length: 1 + random.below(3) }, () => ({
+        // Brokers write one message at a time from feature level 3 on.
+        const replaces = random.below(2) === 0
+        const some = Array.from({ length: replaces ? 1 : 1 + random.below(3) }, () => ({
           topic: one(random, TOPICS),
           text: random.below(3) === 0 ? '' : String(++count),
           life: areClocksSet || random.below(4) > 0 ? 0 : someLife(deps),
         }))
-        await inAnyRanges(retained.retain({ tenant, messages: some.map((each) => messageOf(each, deps)) }))
+        const messages = some.map((each) => messageOf(each, deps))
+        if (replaces) await retained.replace({ tenant, message: messages[0] ?? null })
+        else await inAnyRanges(retained.retain({ tenant, messages }))
         for (const { topic, text, life } of some) {
-          if (text && !isShort(life)) kept.set(topic, text)
+          if (text && !isShort(life)) kept.set(topic, describeLife(text, life > 0))
           else kept.delete(topic)
         }
         if (some.some(({ life }) => isShort(life))) await outlive(deps)
         const filter = one(random, ['#', 'a/#', '+/c', '$s/#'])
         const found: string[] = []
         for await (const page of allPages((from) => retained.match({ tenant, filter, from, limit: 2 }))) {
-          found.push(
-            ...(page.messages ?? []).map((each) => `${each.topic} ${Buffer.from(each.packet ?? []).toString()}`),
-          )
+          for (const { topic, packet, expiresMs } of page.messages ?? []) {
+            found.push(`${topic} ${describeLife(Buffer.from(packet ?? []), Boolean(expiresMs))}`)
+          }
         }
         const isTaken = (each: string) => matches(levelsOf(pathOf(filter)), levelsOf(pathOf(each)))
         const wanted = [...kept].flatMap(([at, is]) => (isTaken(at) ? `${at} ${is}` : []))

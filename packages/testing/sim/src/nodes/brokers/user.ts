@@ -39,6 +39,10 @@ export const isShort = (seconds: number): boolean => seconds === SHORT_SECONDS
 export const endOf = (seconds: number, { clock }: UserDeps): number =>
   seconds && Math.floor(clock.wallMs()) + seconds * 1_000
 
+/** A message as it is compared. A read must report its expiry time, from which a broker computes the remaining interval. */
+export const describeLife = (message: unknown, expires: boolean): string =>
+  `${String(message)}${expires ? ' (expires)' : ''}`
+
 /** Waits until every short lifetime has expired on every node's clock. */
 export const outlive = ({ wait }: UserDeps): Promise<void> => wait(SHORT_SECONDS * 1_000 + CLOCKS_DIFFER_MS)
 
