@@ -67,6 +67,13 @@ export function groupMembershipSuite(startServices: StartServices): void {
       expect(leaver.payloads).toEqual([])
     })
 
+    test('gets the messages of a $ topic', async () => {
+      const one = await (await startServices()).broker()
+      const worker = await (await one.connect('worker', { clean })).subscribe('$share/g/$app/#', 1)
+      worker.send(publish('job', 1, { topic: '$app/x' }))
+      expect(await worker.expect('publish')).toMatchObject([{ topic: '$app/x', qos: 1 }])
+    })
+
     test('is disconnected without UNSUBACK if it cannot be removed', async () => {
       const stores = await startServices()
       const one = await stores.broker()
