@@ -266,6 +266,17 @@ describe.each([0, 60])('with Session Expiry Interval %i', (expiry) => {
     await send(sub, { cmd: 'puback', messageId: sub.all('publish')[0]?.messageId })
     expect(sub.payloads).toEqual(['first', '30', '0'])
     expect(propertyOf(sub, 'messageExpiryInterval')).toEqual([undefined, 25, undefined])
+  })
+
+  test('3.3.2-5: a message expires while it waits for a full socket', async () => {
+    const { stores, open, pub } = await begin(expiry)
+    const sub = await send(await open('sub'), subscribe('a/b', 1))
+    sub.socket.pause()
+    await send(pub, publish(Buffer.alloc(100_000)))
+    await send(pub, publish('expired', 1, { properties: { messageExpiryInterval: 2 } }), publish('end'))
+    await sleep(5_000)
+    sub.socket.resume()
+    expect((await sub.payloadsUpTo('end')).slice(1)).toEqual(['end'])
     await settle()
     expect((await stores.session('sub'))?.qos12?.count ?? 0).toBe(0)
   })
