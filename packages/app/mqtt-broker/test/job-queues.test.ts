@@ -131,6 +131,21 @@ test('when all queues are full, a connected member still gets the jobs', async (
   expect(jobsOf(worker, back)).toEqual(numbers(100))
 })
 
+test('bursts of publishers at several brokers lose no job to an offline member that has just become full', async () => {
+  const { one, two, three, join, joinAndLeave } = await start({ queueMax: 50 })
+  await joinAndLeave('offline')
+  const worker = await join(two, 'worker')
+  const publishers = await Promise.all([one, two, three, one, two, three].map((at, id) => at.connect(`p${id}`)))
+  publishers.forEach((publisher, id) => {
+    publisher.send(...numbers(200).map((at) => publish(`${200 * id + at}`, 1, { topic: 'jobs/all' })))
+  })
+  for (const publisher of publishers) await publisher.expect('puback', 200)
+  const back = await one.connect('offline')
+  await sleep(2_000)
+  expect(jobsOf(worker, back)).toHaveLength(1_200)
+  expect(jobsOf(worker, back)).toEqual(numbers(1_200))
+})
+
 test.each([0, 1])('a member whose session has expired gets no QoS %i job, and leaves the group', async (qos) => {
   const { one, two, send, join, joinAndLeave } = await start()
   await joinAndLeave('gone', lasting(1))

@@ -53,11 +53,12 @@ export class MemberChoice {
     return chosen
   }
 
-  /** Notes that a member's queue has refused the job. @returns whether another candidate may have room for it */
+  /** Notes that a member's queue has refused the job. @returns whether another candidate is more likely to get it */
   refused(member: Route, job: Job): boolean {
     const state = this.#known.get(keyOf(member))
     if (state) state.room = 0
-    return job.candidates.some((one) => this.#rank(one, job) < Rank.fullAndConnected)
+    const toBeat = state?.presence === 'connected' ? Rank.fullAndConnected : Rank.full
+    return job.candidates.some((one) => this.#rank(one, job) < toBeat)
   }
 
   #rank(member: Route, { qos }: Job): Rank {
