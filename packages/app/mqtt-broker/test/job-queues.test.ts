@@ -256,3 +256,16 @@ test.each([0, 1])('at QoS %i, a topic and a group name at their limits reach a m
   ;(await three.connect('p')).send(publish('job', qos, { topic }))
   for (const worker of workers) expect(await worker.expect('publish')).toMatchObject([{ topic }])
 })
+
+test("a topic with too many levels for a member's private topic is refused", async () => {
+  const { one, three, join } = await start({}, '$share/g/#')
+  const worker = await join(one, 'worker')
+  // As if the cluster's topics.levelsMax were raised.
+  const { routes } = three.state
+  const match = routes.match.bind(routes)
+  routes.match = (request) => match({ ...request, topics: request.topics!.map((topic) => topic.slice(0, 1)) })
+  const publisher = await three.connect('p', lasting(0))
+  publisher.send(...[98, 97].map((levels) => publish(`${levels}`, 1, { topic: numbers(levels).join('/') })))
+  expect((await publisher.expect('puback', 2)).map(({ reasonCode }) => reasonCode ?? 0)).toEqual([0x90, 0])
+  expect(await worker.payloadsUpTo('97')).toEqual(['97'])
+})

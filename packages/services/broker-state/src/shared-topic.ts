@@ -17,7 +17,7 @@ export interface Membership {
 const ROOT = '$shared'
 const ORDERED_ROOT = '$oshared'
 /** Levels before the message's own topic. */
-const ADDRESS_LEVELS = 3
+export const ADDRESS_LEVELS = 3
 /** Enough hash bytes to rule out collisions between members. */
 const MEMBER_BYTES = 16
 

@@ -1,5 +1,6 @@
 /** Gives each matching shared subscription one copy of a message, on the private topic of one of its members. */
-import { type BrokerState, membersTopic, type PublishId } from '@base-kv/broker-state/internal'
+import { KvError } from '@base-kv/base/internal'
+import { ADDRESS_LEVELS, type BrokerState, membersTopic, type PublishId } from '@base-kv/broker-state/internal'
 import type { Dispatched, Dispatcher } from './dispatcher.ts'
 import { type Route, topicMatcher } from './enqueue.ts'
 import { brokerOf, privateFilter } from './group-members.ts'
@@ -10,7 +11,11 @@ import { type MemberStates, membershipOfRoute, Rank } from './member-states.ts'
 import { keptPacket } from './packet-bytes.ts'
 import type { LivePacket } from './packet.ts'
 import { publisherName } from './receipts.ts'
+import { Reason, refusal } from './reasons.ts'
 import { isPermanent } from './retry.ts'
+
+/** The emitter's matcher throws on a topic of more than 100 levels, which includes a member's prefix. */
+const LEVELS_MAX = 100 - ADDRESS_LEVELS
 
 export interface SharedMessage extends Waiting {
   readonly packet: LivePacket
@@ -94,6 +99,11 @@ export class GroupPublisher {
         }
       } catch (thrown) {
         message.error = thrown as Error
+      }
+      if (groups.size > 0 && (message.packet.topic ?? '').split('/').length > LEVELS_MAX) {
+        const error = new KvError('BadRequest', `a topic with shared subscriptions can have ${LEVELS_MAX} levels`)
+        message.error = refusal(Reason.topicInvalid, error)
+        return []
       }
       return Array.from(groups.values(), (members) => jobFor(members, message))
     }
