@@ -147,7 +147,10 @@ export class Inboxes {
   }
 
   /** Returns one page. Pass its `next` as `from` to continue. @param passOver as for `listWills` */
-  listSessions(request: v1.ListSessionsRequest.$Properties, passOver?: (thrown: unknown) => void): Promise<v1.ListSessionsReply.$Properties> {
+  listSessions(
+    request: v1.ListSessionsRequest.$Properties,
+    passOver?: (thrown: unknown) => void,
+  ): Promise<v1.ListSessionsReply.$Properties> {
     const isEmpty = ({ sessions }: v1.ListSessionsReply.$Properties) => !sessions?.length
     const codecs = { codec: v1.ListSessionsRequest, reply: v1.ListSessionsReply, isEmpty }
     return this.#page(InboxQuery.listSessions, request, codecs, passOver)
