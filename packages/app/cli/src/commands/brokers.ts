@@ -166,7 +166,7 @@ function sessionJson(client: string, session: v1.Session.$Properties) {
   }
 }
 
-/** Aedes stores packets in V8 serialization, which starts with this byte. Other encodings are returned whole. */
+/** Brokers store packets in V8 serialization, which starts with this byte. Other encodings are returned whole. */
 function payloadOf(packet: Uint8Array | null | undefined): Uint8Array {
   const bytes = packet ?? new Uint8Array()
   if (bytes[0] !== 0xff) return bytes

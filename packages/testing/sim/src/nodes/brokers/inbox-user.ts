@@ -260,7 +260,7 @@ class InboxUser implements User {
     const { inboxes } = this.#deps.state
     const owned = { ...this.#of, version: this.#version }
     mustBe('the queue', await this.#fetched(false), this.#queue.fetched)
-    mustBe('the queue of quality 0', await this.#fetched(true), this.#qos0.fetched)
+    mustBe('the QoS 0 queue', await this.#fetched(true), this.#qos0.fetched)
     const { subscriptions } = await inboxes.getSession(this.#of)
     mustBe(
       'what it is subscribed to',
