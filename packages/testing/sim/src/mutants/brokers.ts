@@ -42,7 +42,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'const last = Math.min(upTo - 1, queue.next - 1)',
       },
     ],
-    seed: 1,
+    seed: 2,
   },
   {
     id: 'drops-newest',
