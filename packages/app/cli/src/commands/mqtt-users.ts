@@ -5,6 +5,7 @@ import { hashPassword, usersWarnings, withoutUser, withUser } from '@base-kv/mqt
 import { escapeControls } from '../output/escape.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { readPassword } from '../security/read-password.ts'
+import { withLockFile } from '../security/with-lock-file.ts'
 import { writeAtomically } from '../security/write-atomically.ts'
 
 interface AddUserFlags {
@@ -38,14 +39,16 @@ export async function removeUser(name: string, { users }: { readonly users: stri
 
 async function editFile(file: string, { mayCreate }: { mayCreate: boolean }, edit: (text: string) => string) {
   const path = await realpath(file).catch(() => file)
-  const before = await stat(path).catch(() => null)
-  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
-    if (cause.code === 'ENOENT' && mayCreate) return ''
-    throw new KvError('BadConfig', `cannot read ${file} (${cause.code})`, { hint: 'name a readable file', cause })
+  await withLockFile(path, async () => {
+    const before = await stat(path).catch(() => null)
+    const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+      if (cause.code === 'ENOENT' && mayCreate) return ''
+      throw new KvError('BadConfig', `cannot read ${file} (${cause.code})`, { hint: 'name a readable file', cause })
+    })
+    const changed = edit(text)
+    await writeAtomically(path, changed, before ? before.mode & 0o777 : 0o600)
+    // A broker that runs as another user must still be able to read a file that root has edited.
+    if (before) await chown(path, before.uid, before.gid).catch(() => {})
+    for (const warning of usersWarnings(changed, file)) printWarning(warning)
   })
-  const changed = edit(text)
-  await writeAtomically(path, changed, before ? before.mode & 0o777 : 0o600)
-  // A broker that runs as another user must still be able to read a file that root has edited.
-  if (before) await chown(path, before.uid, before.gid).catch(() => {})
-  for (const warning of usersWarnings(changed, file)) printWarning(warning)
 }
