@@ -258,6 +258,7 @@ describe('with users', () => {
     const [root, alice] = [await as('root'), await as('alice', session)]
     await alice.subscribeAsync(['home/private/#', '$share/g/home/tasks'], { qos: 1 })
     await alice.endAsync()
+    expect(await cluster.ok(['mqtt', 'session', 'show', 'taken'], { inProcess: true })).toContain('$share/g/home/tasks')
     for (const topic of ['home/private/a', 'home/tasks']) await root.publishAsync(topic, 'queued', { qos: 1 })
     const bob = await as('bob', session)
     await bob.subscribeAsync('bob/end', { qos: 1 })

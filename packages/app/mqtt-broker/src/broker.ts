@@ -172,6 +172,10 @@ export class Broker {
         if (reason !== Reason.notAuthorized)
           log.warn('discarded a message', { ...this.#describe(client), error: message })
       },
+      filterRefused: (client, { message }) =>
+        log.warn('refused a subscription', { ...this.#describe(client), error: message }),
+      skipped: (client, topic) =>
+        log.warn("skipped a message over the client's Maximum Packet Size", { ...this.#describe(client), topic }),
       published: () => metrics.published.inc(),
       delivered: () => metrics.delivered.inc(),
     }

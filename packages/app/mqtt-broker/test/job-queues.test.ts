@@ -76,6 +76,24 @@ test('with one of two workers offline, none of 4,000 jobs is lost', async () => 
   ])
 })
 
+test.each([0, 60])(
+  'a member with session expiry %i gets no job over its Maximum Packet Size',
+  async (sessionExpiryInterval) => {
+    const { one, two, three, send, join } = await start()
+    const small = await join(one, 'small', {
+      protocolVersion: 5,
+      properties: { sessionExpiryInterval, maximumPacketSize: 200 },
+    })
+    const large = await join(two, 'large')
+    const publisher = await three.connect('bulk')
+    publisher.send(...numbers(40).map(() => publish('9'.repeat(400), 1, { topic: 'jobs/large' })))
+    await large.expect('publish', 40)
+    await send(40)
+    expect(small.payloads.length).toBeGreaterThan(5)
+    expect(small.payloads.length + large.payloads.length).toBe(80)
+  },
+)
+
 test('a slow member gets no more jobs once its queue is half full', async () => {
   const { one, two, send, join } = await start({ queueMax: 40 })
   const [slow, fast] = [await join(one, 'slow', {}, ['publish']), await join(two, 'fast')]

@@ -43,6 +43,8 @@ export async function startServices(level = 3) {
       connackSent() {},
       disconnected() {},
       denied() {},
+      filterRefused() {},
+      skipped() {},
       published() {},
       delivered() {},
       connectionFailed: (_client, { message }) => void errors.push(message),

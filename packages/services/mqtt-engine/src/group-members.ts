@@ -12,6 +12,7 @@ import {
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Route } from './enqueue.ts'
+import { MESSAGE_BYTES_MAX } from './message-limits.ts'
 import type { Client } from './packet.ts'
 import { retry } from './retry.ts'
 
@@ -30,8 +31,17 @@ export function memberOf(filter: string, { id }: Client): Membership | null {
 
 export const privateFilter = (member: Membership): string => membersTopic(member, member.filter)
 
+/** A member's route has these two options. The second is mostly absent, as earlier brokers expect. */
+const optionsOf = ({ options }: Route): string[] =>
+  Buffer.from(options ?? [])
+    .toString()
+    .split('\0')
+
 /** The broker of a clean member; empty for a persistent one. */
-export const brokerOf = ({ options }: Route): string => Buffer.from(options ?? []).toString()
+export const brokerOf = (member: Route): string => optionsOf(member)[0] ?? ''
+
+/** The Maximum Packet Size of the connection that joined. */
+export const packetBytesMaxOf = (member: Route): number => Number(optionsOf(member)[1] ?? Infinity)
 
 export interface GroupMembersDeps {
   readonly tenant: string
@@ -64,11 +74,12 @@ export class GroupMembers {
   }
 
   /** @returns the added route, or null if the group is full or a clean client has disconnected */
-  async join(client: Client, member: Membership, qos: number): Promise<Route | null> {
+  async join(client: Client, member: Membership, qos: number, packetBytesMax = Infinity): Promise<Route | null> {
     const { tenant, state } = this.#deps
     // Nothing would remove it.
     if (client.clean && client.closed) return null
-    const route = { ...memberRoute(member), qos, options: Buffer.from(client.clean ? this.#broker : '') }
+    const options = [client.clean ? this.#broker : '', ...(packetBytesMax < MESSAGE_BYTES_MAX ? [packetBytesMax] : [])]
+    const route = { ...memberRoute(member), qos, options: Buffer.from(options.join('\0')) }
     if (client.clean) {
       const routes = this.#cleanRoutes.get(client) ?? new Map<string, Route>()
       this.#cleanRoutes.set(client, routes.set(privateFilter(member), route))

@@ -3,7 +3,7 @@ import { KvError } from '@base-kv/base/internal'
 import { ADDRESS_LEVELS, type BrokerState, membersTopic, type PublishId } from '@base-kv/broker-state/internal'
 import type { Dispatched, Dispatcher } from './dispatcher.ts'
 import { type Route, topicMatcher } from './enqueue.ts'
-import { brokerOf, privateFilter } from './group-members.ts'
+import { brokerOf, packetBytesMaxOf, privateFilter } from './group-members.ts'
 import type { Host } from './host.ts'
 import { Lanes, type Waiting } from './lanes.ts'
 import { inOrderOfPreference, type Job, MemberChoice } from './member-choice.ts'
@@ -16,6 +16,9 @@ import { isPermanent } from './retry.ts'
 
 /** The emitter's matcher throws on a topic of more than 100 levels, which includes a member's prefix. */
 const LEVELS_MAX = 100 - ADDRESS_LEVELS
+
+/** The most that the headers of PUBLISH, an expiry interval and a subscription identifier add to a message. */
+const FRAMING_BYTES = 23
 
 export interface SharedMessage extends Waiting {
   readonly packet: LivePacket
@@ -150,9 +153,15 @@ export class GroupPublisher {
 }
 
 function jobFor(members: readonly Route[], message: SharedMessage): GroupJob {
-  const { packet, id, client } = message
+  const { packet, id, client, bytes } = message
+  const fitting = members.filter((one) => bytes + FRAMING_BYTES <= packetBytesMaxOf(one))
   const job = (key: string | undefined, sufficient: Rank): GroupJob => {
-    return { message, qos: packet.qos ?? 0, candidates: inOrderOfPreference(members, key), sufficient }
+    return {
+      message,
+      qos: packet.qos ?? 0,
+      candidates: inOrderOfPreference(fitting.length > 0 ? fitting : members, key),
+      sufficient,
+    }
   }
   // To keep its order, a publisher stays with its member for as long as that can queue the messages.
   if (members[0]?.ordered) return job(client?.id ?? '', Rank.unknown)

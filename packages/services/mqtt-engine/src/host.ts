@@ -38,6 +38,8 @@ export interface Host {
   /** @param packet undefined unless it came from the queue */
   acknowledged?(packet: Packet | undefined, client: Client): void
   pinged?(packet: Packet, client: Client): void
+  /** A message is over the client's Maximum Packet Size. */
+  skipped?(packet: Packet, client: Client): void
   discarded?(packet: Packet, client: Client, refusal: Error): void
 }
 

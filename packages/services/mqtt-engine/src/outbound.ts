@@ -204,7 +204,9 @@ export class Outbound {
     const allowed = this.#deps.broker.authorizeForward(this.#link.client, packet)
     if (!allowed) return null
     const sent = { ...allowed, cmd: 'publish', qos: Math.min(qos, allowed.qos ?? 0), dup: false }
-    return this.#link.fits(sent) ? sent : null
+    if (this.#link.fits(sent)) return sent
+    this.#deps.broker.skipped?.(sent, this.#link.client)
+    return null
   }
 
   #send(packet: Packet | null): void {

@@ -6,6 +6,7 @@ import {
   type BrokerState,
   isCleanSession,
   openBrokerState,
+  membershipOf,
   routesOfSession,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
@@ -79,10 +80,19 @@ export async function inboxDel(client: string, flags: BrokerFlags): Promise<void
   })
 }
 
+/** A shared subscription is stored under the member's private filter. */
+function asSubscribed(client: string, filter: string): string {
+  const member = membershipOf(client, filter)
+  return member ? `$${member.ordered ? 'o' : ''}share/${member.group}/${member.filter}` : filter
+}
+
 export async function inboxShow(client: string, flags: BrokerFlags): Promise<void> {
   const reply = await withState(flags, (state) => findSession(state, flags.tenant, client))
   const session = sessionJson(client, reply.session)
-  const filters = reply.subscriptions.map(({ filter, qos }) => ({ filter: filter ?? '', qos: qos ?? 0 }))
+  const filters = reply.subscriptions.map(({ filter, qos }) => ({
+    filter: asSubscribed(client, filter ?? ''),
+    qos: qos ?? 0,
+  }))
   const { lastSeen, queued, dropped } = session
   const broker = session.broker && ` at broker ${session.broker}`
   const state = lastSeen === null ? `is connected${broker}` : `was last seen${broker} at ${lastSeen}`

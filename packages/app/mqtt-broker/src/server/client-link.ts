@@ -53,6 +53,7 @@ export class ClientLink implements Link, ServerClient {
   requestedWill: LivePacket | null = null
   requestedSession: SessionRequest | null = null
   receiveMax = Infinity
+  packetBytesMax = Infinity
   /** Without a prototype, because the keys come from the client. */
   readonly subscriptions: Record<string, Omit<Subscription, 'topic'> | undefined> = Object.create(null)
   readonly #options: ServerOptions
@@ -97,6 +98,7 @@ export class ClientLink implements Link, ServerClient {
     this.clean = clean
     this.#encoder = new PacketEncoder(protocolVersion, properties)
     this.receiveMax = properties.receiveMax ?? Infinity
+    this.packetBytesMax = properties.packetBytesMax ?? Infinity
     this.requestedWill = (will as LivePacket | undefined) ?? null
     if (protocolVersion !== MQTT_5) return
     this.requestedSession = {

@@ -52,6 +52,10 @@ export interface ServerEvents {
   denied(action: Action, client: ServerClient, topic: string): void
   /** A refused message was discarded, and its client stays connected. */
   discarded(client: ServerClient, reason: Reason, error: Error): void
+  /** A filter is over a limit. */
+  filterRefused(client: ServerClient, error: Error): void
+  /** A message is over the client's Maximum Packet Size. */
+  skipped(client: ServerClient, topic: string): void
   published(): void
   delivered(): void
 }

@@ -94,11 +94,9 @@ export class Subscriptions {
     )
     const requests = [...byFilter.values()]
     await this.#establish(requests)
-    const isOverLimit = ({ error }: Request): boolean => isRefusal(error)
-    if (this.#deps.options.disconnectOnRefusal && link.version !== MQTT_5) {
-      const error = requests.find(isOverLimit)?.error
-      if (error) throw error
-    }
+    const overLimit = requests.find(({ error }) => isRefusal(error))?.error
+    if (overLimit && this.#deps.options.disconnectOnRefusal && link.version !== MQTT_5) throw overLimit
+    if (overLimit) this.#deps.events.filterRefused(link, overLimit)
     const codeOf = ({ topic, qos }: mqtt.ISubscription): number => {
       const { error, subscription } = byFilter.get(topic) as Request
       if (!error) return Math.min(qos, subscription.qos)
@@ -205,7 +203,7 @@ export class Subscriptions {
       const { subscription, member } = one
       await this.#listen(subscription).catch((thrown: Error) => (one.error = refusal(Reason.quotaExceeded, thrown)))
       if (one.error || !member) return
-      const route = await groups?.join(link, member, subscription.qos)
+      const route = await groups?.join(link, member, subscription.qos, link.packetBytesMax)
       if (route) joined.set(subscription.topic, route)
       else one.error = reasonError(Reason.quotaExceeded, 'the group is full; see distWorkerConfig.groupMembersMax')
     }
