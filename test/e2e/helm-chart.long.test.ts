@@ -34,6 +34,7 @@ const ADDITIONS = {
   podMonitor: { enabled: true, tokenSecretName: 'prometheus' },
   networkPolicy: { enabled: true },
 }
+const DIGEST = `sha256:${'a'.repeat(64)}`
 const IMAGE = { image: { repository: 'registry.example.com/base-kv' } }
 
 async function helm(args: string[], values: object, directory = chart) {
@@ -114,9 +115,10 @@ test('the chart has the version of the package, which includes it', () => {
     [{ persistence: { size: '20m' } }, 'size'],
     [{ fullnameOverride: 'a'.repeat(46) }, 'fullnameOverride'],
     [{ cluster: { name: '$(MACHINE)' } }, 'name'],
-    [{ config: { bootstrap: { expect: 1 } } }, 'bootstrap'],
-    [{ config: { cluster: { secret: 'in a ConfigMap' } } }, 'secret'],
-    [{ extraEnv: [{ name: 'BASE_KV_DATA_DIR', value: '/tmp' }] }, 'extraEnv'],
+    [{ config: { bootstrap: { expect: 1 } } }, 'remove config.bootstrap'],
+    [{ config: { dataDir: '/x' } }, 'remove config.dataDir: the chart sets it'],
+    [{ config: { cluster: { secret: 'in a ConfigMap' } } }, 'remove config.cluster.secret'],
+    [{ extraEnv: [{ name: 'BASE_KV_DATA_DIR', value: '/tmp' }] }, 'remove BASE_KV_DATA_DIR from extraEnv'],
     [{ backup: { enabled: true } }, 'require backup.claimName'],
     [{ backup: { keep: 0 } }, 'keep'],
     [{ backup: { schedule: 'nightly' } }, 'schedule'],
@@ -128,7 +130,11 @@ test('the chart has the version of the package, which includes it', () => {
     [{ service: { type: 'ExternalName' } }, 'type'],
     [{ service: { externalTrafficPolicy: 'Local' } }, 'requires the type NodePort'],
     [{ placement: { affinity: { nodeSelector: {} } } }, 'affinity'],
-    [{ extraVolumes: [{ name: 'data', emptyDir: {} }] }, 'extraVolumes'],
+    [{ extraVolumes: [{ name: 'data', emptyDir: {} }] }, 'rename the volume "data" in extraVolumes'],
+    [{ extraVolumeMounts: [{ name: 'a', mountPath: '/a' }] }, 'add it to extraVolumes'],
+    [{ extraVolumeMounts: [{ name: 'tls', mountPath: '/a' }] }, 'add it to extraVolumes'],
+    [{ mqtt: { ...MQTT, extraVolumeMounts: [{ name: 'data', mountPath: '/a' }] } }, 'add it to mqtt.extraVolumes'],
+    [{ image: { repository: 'registry:5000/base-kv:0.3.0' } }, 'move it to image.tag'],
     [{ networkPolicy: { clients: [{}] } }, 'clients'],
     [{ ...EVERYTHING, insecure: false, podMonitor: { enabled: true } }, 'set podMonitor.tokenSecretName'],
     [{ ...EVERYTHING, insecure: false, mqtt: { ...MQTT, usersSecretName: 'a' } }, 'set mqtt.credentials.token'],
@@ -142,12 +148,27 @@ test('the chart has the version of the package, which includes it', () => {
     [{ mqtt: { ...MQTT, listeners: { tcp: { nodePort: 30000 } } } }, 'requires mqtt.service.type'],
     [{ mqtt: { ...MQTT, service: { loadBalancerClass: 'a' } } }, 'require the type LoadBalancer'],
     [{ mqtt: { ...MQTT, listeners: null } }, '--reset-then-reuse-values'],
-    [{ mqtt: { config: { mqtt: { id: 'shared' } } } }, 'id'],
-    [{ mqtt: { extraEnv: [{ name: 'BASE_KV_MQTT_ID', value: 'shared' }] } }, 'extraEnv'],
+    [{ mqtt: { config: { mqtt: { id: 'shared' } } } }, 'remove mqtt.config.mqtt.id'],
+    [
+      { mqtt: { extraEnv: [{ name: 'BASE_KV_MQTT_ID', value: 'shared' }] } },
+      'remove BASE_KV_MQTT_ID from mqtt.extraEnv',
+    ],
     [{ mqtt: MQTT, config: { stores: ['kv.store', 'dist.worker'] } }, 'need the service inbox.store'],
   ])('refuses %j', async (values, message) => {
     const result = await helm(['template', 'base-kv'], { ...PLAIN, ...values })
     expect(result).toMatchObject({ ok: false, stderr: expect.stringContaining(message) })
+  })
+
+  test.each([
+    [{ repository: 'registry:5000/base-kv', tag: '1' }, 'registry:5000/base-kv:1'],
+    [{ repository: 'base-kv:1', digest: DIGEST }, `base-kv:1@${DIGEST}`],
+  ])('accepts the image %j, and a second mount of its own volume', async (image, reference) => {
+    const mount = { name: 'tmp', mountPath: '/var/tmp' }
+    const { StatefulSet } = await render({ ...PLAIN, image, extraVolumeMounts: [mount] })
+    expect(StatefulSet.spec.template.spec.containers[0]).toMatchObject({
+      image: reference,
+      volumeMounts: expect.arrayContaining([mount]),
+    })
   })
 
   test('the pod template follows the settings, but not replicaCount or the Jobs', async () => {

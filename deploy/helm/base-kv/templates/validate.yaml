@@ -13,7 +13,13 @@
   {{- if not (or .repository .tag .digest (eq .pullPolicy "Never") (hasPrefix "base-kv:" (get (first $containers) "image"))) }}
     {{- fail (printf "no base-kv image is published. In a clone, run `docker build -t REGISTRY/base-kv:%s .`, push the image, and set image.repository=REGISTRY/base-kv. For an image that is already on the machines, set image.repository to its name" $.Chart.AppVersion) }}
   {{- end }}
+  {{- /* A colon before a slash is a registry's port. NAME:TAG@DIGEST is a valid reference. */}}
+  {{- if and (not .digest) (regexMatch ":[^/]*$" (.repository | default "")) }}
+    {{- fail (printf "image.repository %q includes a tag; move it to image.tag" .repository) }}
+  {{- end }}
 {{- end }}
+
+{{- include "base-kv.validateExtras" . }}
 
 {{- /* .Release is the one object that subcharts share. An installed selector cannot change, so an upgrade may keep a shared one. */}}
 {{- $claims := list (printf "name %s" $name) }}
