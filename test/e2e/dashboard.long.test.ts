@@ -307,6 +307,34 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect(await entry('json')).toMatchObject({ value: stored.replace('\r\n', '\r\n"b":1,\r\n') })
   })
 
+  test('warns before it saves broken JSON over valid JSON', async () => {
+    await put('settings', '{"a":1}')
+    await signInAsAdmin()
+    await open('keys?key=settings')
+    await click('Edit…')
+    const warning = page.getByText('this text is not valid JSON')
+    await valueField().waitFor()
+    expect(await warning.count()).toBe(0)
+    await valueField().fill('{"a":')
+    await warning.waitFor()
+    await confirm('Save')
+    expect(await entry('settings')).toMatchObject({ value: '{"a":' })
+  })
+
+  test('lets the user leave an unanswered change, and reports its outcome as unknown', async () => {
+    await put('unanswered', 'old')
+    await signInAsAdmin()
+    await open('keys?key=unanswered')
+    await page.route('**/kv/?key=unanswered', () => {})
+    await click('Edit…')
+    await valueField().fill('new')
+    await click('Save')
+    await page.getByText('Closing this dialog does not cancel the change').waitFor()
+    expect(await page.getByRole('dialog').getByRole('button', { name: 'Close' }).isEnabled()).toBe(true)
+    await page.getByText('the outcome is unknown').waitFor()
+    expect(await valueField().inputValue()).toBe('new')
+  })
+
   test('follows a key in more windows than the browser has connections', async () => {
     await put('windows/key', 'before')
     await using context = await browser.newContext()

@@ -6,6 +6,8 @@ import { ApiError, READ_TIMEOUT_MS, request } from './request.ts'
 
 const PAGE_ROWS = 50
 const TTL_MIN_MS = 1_000
+/** Longer than the node's own retries of a write. */
+const WRITE_TIMEOUT_MS = 30_000
 
 export interface Entry {
   readonly key: string
@@ -100,10 +102,17 @@ export async function writeEntry(
   const lifetime: Record<string, string> = lease
     ? { lease: lease.key, lease_revision: String(lease.revision) }
     : { ttl_ms: ttlMs === undefined ? '' : String(Math.max(TTL_MIN_MS, Math.round(ttlMs))) }
-  await request('PUT', keyPath('kv/', { key, ...lifetime }), { body: value, headers: conditionOn(expected) })
+  await request('PUT', keyPath('kv/', { key, ...lifetime }), {
+    body: value,
+    headers: conditionOn(expected),
+    timeoutMs: WRITE_TIMEOUT_MS,
+  })
 }
 
 /** @throws ApiError 412 if the key has changed */
 export async function deleteEntry(entry: Entry): Promise<void> {
-  await request('DELETE', keyPath('kv/', { key: entry.key }), { headers: conditionOn(entry) })
+  await request('DELETE', keyPath('kv/', { key: entry.key }), {
+    headers: conditionOn(entry),
+    timeoutMs: WRITE_TIMEOUT_MS,
+  })
 }

@@ -59,7 +59,9 @@ export async function request<T>(
   } catch (error) {
     if (error instanceof ApiError) throw error
     const hint =
-      method === 'PUT' || method === 'DELETE' ? 'the change may have been applied; check before retrying' : ''
+      method === 'PUT' || method === 'DELETE'
+        ? 'the outcome is unknown; check whether the change was applied before you retry'
+        : ''
     throw new ApiError(0, { detail: 'the node did not respond', hint })
   }
 }

@@ -1,5 +1,17 @@
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g
 
+export function isJson(text: string): boolean {
+  try {
+    JSON.parse(text)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Only an object or array counts, because a number such as `1` is rarely meant as JSON. */
+export const isJsonDocument = (text: string): boolean => /^\s*[{[]/.test(text) && isJson(text)
+
 /**
  * Indents a JSON object or array. It changes only the white space between tokens: parsing and printing would round
  * large numbers, drop duplicate keys and reorder numeric ones.
@@ -8,12 +20,7 @@ const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/
  * @returns undefined for any other text
  */
 export function formatJson(text: string, charsMax: number): string | undefined {
-  if (!/^\s*[{[]/.test(text)) return undefined
-  try {
-    JSON.parse(text)
-  } catch {
-    return undefined
-  }
+  if (!isJsonDocument(text)) return undefined
   let [formatted, depth] = ['', 0]
   const newLine = () => `\n${'  '.repeat(depth)}`
   for (const [token] of text.matchAll(TOKEN)) {

@@ -1,9 +1,10 @@
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import { type Entry, type Lifetime, readEntry, writeEntry } from '../api/key-requests.ts'
 import { ApiError } from '../api/request.ts'
 import { Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { keyBytes } from '../keys.ts'
+import { isJson, isJsonDocument } from './format-json.ts'
 import { KeyName } from './key-name.tsx'
 import { lineEndsName } from './line-ends.ts'
 import { bytesOf, type Draft, draftBytes, draftOf, editDraft, type Encoding } from './value-text.ts'
@@ -29,6 +30,8 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
   const [conflict, setConflict] = useState<{ readonly current: Entry | null }>()
   const expected = conflict ? conflict.current : entry
   const kept = expected ?? entry
+  const wasJson = useMemo(() => isJsonDocument(new TextDecoder().decode(bytesOf(expected?.value ?? ''))), [expected])
+  const breaksJson = wasJson && draft.encoding === 'text' && !isJson(draft.text)
 
   async function lifetime(): Promise<Lifetime> {
     if (expiry === 'ttl') return { ttlMs: Number(ttlSeconds) * 1_000 }
@@ -83,6 +86,11 @@ export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEdi
         </label>
       )}
       <ValueField draft={draft} onChange={setDraft} />
+      {breaksJson && (
+        <p class="note warn" role="status">
+          The stored value is JSON, but this text is not valid JSON. You can still save it.
+        </p>
+      )}
       <div class="row">
         <Select
           label="Expires"

@@ -1,6 +1,9 @@
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction } from '../api/hooks.ts'
 import { ErrorNote, Form, type Parent } from './basics.tsx'
+
+/** After this time without a response, the user may close the dialog. */
+const SLOW_MS = 5_000
 
 interface ConfirmProps extends Parent {
   readonly title: string
@@ -15,23 +18,35 @@ interface ConfirmProps extends Parent {
 export function Confirm({ title, verb, ignoresEscape = false, action, onClose, children }: ConfirmProps) {
   const dialog = useRef<HTMLDialogElement>(null)
   const { run, isBusy, error } = useAction()
+  const [isSlow, setIsSlow] = useState(false)
+  const isLocked = isBusy && !isSlow
   const close = () => dialog.current?.close()
   useLayoutEffect(() => dialog.current?.showModal(), [])
+  useEffect(() => {
+    if (!isBusy) return setIsSlow(false)
+    const timer = setTimeout(() => setIsSlow(true), SLOW_MS)
+    return () => clearTimeout(timer)
+  }, [isBusy])
   return (
     <dialog
       ref={dialog}
       aria-label={title}
       onClose={onClose}
-      onCancel={(event) => isBusy && event.preventDefault()}
+      onCancel={(event) => isLocked && event.preventDefault()}
       onKeyDown={(event) => ignoresEscape && event.key === 'Escape' && event.preventDefault()}
     >
       <Form onSubmit={() => run(() => action().then(close))}>
         <h2>{title}</h2>
         {children}
         <ErrorNote error={error} />
+        {isSlow && (
+          <p class="note warn" role="status">
+            The node has not responded yet. Closing this dialog does not cancel the change.
+          </p>
+        )}
         <div class="row end">
-          <button type="button" disabled={isBusy} onClick={close}>
-            Cancel
+          <button type="button" disabled={isLocked} onClick={close}>
+            {isSlow ? 'Close' : 'Cancel'}
           </button>
           <button class="primary" aria-disabled={isBusy}>
             {isBusy ? 'Working…' : verb}
