@@ -17,7 +17,7 @@ export async function ensureBuilt(projects, { quiet }) {
   const upToDate = (stamp) =>
     projects.every((folder) => existsSync(join(root, folder))) &&
     existsSync(stampFile) &&
-    readFileSync(stampFile, 'utf8') === stamp
+    readFileSync(stampFile, 'utf8') === stamp + outputsStamp()
   if (upToDate(sourcesStamp())) return
   await oneAtATime(say, async () => {
     const stamp = sourcesStamp()
@@ -30,7 +30,7 @@ export async function ensureBuilt(projects, { quiet }) {
     })
     if (status !== 0) throw new LaunchError('the sources do not compile', 'see the compiler’s messages above')
     mkdirSync(dirname(stampFile), { recursive: true })
-    writeFileSync(stampFile, stamp)
+    writeFileSync(stampFile, stamp + outputsStamp())
     if (!quiet) say(`built in ${((Date.now() - begun) / 1000).toFixed(1)} s`)
   })
 }
@@ -61,16 +61,25 @@ function sourcesStamp() {
     'scripts/package/stale-output.mjs',
   ])
     add(join(root, file))
-  hash.update(String(existsSync(join(root, 'packages/app/cli/dist/base-kv.cjs'))))
-  hash.update(String(existsSync(join(root, 'packages/admin/http/dist/ui/app.js.gz'))))
-  const packages = join(root, 'packages')
-  for (const group of subfolders(packages)) {
-    for (const name of subfolders(join(packages, group))) {
-      const folder = join(packages, group, name)
-      for (const part of ['src', 'generated']) if (existsSync(join(folder, part))) walk(join(folder, part))
-      // What was built must still be there.
-      hash.update(String(existsSync(join(folder, 'dist/tsconfig.tsbuildinfo'))))
-    }
-  }
+  for (const folder of packageFolders())
+    for (const part of ['src', 'generated']) if (existsSync(join(folder, part))) walk(join(folder, part))
   return hash.digest('hex')
+}
+
+// What was built must still be there.
+function outputsStamp() {
+  return [
+    join(root, 'packages/app/cli/dist/base-kv.cjs'),
+    join(root, 'packages/admin/http/dist/ui/app.js.gz'),
+    ...packageFolders().map((folder) => join(folder, 'dist/tsconfig.tsbuildinfo')),
+  ]
+    .map((path) => Number(existsSync(path)))
+    .join('')
+}
+
+function packageFolders() {
+  const packages = join(root, 'packages')
+  return subfolders(packages).flatMap((group) =>
+    subfolders(join(packages, group)).map((name) => join(packages, group, name)),
+  )
 }
