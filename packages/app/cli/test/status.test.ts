@@ -1,6 +1,7 @@
 /** What `base-kv status` and `base-kv members` show about the members of a scripted cluster. */
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { converged, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { Store } from '@base-kv/store/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { ok, run } from './simulated-cli.ts'
 
@@ -38,4 +39,20 @@ test('status names a rejected copy, and exits with 69 because the copy forms no 
     code: 69,
     stdout: expect.stringContaining(`node n3 at ${copy.address} is rejected`),
   })
+})
+
+test('status shows no key count for a range that has not been scanned yet', async () => {
+  const c = await startNodes(1)
+  await c.client.put('key', 'value')
+  await sleep(5_000)
+  expect(await ok(c, 'status -o table')).not.toContain('counting')
+  const { describe } = Store.prototype
+  using _ = jest.spyOn(Store.prototype, 'describe').mockImplementation(function (this: Store, choice) {
+    const store = describe.call(this, choice)
+    const statistics = { dataSize: 20_000, keys: 1_000, sizeEstimated: 1 }
+    return { ...store, ranges: store.ranges.map((range) => ({ ...range, statistics })) }
+  })
+  const text = await ok(c, 'status -o table')
+  expect(text).toContain('counting')
+  expect(text).not.toContain('~1000')
 })

@@ -117,7 +117,7 @@ function rangesTable(ranges: readonly RangeView[], screen: Screen | null): strin
       range.voters.map(showMember).join(separator),
       range.learners.map(showMember).join(separator),
       range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
-      range.keys === null ? undefined : showKeys(range.keys),
+      range.isCounting ? 'counting' : range.keys === null ? undefined : showKeys(range.keys),
       appliedCell(range),
     ])
   // A column that reports a problem is never hidden.

@@ -60,6 +60,8 @@ export interface RangeView {
   /** Estimated size; null until first measured. */
   readonly sizeBytes: number | null
   readonly keys: number | null
+  /** Set until the leader has scanned the range. Meanwhile, `sizeBytes` and `keys` can be far too low. */
+  readonly isCounting?: true
   /** Replication state of each follower by store ID, using Apache BifroMQ's names. */
   readonly syncState: Readonly<Record<string, string>>
   readonly hints: readonly HintView[]
@@ -161,6 +163,7 @@ function rangeView(
     learners: refs(learners),
     sizeBytes: descriptor.statistics?.dataSize ?? null,
     keys: descriptor.statistics?.keys ?? null,
+    ...(descriptor.statistics?.sizeEstimated ? { isCounting: true } : {}),
     syncState: syncState(descriptor),
     hints: (descriptor.hints ?? []).map(({ type, load, splitKey }) => ({
       type: type ?? '',
