@@ -37,6 +37,7 @@ describe('wrong usage exits 2', () => {
     [['ls'], /did you mean scan\?/],
     [['-o', 'json', 'rm', 'k'], /unknown command 'rm'; did you mean del\?/],
     [['range', 'ls'], /did you mean list\?/],
+    [['node', 'status'], /did you mean `base-kv node list`\?/],
     [['scan', 'a/'], /scan --prefix/],
     [['get', '--prefix', 'a/'], /scan --prefix/],
     [['put', 'k', '-----BEGIN KEY-----'], /put -- before an argument/],

@@ -45,6 +45,9 @@ describe('cluster up in the foreground', () => {
     expect(running(cluster)).toEqual(['n1', 'n3'])
     await cluster.ok(['cluster', 'start', 'n2'])
     await until('it tells the return', () => cli.stdout.includes('n2 is serving again'))
+    await cluster.ok(['cluster', 'add'])
+    await until('it reports the new node', () => cli.stdout.includes('n4 is serving'))
+    expect(cli.stdout).not.toContain('n4 is serving again')
 
     cli.child.kill('SIGINT')
     expect((await cli.ended).code).toBe(130)

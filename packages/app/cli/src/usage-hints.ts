@@ -36,6 +36,7 @@ export function habitHint(
 ): string | undefined {
   const [first = ''] = rest
   if (code === 'commander.unknownCommand') {
+    if (command.name() === 'node' && first === 'status') return 'did you mean `base-kv node list`?'
     const meant = SYNONYMS.find((words) => words.includes(first))?.find((word) => subcommand(command, word))
     if (meant) return `did you mean ${meant}?`
     const paths = command.parent ? [] : inGroups(command, first)

@@ -82,3 +82,9 @@ test('different reasons why endpoints are unreachable are all kept', () => {
   const error = new KvError('Unreachable', `no node is reachable at a:1, b:1: ${reasons}`)
   expect(explainUnreachable(error)).toBe(error)
 })
+
+test('a node that closes the connection may require TLS', () => {
+  const reasons = 'cannot reach a:1: connect ECONNREFUSED a:1; cannot reach b:1: Failed to connect'
+  const error = new KvError('Unreachable', `no node is reachable at a:1, b:1: ${reasons}`)
+  expect(explainUnreachable(error).hint).toMatch(/^b:1 closed the connection; .*--tls-ca/)
+})

@@ -27,8 +27,9 @@ test.each([
 test.each([
   ['[{}', 'not closed'],
   ['[{"a":"]}]', 'not closed'],
-  ['[{},]', 'missing'],
-  ['[,{}]', 'missing'],
+  ['[{},]', 'trailing comma'],
+  ['[,{}]', 'extra comma'],
+  ['[{},,{}]', 'extra comma'],
   ['[{}]\n[{}]', 'text follows'],
 ])('%j is refused', async (text, message) => {
   for (const chunkBytes of [1, 1_000]) await expect(split(text, chunkBytes)).rejects.toThrow(message)

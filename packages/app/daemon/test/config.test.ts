@@ -36,6 +36,12 @@ function refusal(
   throw new Error('was not refused')
 }
 
+test('without a file, the hint for a missing setting names --config', () => {
+  expect(() => loadNodeConfig({ env: {} })).toThrow(
+    expect.objectContaining({ hint: 'name a file with --config, or set BASE_KV_NODE_NAME in the environment' }),
+  )
+})
+
 describe('a valid file', () => {
   test('attributes are arbitrary strings, from the file or the environment', () => {
     const attributes = { zone: 'west', 'rack.row': 'seven=7' }

@@ -12,16 +12,18 @@ export const readsFull = () => new KvError('TryLater', 'too many pending reads',
 
 const holder = (store: StoreId, node: string | null | undefined): string => (node ? `node ${node}` : `store ${store}`)
 
+const SPACE_LIMIT = 'writes need storage.diskFreeBytesMin and 5% of the disk to be free'
+
 export const noSpace = (store: StoreId, node?: string | null) =>
   new KvError('NoSpace', `the disk of ${holder(store, node)} is nearly full: writes are rejected, reads continue`, {
-    hint: 'delete keys or free disk space on the node; deleting the ballast file in its data directory frees some immediately',
+    hint: `delete keys or free disk space on the node (${SPACE_LIMIT}); deleting the ballast file in its data directory frees some immediately`,
   })
 
 export const noSpaceAt = (store: StoreId, node?: string | null) =>
   new KvError(
     'NoSpace',
     `the disk of ${holder(store, node)} is nearly full, and a quorum needs it: writes are rejected, reads continue`,
-    { hint: 'delete keys, or free disk space on the nodes that `base-kv status` names' },
+    { hint: `delete keys, or free disk space on the nodes that \`base-kv status\` names (${SPACE_LIMIT})` },
   )
 
 export const noData = (range: RangeId) =>

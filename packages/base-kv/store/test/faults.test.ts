@@ -253,7 +253,11 @@ describe('disks', () => {
     await put(c, 'k', 'v')
     const leader = await c.leader()
     leader.disk.fill('low')
-    expect(await putAt(leader, 'k', 'w')).toMatchObject({ code: 'NoSpace', applied: 'no' })
+    expect(await putAt(leader, 'k', 'w')).toMatchObject({
+      code: 'NoSpace',
+      applied: 'no',
+      hint: expect.stringContaining('storage.diskFreeBytesMin'),
+    })
     expect(await getAt(leader, 'k')).toBe('v')
     await until('it hands over', () => !leader.range.isLeader)
     await put(c, 'k', 'w')

@@ -21,6 +21,8 @@ const POLL_MS = 300
 /** The last reported state of each process, and the last reported leader. */
 interface Reported {
   readonly states: Map<string, string>
+  /** The names of those that have served, including all that this command started. */
+  readonly served: Set<string>
   leader: string
 }
 
@@ -32,7 +34,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       if (signal !== null) noteExit(exitPath(folder, name), code, signal)
     })
   }
-  const reported: Reported = { states: new Map(), leader: '' }
+  const reported: Reported = { states: new Map(), served: new Set(spawned.keys()), leader: '' }
   const report = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
   while (interrupted.exitCode === null) {
     const cluster = readCluster(folder)
@@ -75,7 +77,7 @@ function reportState(
   folder: string,
   { name, pid }: { readonly name: string; readonly pid: number },
   state: string,
-  { states }: Reported,
+  { states, served }: Reported,
   report: (text: string) => void,
 ): void {
   const key = `${state} ${pid}`
@@ -83,13 +85,15 @@ function reportState(
   // One slow response is not an event, but a restart is.
   if (before === key || (before === `serves ${pid}` && state === 'starting')) return
   states.set(name, key)
+  const again = served.has(name) ? ' again' : ''
+  if (state === 'serves') served.add(name)
   if (before === undefined && state === 'serves') return
   if (state === 'stopped') {
     const how = showExit(readExit(folder, name))
     report(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
     report(`  to restart: ${clusterCommand(folder, `start ${name}`)}`)
   } else if (state === 'serves') {
-    report(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving again (pid ${pid})`)
+    report(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving${again} (pid ${pid})`)
   } else {
     report(`${name} is ${state} (pid ${pid})`)
   }

@@ -68,7 +68,8 @@ async function* splitItems(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
         start = at + 1
         if (byte === CLOSE_ARRAY) depth = 0
         if (!isBlank(item)) yield item
-        else if (!isFirst || depth > 0) throw malformed('the item is missing')
+        else if (depth > 0) throw malformed('the array has an extra comma')
+        else if (!isFirst) throw malformed('the array has a trailing comma, which JSON does not allow')
         isFirst = false
       }
     }

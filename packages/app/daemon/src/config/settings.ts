@@ -90,6 +90,6 @@ function missing(spec: SettingSpec, file: string | undefined) {
   return configError(
     where,
     `${spec.key} is missing`,
-    `set it in the file, or ${environmentName(spec.key)} in the environment`,
+    `${file === undefined ? 'name a file with --config, or set' : 'set it in the file, or'} ${environmentName(spec.key)} in the environment`,
   )
 }
