@@ -86,7 +86,9 @@ if (!hasMosquitto) {
   await using cluster = await TestCluster.reserve({ env: { ...allStores, BASE_KV_MQTT_HEARTBEAT_MS: '500' } })
   await using terminal = new Terminal(cluster.environment)
   // Skips the second that npx and the launcher add to every command. foreground.test.ts runs the real npx.
-  await terminal.type(`npx() { test "$1" = base-kv && "${process.execPath}" packages/app/cli/main.mjs "\${@:2}"; }`)
+  await terminal.type(
+    `npx() { test "$1" = base-kv && npm_command=exec npm_lifecycle_script=base-kv "${process.execPath}" packages/app/cli/main.mjs "\${@:2}"; }`,
+  )
   const own = new Map<string, string>()
   for (const at of [0, 1, 2]) {
     const port = cluster.basePort + 71 + at

@@ -1,7 +1,7 @@
 /** The test suite that aedes provides for every persistence, and our additions to it. */
 import { randomUUID } from 'node:crypto'
 import { expect, test } from '@jest/globals'
-import { AedesPersistence } from '@base-kv/aedes-persistence/internal'
+import { AedesPersistence } from '@base-kv/aedes-persistence'
 // @ts-expect-error it has no types
 import abstractPersistence from 'aedes-persistence/abstract.js'
 import { NodeTestContext } from './node-test-context.ts'

@@ -7,11 +7,17 @@ import type { AedesPersistence } from './aedes-persistence.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
 
-/** The members of an aedes broker that shared subscriptions use. */
+/** The members of an aedes broker that shared subscriptions rely on. */
 export interface SharingBroker extends SubscribingBroker, ListeningBroker {
   readonly id: string
+  /** Last heartbeat of each broker, as Unix time in milliseconds. */
+  readonly brokers: Readonly<Record<string, number | undefined>>
+  readonly opts: { readonly heartbeatInterval: number }
   readonly closed: boolean
   authorizePublish(client: Client | null, packet: Packet, done: (error?: Error | null) => void): void
+  authorizeForward(client: Client, packet: Packet): Packet | null | void
+  published(packet: Packet, client: Client | null, done: (error?: Error | null) => void): void
+  publish(packet: Packet, done: (error?: Error) => void): void
   on(event: 'client' | 'clientDisconnect', run: (client: Client) => void): unknown
   emit(event: 'error', error: unknown): unknown
 }
