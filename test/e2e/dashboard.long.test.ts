@@ -384,7 +384,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await open('overview')
     await panel('Nodes')
       .getByRole('row')
-      .filter({ hasText: 'n3' })
+      .filter({ has: page.getByRole('button', { name: 'Drain n3', exact: true }) })
       .locator('[data-label=Memory]')
       .getByText('MiB')
       .waitFor()
