@@ -10,6 +10,8 @@ test.each([
   { fixture: 'format-4', format: 4, level: 3 },
   { fixture: 'format-4-journal', format: 4, level: 3 },
   { fixture: '0.2.0/format-4', format: 4, level: 3 },
+  { fixture: '0.2.0/format-4-journal', format: 4, level: 3 },
+  { fixture: '0.3.0/format-4', format: 4, level: 3 },
 ])(
   'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
   checkDataDirectory,
@@ -18,9 +20,11 @@ test.each([
 test.each([
   { fixture: 'backup', level: 2 },
   { fixture: 'backup-level-3', level: 3 },
+  { fixture: '0.2.0/backup', level: 3 },
 ])('$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded', checkBackup)
 
 test.each([
   { fixture: 'partial-backup', level: 2 },
   { fixture: '0.2.0/partial-backup', level: 3 },
+  { fixture: '0.3.0/partial-backup', level: 3 },
 ])('$fixture says what it lacks, and restores with those keys and services empty', checkPartialBackup)

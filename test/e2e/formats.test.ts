@@ -3,7 +3,7 @@ import { test } from '@jest/globals'
 import { checkBackup, checkDataDirectory } from '../harness/format-checks.ts'
 
 test('a data directory, killed with unflushed entries and intents, opens intact and survives the upgrade', () =>
-  checkDataDirectory({ fixture: '0.2.0/format-4-journal', format: 4, level: 3 }))
+  checkDataDirectory({ fixture: '0.3.0/format-4-journal', format: 4, level: 3 }))
 
 test('a backup with intents verifies, restores at its level and can be upgraded', () =>
-  checkBackup({ fixture: '0.2.0/backup', level: 3 }))
+  checkBackup({ fixture: '0.3.0/backup', level: 3 }))

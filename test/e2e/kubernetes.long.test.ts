@@ -317,7 +317,7 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
       const broker = (ordinal: number) => kubelet.pod('brokers', `db-mqtt-${ordinal}`)!
       const install = (directory: string) => run('helm', 'install', 'db', directory, '-f', 'values.yaml')
       expect((await install(chart)).stderr).toContain('no base-kv image is published')
-      outputOf(await install(releasedChart(home)))
+      outputOf(await install(releasedChart(LEVEL_3_RELEASE, home)))
       await settled(3)
       outputOf(await run('helm', 'upgrade', 'db', chart, '--reuse-values', '--dry-run=server'))
       // These values name no image, but the nodes already run the default one.

@@ -11,7 +11,7 @@ import {
 } from '../harness/broker-process.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, LEVEL_3_RELEASE, RELEASE_0_3_0 } from '../harness/released.ts'
 
 type Age = 'old' | 'new'
 
@@ -20,21 +20,28 @@ const DIRECTIONS: [Age, Age][] = [
   ['old', 'new'],
   ['new', 'old'],
 ]
-const isAvailable = hasRelease(LEVEL_3_RELEASE)
-if (!isAvailable) process.stderr.write(`skipped, mixed brokers: the git history lacks ${LEVEL_3_RELEASE}\n`)
-;(isAvailable ? describe : describe.skip).each<Age>(['old', 'new'])('on %s nodes', (nodeAge) => {
+const MIXES: [commit: string, nodeAge: Age][] = [
+  [LEVEL_3_RELEASE, 'old'],
+  [LEVEL_3_RELEASE, 'new'],
+  // Only the documented order of an upgrade, nodes before brokers, to save time.
+  [RELEASE_0_3_0, 'new'],
+]
+const missing = [LEVEL_3_RELEASE, RELEASE_0_3_0].find((commit) => !hasRelease(commit))
+if (missing) process.stderr.write(`skipped, mixed brokers: the git history lacks ${missing}\n`)
+;(missing ? describe.skip : describe).each(MIXES)('with a broker of %s, on %s nodes', (commit, nodeAge) => {
+  const hasMqtt5 = commit !== LEVEL_3_RELEASE
   let cluster: TestCluster
   const checkouts = { old: '', new: root }
   const brokers = {} as Record<Age, BrokerProcess>
   const start = (age: Age) => startBroker(cluster, { checkout: checkouts[age] })
   /** The newest protocol that the broker speaks. */
-  const newest = (age: Age) => (age === 'new' ? lasting() : {})
+  const newest = (age: Age) => (age === 'new' || hasMqtt5 ? lasting() : {})
   const will = (topic: string, payload: string, willDelayInterval = 0) => ({
     will: { topic, payload: Buffer.from(payload), qos: 1 as const, properties: { willDelayInterval } },
   })
 
   beforeAll(async () => {
-    checkouts.old = await buildRelease(LEVEL_3_RELEASE)
+    checkouts.old = await buildRelease(commit)
     cluster = await TestCluster.reserve({ nodes: 1, env: allStores })
     cluster.startNode('n1', { checkout: checkouts[nodeAge] })
     await cluster.ready()
@@ -114,8 +121,12 @@ if (!isAvailable) process.stderr.write(`skipped, mixed brokers: the git history 
       const [topic, id] = [`kill/${from}`, `orphan-${from}`]
       const watcher = await brokers[to].connect(`watcher-${id}`, newest(to))
       await watcher.subscribeAsync(`${topic}/will`, { qos: 1 })
-      // A released broker does not know the delay.
-      const client = await brokers[from].connect(id, { ...newest(from), ...will(`${topic}/will`, 'gone', 500) })
+      // A broker of 0.2.0 does not know the delay, and a later one waits for it.
+      const delaySeconds = hasMqtt5 ? 1 : 500
+      const client = await brokers[from].connect(id, {
+        ...newest(from),
+        ...will(`${topic}/will`, 'gone', delaySeconds),
+      })
       await client.subscribeAsync(topic, { qos: 1 })
       await brokers[from].kill()
       await payloadsUpTo(watcher, 'gone')

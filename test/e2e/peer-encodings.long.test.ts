@@ -1,11 +1,11 @@
-/** Nodes send packed frames to each other, and protobuf messages to earlier releases. */
+/** Nodes send packed frames to each other, and protobuf messages to releases up to 0.2.0. */
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, RELEASES } from '../harness/released.ts'
 
-for (const commit of [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE]) {
+for (const commit of RELEASES) {
   ;(hasRelease(commit) ? test : test.skip)(
     `every node replicates to the others when one of three runs ${commit}`,
     async () => {

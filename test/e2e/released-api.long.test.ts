@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { typeBreaks } from '../harness/released-types.ts'
-import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, LEVEL_1_RELEASE, RELEASES } from '../harness/released.ts'
 
 /** Differences between 91a567a and every later release. Remove an entry when it is repaired, and add none. */
 const LEVEL_1_DIFFERENCES = [
@@ -23,7 +23,7 @@ const LEVEL_1_DIFFERENCES = [
   /^(AedesPersistence|shareSubscriptions\(#1\))\.setup\(#0\)\.\w+ is missing$/,
 ]
 
-for (const commit of [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE]) {
+for (const commit of RELEASES) {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
 

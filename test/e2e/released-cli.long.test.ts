@@ -1,14 +1,14 @@
-/** Every command line of the previous release still means the same. */
+/** Every command line of the releases since 0.2.0 still means the same. */
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import type { Command, Option } from 'commander'
 import { program } from '../../packages/app/cli/src/program.ts'
 import { runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, LEVEL_3_RELEASE, LEVEL_3_RELEASES } from '../harness/released.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-/** The parsed flags that now reach a command under another name. */
+/** The parsed flags of 0.2.0 that now reach a command under another name. */
 const RENAMED: Readonly<Record<string, string>> = {
   'range recover store': 'node',
   'mqtt start cert': 'listenerCert',
@@ -35,37 +35,45 @@ function parse(root: Command, line: readonly string[]): { args: unknown[]; flags
   return { args: chosen.processedArgs, flags: chosen.opts() }
 }
 
+for (const { commit } of LEVEL_3_RELEASES) {
+  ;(hasRelease(commit) ? test : test.skip)(
+    `every command and option of ${commit} is parsed as before`,
+    async () => {
+      const checkout = await buildRelease(commit)
+      const newNames = commit === LEVEL_3_RELEASE ? RENAMED : {}
+      const released: { program: typeof program } = await import(join(checkout, 'packages/app/cli/dist/program.js'))
+      const leaves = leavesOf(released.program({ exitCode: 0 }))
+      expect(leaves.length).toBeGreaterThan(80)
+      for (const { path, command } of leaves) {
+        const required = [
+          ...command.registeredArguments.map((argument) => argument.argChoices?.[0] ?? argument.name()),
+          ...command.options.filter(({ mandatory }) => mandatory).flatMap((option) => wordsOf(option)),
+        ]
+        const spellings = command.options.flatMap((option) =>
+          [option.long, option.short].flatMap((name) => (name ? [wordsOf(option, name)] : [])),
+        )
+        for (const words of [[], ...spellings]) {
+          const line = [...path, ...required, ...words]
+          const { args, flags } = parse(released.program({ exitCode: 0 }), line)
+          const renamed = Object.entries(flags).map(([name, value]) => [
+            newNames[[...path, name].join(' ')] ?? name,
+            value,
+          ])
+          expect({ line, ...parse(program({ exitCode: 0 }), line) }).toMatchObject({
+            line,
+            args,
+            flags: Object.fromEntries(renamed),
+          })
+        }
+      }
+    },
+    600_000,
+  )
+}
+
 ;(hasRelease(LEVEL_3_RELEASE) ? describe : describe.skip)(`the CLI of ${LEVEL_3_RELEASE}`, () => {
   let checkout: string
   beforeAll(async () => void (checkout = await buildRelease(LEVEL_3_RELEASE)), 600_000)
-
-  test('every command and option is parsed as before', async () => {
-    const released: { program: typeof program } = await import(join(checkout, 'packages/app/cli/dist/program.js'))
-    const leaves = leavesOf(released.program({ exitCode: 0 }))
-    expect(leaves.length).toBeGreaterThan(80)
-    for (const { path, command } of leaves) {
-      const required = [
-        ...command.registeredArguments.map((argument) => argument.argChoices?.[0] ?? argument.name()),
-        ...command.options.filter(({ mandatory }) => mandatory).flatMap((option) => wordsOf(option)),
-      ]
-      const spellings = command.options.flatMap((option) =>
-        [option.long, option.short].flatMap((name) => (name ? [wordsOf(option, name)] : [])),
-      )
-      for (const words of [[], ...spellings]) {
-        const line = [...path, ...required, ...words]
-        const { args, flags } = parse(released.program({ exitCode: 0 }), line)
-        const renamed = Object.entries(flags).map(([name, value]) => [
-          RENAMED[[...path, name].join(' ')] ?? name,
-          value,
-        ])
-        expect({ line, ...parse(program({ exitCode: 0 }), line) }).toMatchObject({
-          line,
-          args,
-          flags: Object.fromEntries(renamed),
-        })
-      }
-    }
-  })
 
   test('renamed commands and options give the same output and exit code', async () => {
     const env = { BASE_KV_STORES: 'kv.store,dist.worker,inbox.store,retain.store' }

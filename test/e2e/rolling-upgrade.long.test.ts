@@ -6,7 +6,7 @@ import { until } from '@base-kv/test-kit/internal'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
-import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASES } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
 
@@ -85,35 +85,37 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
   await checkLevel2Samples(nodes, release, { samples, cursor })
 })
 
-describeRelease(LEVEL_3_RELEASE, async (nodes, release, restart) => {
-  const client = nodes.kv
-  await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
-  const cursor = await readCursor(client)
-  const samples: string[] = []
-  const versions = new Map(nodes.names.map((name) => [name, '0.2.0']))
-  await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
+for (const { version: released, commit } of LEVEL_3_RELEASES) {
+  describeRelease(commit, async (nodes, release, restart) => {
+    const client = nodes.kv
+    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
+    const cursor = await readCursor(client)
+    const samples: string[] = []
+    const versions = new Map(nodes.names.map((name) => [name, released]))
+    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
-  // Both releases have the same level and format, so the whole cluster can go back.
-  for (const checkout of [root, release]) {
-    for (const name of nodes.names) {
-      samples.push(await restart(name, checkout))
-      await writeLevel2Sample(client, samples.at(-1)!)
-      await client.increment('restarts')
-      versions.set(name, checkout === root ? version : '0.2.0')
-      const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
-      expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
-      // Each command accepts the answers of both releases.
-      for (const command of [root, release]) {
-        expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 3, done: true })
-        await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
+    // Both releases have the same level and format, so the whole cluster can go back.
+    for (const checkout of [root, release]) {
+      for (const name of nodes.names) {
+        samples.push(await restart(name, checkout))
+        await writeLevel2Sample(client, samples.at(-1)!)
+        await client.increment('restarts')
+        versions.set(name, checkout === root ? version : released)
+        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
+        expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
+        // Each command accepts the answers of both releases.
+        for (const command of [root, release]) {
+          expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 3, done: true })
+          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
+        }
       }
     }
-  }
 
-  expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('6\n')
-  expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
-  await checkLevel2Samples(nodes, release, { samples, cursor })
-})
+    expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('6\n')
+    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+    await checkLevel2Samples(nodes, release, { samples, cursor })
+  })
+}
 
 ;(hasRelease(LEVEL_2_RELEASE) ? describe : describe.skip)(`new clusters and ${LEVEL_2_RELEASE}`, () => {
   let release: string

@@ -10,6 +10,16 @@ export const LEVEL_1_RELEASE = '91a567a'
 export const LEVEL_2_RELEASE = '29a642a1'
 /** The commit of release 0.2.0, which added feature level 3 and format 4. */
 export const LEVEL_3_RELEASE = '34cb3129'
+/** The commit of release 0.3.0, which added no feature level or format. */
+export const RELEASE_0_3_0 = '82af5509'
+
+/** The commits of all releases, oldest first. */
+export const RELEASES = [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE, RELEASE_0_3_0]
+/** The releases whose highest feature level is 3. */
+export const LEVEL_3_RELEASES = [
+  { version: '0.2.0', commit: LEVEL_3_RELEASE },
+  { version: '0.3.0', commit: RELEASE_0_3_0 },
+]
 
 /** False in a shallow clone or a source archive. */
 export const hasRelease = (commit: string): boolean =>
