@@ -30,9 +30,11 @@ await endWith(async () => {
     among === 'stores' || among === 'stores-liveness'
       ? (await import('./stores/runner.ts')).storesRunner(options.liveness || among === 'stores-liveness')
       : among === 'data'
-        ? (await import('./nodes/data/runner.ts')).dataRunner()
+        ? (await import('./nodes/runner.ts')).dataRunner()
         : among === 'data-scenarios'
           ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner
-          : (await import('./nodes/runner.ts')).nodesRunner(options, among === 'nodes' ? undefined : among)
+          : among === 'nodes' && !options.brokers
+            ? (await import('./nodes/runner.ts')).nodesRunner()
+            : (await import('./nodes/runner.ts')).brokersRunner(among === 'nodes' ? undefined : among)
   return (await import('./stores/commands.ts')).runStoreSeeds(runner, options, mutant)
 })

@@ -34,6 +34,8 @@ export interface NetworkDeps<Payload> {
 export class Network<Payload> {
   /** Stops random packet faults. Partitions are healed separately. */
   calm = false
+  /** The links between these stores have no random packet faults. */
+  healthy: ReadonlySet<number> = new Set()
   private readonly swarm: LinkOptions
   private readonly deps: NetworkDeps<Payload>
   /** The number of faults that partition each link, indexed by `from * stores + to`. */
@@ -42,6 +44,9 @@ export class Network<Payload> {
   /** Packets on the link are held until then, and arrive together. */
   private readonly cloggedUntil: Float64Array
   private readonly degradations = new Map<number, LinkDegradation>()
+  /** The links that keep their open connections but refuse new ones. */
+  private readonly refusing = new Set<number>()
+  private readonly waiting = new Map<number, (() => void)[]>()
 
   constructor(swarm: LinkOptions, deps: NetworkDeps<Payload>) {
     this.swarm = swarm
@@ -63,6 +68,28 @@ export class Network<Payload> {
   mend(from: number, to: number): void {
     const link = from * this.swarm.stores + to
     this.cuts[link] = Math.max(0, (this.cuts[link] as number) - 1)
+    this.changed(link)
+  }
+
+  refuseConnections(from: number, to: number, refuses: boolean): void {
+    this.refusing[refuses ? 'add' : 'delete'](from * this.swarm.stores + to)
+  }
+
+  refusesConnections(from: number, to: number): boolean {
+    return this.refusing.has(from * this.swarm.stores + to)
+  }
+
+  /** Calls `run` once, when a fault of the link has ended or changed. */
+  whenChanged(from: number, to: number, run: () => void): void {
+    const link = from * this.swarm.stores + to
+    const waiting = this.waiting.get(link)
+    if (waiting) waiting.push(run)
+    else this.waiting.set(link, [run])
+  }
+
+  /** Whether the link has no random packet faults now. */
+  isCalm(from: number, to: number): boolean {
+    return this.calm || (this.healthy.has(from) && this.healthy.has(to))
   }
 
   clog(from: number, to: number, untilMs: number): void {
@@ -77,23 +104,32 @@ export class Network<Payload> {
   /** An empty degradation repairs the link. */
   degrade(from: number, to: number, how: LinkDegradation): void {
     this.degradations.set(from * this.swarm.stores + to, how)
+    this.changed(from * this.swarm.stores + to)
   }
 
   degradationOf(from: number, to: number): LinkDegradation | undefined {
     return this.degradations.get(from * this.swarm.stores + to)
   }
 
+  /** Ends all faults of the link. */
+  repair(from: number, to: number): void {
+    const link = from * this.swarm.stores + to
+    this.degradations.delete(link)
+    this.refusing.delete(link)
+    this.cuts[link] = this.cloggedUntil[link] = 0
+    this.changed(link)
+  }
+
   mendAll(): void {
-    this.degradations.clear()
-    this.cuts.fill(0)
-    this.cloggedUntil.fill(0)
+    const { stores } = this.swarm
+    for (let from = 0; from < stores; from++) for (let to = 0; to < stores; to++) this.repair(from, to)
   }
 
   /** Sends as over a connection: the payload may be lost or delayed, but never duplicated. */
   sendOnce(from: number, to: number, payload: Payload): boolean {
     const { prng, coverage } = this.deps
     if (this.isCut(from, to)) return false
-    if (!this.calm && prng.chance(this.swarm.lossShare)) {
+    if (!this.isCalm(from, to) && prng.chance(this.swarm.lossShare)) {
       coverage.add('loss')
       return false
     }
@@ -104,7 +140,7 @@ export class Network<Payload> {
   send(from: number, to: number, payload: Payload): void {
     const { prng, coverage } = this.deps
     if (!this.sendOnce(from, to, payload)) return
-    if (this.calm || !prng.chance(this.swarm.duplicateShare)) return
+    if (this.isCalm(from, to) || !prng.chance(this.swarm.duplicateShare)) return
     if (this.swarm.faults.has('replay') && prng.chance(0.3)) {
       coverage.add('replay')
       const kept = prng.between(0.5, 12) * this.swarm.raft.electionTimeoutMs
@@ -115,11 +151,15 @@ export class Network<Payload> {
     }
   }
 
+  private changed(link: number): void {
+    for (const run of this.waiting.get(link)?.splice(0) ?? []) run()
+  }
+
   private transmit(from: number, to: number, payload: Payload): void {
     const { prng, after, worldNowMs, coverage } = this.deps
     const { swarm } = this
     let delay = swarm.latencyMs * (0.5 + prng.gap(0.5))
-    if (!this.calm && prng.chance(swarm.delayShare)) {
+    if (!this.isCalm(from, to) && prng.chance(swarm.delayShare)) {
       delay += prng.between(0.05, 1.5) * swarm.raft.electionTimeoutMs
       coverage.add('delay')
     }
@@ -129,7 +169,7 @@ export class Network<Payload> {
     const queued = this.busyUntil[link] as number
     if (arrival >= queued) {
       this.busyUntil[link] = arrival
-    } else if (!this.calm && swarm.faults.has('reorder')) {
+    } else if (!this.isCalm(from, to) && swarm.faults.has('reorder')) {
       coverage.add('reorder')
     } else {
       delay = queued - worldNowMs()

@@ -3,9 +3,8 @@
  * Mutants patch modules, so their runs start in main.ts.
  */
 import { runCores } from './commands.ts'
-import { dataRunner } from './nodes/data/runner.ts'
 import { scenarioRunner } from './nodes/data/scenario-runner.ts'
-import { nodesRunner } from './nodes/runner.ts'
+import { brokersRunner, dataRunner, nodesRunner } from './nodes/runner.ts'
 import { endWith, readOptions } from './options.ts'
 import { runStoreSeeds } from './stores/commands.ts'
 import { storesRunner } from './stores/runner.ts'
@@ -13,6 +12,6 @@ import { storesRunner } from './stores/runner.ts'
 void endWith(async () => {
   const options = readOptions()
   if (options.data) return runStoreSeeds(options.data === 'data' ? dataRunner() : scenarioRunner, options)
-  if (options.nodes || options.brokers) return runStoreSeeds(nodesRunner(options), options)
+  if (options.nodes || options.brokers) return runStoreSeeds(options.brokers ? brokersRunner() : nodesRunner(), options)
   return options.stores ? runStoreSeeds(storesRunner(options.liveness), options) : runCores(options)
 })

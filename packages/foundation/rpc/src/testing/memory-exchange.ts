@@ -36,7 +36,11 @@ interface Served {
   readonly calls: Set<MemoryCall>
 }
 
-export function memoryExchange(way: (from: string, to: string) => Way): MemoryExchange {
+/** @param refuses whether `to` refuses new connections from `from` now. Those that are open continue to work. */
+export function memoryExchange(
+  way: (from: string, to: string) => Way,
+  refuses: (from: string, to: string) => boolean = () => false,
+): MemoryExchange {
   const served = new Map<string, Served>()
   const channels = new Map<string, Set<MemoryChannel>>()
   const exchange: MemoryExchange = {
@@ -59,7 +63,7 @@ export function memoryExchange(way: (from: string, to: string) => Way): MemoryEx
         to,
         way(from, to),
         way(to, from),
-        () => served.get(to),
+        (connected) => (served.get(to) === connected || !refuses(from, to) ? served.get(to) : undefined),
         () => channels.get(from)?.delete(channel),
       )
       const others = channels.get(from) ?? new Set()
@@ -78,21 +82,25 @@ export function memoryExchange(way: (from: string, to: string) => Way): MemoryEx
   return exchange
 }
 
+/** The server that a call reaches, given the one to which its channel has a connection. */
+type Connect = (connected: Served | undefined) => Served | undefined
+
 class MemoryChannel extends StreamChannel {
   override readonly address: string
   readonly #there: Way
   readonly #back: Way
-  readonly #served: () => Served | undefined
+  readonly #connect: Connect
   readonly #onClose: () => void
   readonly #calls = new Set<MemoryCall>()
   #state: 'open' | 'closed' | 'gone' = 'open'
+  #connected: Served | undefined
 
-  constructor(address: string, there: Way, back: Way, served: () => Served | undefined, onClose: () => void) {
+  constructor(address: string, there: Way, back: Way, connect: Connect, onClose: () => void) {
     super()
     this.address = address
     this.#there = there
     this.#back = back
-    this.#served = served
+    this.#connect = connect
     this.#onClose = onClose
   }
 
@@ -116,7 +124,7 @@ class MemoryChannel extends StreamChannel {
       return call
     }
     this.#there.carry(() => {
-      const server = this.#served()
+      const server = (this.#connected = this.#connect(this.#connected))
       if (server === undefined) return this.#back.carry(() => call.refused())
       const method = server.methods.get(path)
       if (method === undefined) {
@@ -136,6 +144,7 @@ class MemoryChannel extends StreamChannel {
   }
 
   giveUp(): void {
+    this.#connected = undefined
     for (const call of [...this.#calls]) call.abandon('nothing was heard for too long')
   }
 

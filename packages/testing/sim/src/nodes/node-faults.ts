@@ -1,19 +1,44 @@
 /** Faults of complete nodes, in addition to those of stores. */
 import type { Prng } from '../prng.ts'
 import type { Acts, StoreNemesis } from '../stores/nemesis.ts'
+import { readCalls, storageCalls } from '../stores/storage-failures.ts'
 import type { World } from '../stores/world.ts'
+
+/** Half or all of the links of one node. */
+function someLinks(nemesis: StoreNemesis, prng: Prng): [number, number][] {
+  const { number } = nemesis.target()
+  const share = prng.pick([0.5, 1])
+  return nemesis.pairs().filter((pair) => pair.includes(number) && prng.chance(share))
+}
 
 export const nodeFaultsOf =
   (world: World, prng: Prng) =>
   (nemesis: StoreNemesis): Acts => ({
-    /** Partitions two nodes from each other, while both reach all others. */
+    /** Partitions two nodes from each other, in one direction or both, while they reach all others. */
     partialCut() {
-      const [one, other] = prng.shuffled(world.machines)
-      if (!one || !other) return
-      nemesis.cut([
-        [one.number, other.number],
-        [other.number, one.number],
-      ])
+      const { number } = nemesis.target()
+      const other = prng.pick(world.machines.filter((machine) => machine.number !== number)).number
+      const both = nemesis.pairs().filter((pair) => pair.includes(number) && pair.includes(other))
+      nemesis.cut(prng.chance(0.6) ? both : [prng.pick(both)])
+    },
+    /** Some or all links of one node keep their connections but refuse new ones, as after a missed change of CA. */
+    refusedConnections() {
+      const links = someLinks(nemesis, prng)
+      for (const link of links) world.network.refuseConnections(...link, true)
+      nemesis.after(prng.pick([10, 40]), () => links.forEach((link) => world.network.refuseConnections(...link, false)))
+    },
+    /** One later call of some kinds fails, in this process or the next. */
+    failedCall() {
+      const { failures } = nemesis.target()
+      failures.failOnce(prng.pick(storageCalls), prng.pick([0, 0, 3, 20]))
+      // Only a restart or a lagging follower makes a node read its log.
+      if (prng.chance(0.5)) failures.failOnce('entries', prng.pick([0, 0, 2]))
+    },
+    /** All reads fail, or all calls of one kind. */
+    failingCalls() {
+      const { failures } = nemesis.target()
+      failures.failPermanently(prng.chance(0.5) ? readCalls : [prng.pick(storageCalls)])
+      nemesis.after(prng.pick([2, 10]), () => failures.repair())
     },
     /** Holds all traffic on some links, each for its own duration, and then delivers it at once. */
     clog() {
@@ -58,7 +83,9 @@ export const nodeFaultsOf =
       const machine = nemesis.any()
       if (!machine || !nemesis.canSpare(machine)) return
       machine.crash('bit rot')
-      if (machine.log.rot(prng, 'e')) world.coverage.add('bitRot')
+      if (!machine.log.rot(prng, 'e')) return
+      machine.mayBeCorrupt = true
+      world.coverage.add('bitRot')
     },
     degradedDisk() {
       const machine = nemesis.any()
@@ -77,14 +104,12 @@ export const nodeFaultsOf =
       if (!machine) return
       const database = prng.pick([machine.log, machine.data])
       database.hold()
-      nemesis.repairAfter(prng.pick([10, 40]), () => database.release())
+      nemesis.after(prng.pick([10, 40]), () => database.release())
     },
     /** Some or all links of one node are slow, or pass only small messages. */
     degradedLinks() {
-      const { number } = prng.pick(world.machines)
       const how = prng.pick([{ delayMs: 100 }, { delayMs: 700 }, { bytesPerSecond: 5_000 }, { messageBytesMax: 1_400 }])
-      const share = prng.pick([0.5, 1])
-      const links = nemesis.pairs().filter((pair) => pair.includes(number) && prng.chance(share))
+      const links = someLinks(nemesis, prng)
       for (const [from, to] of links) world.network.degrade(from, to, how)
       nemesis.after(prng.pick([10, 40]), () => links.forEach(([from, to]) => world.network.degrade(from, to, {})))
     },

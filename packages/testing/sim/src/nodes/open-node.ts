@@ -4,6 +4,8 @@ import { loadNodeConfig, type NodeConfig, startNode } from '@base-kv/daemon/inte
 import type { Machine, Process, Served } from '../stores/machine.ts'
 import { addressOf, type Wiring } from './wiring.ts'
 
+export const nameOf = ({ number }: Machine): string => `m${number}`
+
 /** @param service the service of its store; a machine has one disk image */
 export async function openNode(process: Process, wiring: Wiring, service: string): Promise<Served> {
   // Several processes may start in one event, and what follows must be attributed to this one.
@@ -32,7 +34,8 @@ function makeConfig(machine: Machine, service: string): NodeConfig {
   return loadNodeConfig({
     env: {},
     overrides: {
-      'node.name': `m${machine.number}`,
+      'node.name': nameOf(machine),
+      'node.machine': plan.machineNames?.[machine.number],
       // Corrupt packets are detected only if gossip is encrypted.
       'cluster.secret': plan.faults.has('corrupt') ? 'nobody knows it' : undefined,
       'cluster.seeds': machines.map(({ number }) => addressOf(number)),
@@ -45,6 +48,7 @@ function makeConfig(machine: Machine, service: string): NodeConfig {
       'raft.tickMs': plan.tickMs,
       'raft.electionTimeoutMs': plan.raft.electionTimeoutMs,
       'raft.heartbeatIntervalMs': plan.raft.heartbeatIntervalMs,
+      'storage.flushAgeMs': plan.flushAgeMs,
       'storage.replicaCheckMs': plan.replicaCheckMs ?? 0,
     },
   })

@@ -1,12 +1,17 @@
+import { limits } from '@base-kv/base/internal'
+import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Prng } from '../prng.ts'
 import { degradations, type Fault, nodeFaults } from '../stores/coverage.ts'
 import { drawPlan, type Plan } from '../stores/plan.ts'
 
-/** These runs have no operator to recover ranges, balancers move the replicas, and the network itself loses client traffic. */
+/** Episodes lose the quorums, balancers move the replicas, and the network itself loses client traffic. */
 export const drawsNever: ReadonlySet<Fault> = new Set(['quorumLost', 'move', 'requestLost', 'replyLost'])
 
-/** The plan for complete nodes, with production timeouts and longer faults. */
-export function drawNodesPlan(seed: number, prng: Prng): Plan {
+/** A copy, because each run sets the original. */
+const productionCompaction = { ...defaultCompactionOptions }
+
+/** Minutes of faults on complete nodes with production settings. */
+export function drawLongPlan(seed: number, prng: Prng): Plan {
   const plan = drawPlan(seed, prng)
   const faults = new Set(plan.faults)
   for (const fault of drawsNever) faults.delete(fault)
@@ -25,8 +30,41 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
     syncMs: prng.pick([0.5, 2, 8]),
     tickMs: 50,
     raft: { electionTimeoutMs, heartbeatIntervalMs: 100, hibernate: true },
+    compaction: productionCompaction,
+    flushAgeMs: limits.flushAgeMaxMs,
     // Longer runs get less load, to avoid millions of events.
     thinkMs: Math.max(prng.pick([50, 300, 1_500]), faultyMs / 1_000),
     replicaCheckMs: 60_000,
+  }
+}
+
+/** Every seed that is a multiple of this is a long run. */
+const LONG_EVERY = 500
+
+/**
+ * The plan of `--nodes`. A fault that needs a certain state is found sooner by many short runs than by few long ones, so
+ * most last seconds, with dense faults, short logs and early replacement of dead stores.
+ */
+export function drawNodesPlan(seed: number, prng: Prng): Plan {
+  const plan = drawLongPlan(seed, prng)
+  const stores = prng.pick([3, 3, 3, 3, 4, 4, 5, 6])
+  const machines = prng.pick([0, 0, 2, 3])
+  const machineNames = machines > 0 ? Array.from({ length: stores }, (_, at) => `box${at % machines}`) : []
+  if (seed % LONG_EVERY === 0) return { ...plan, stores, machineNames }
+  return {
+    ...plan,
+    stores,
+    machineNames,
+    faultyMs: prng.pick([2_000, 4_000, 8_000]),
+    faultGapMs: plan.faults.size * prng.pick([400, 1_000, 2_500]),
+    manageGapMs: prng.pick([300, 1_000, 4_000]),
+    clients: prng.integer(1, 3),
+    thinkMs: prng.pick([60, 150, 400]),
+    flushAgeMs: prng.pick([50, 200, 1_000, 10_000]),
+    compaction: prng.chance(0.7)
+      ? { ...productionCompaction, logEntriesSoft: prng.pick([4, 10]), patienceMs: prng.pick([0, 1_000]) }
+      : productionCompaction,
+    replicaCheckMs: prng.pick([5_000, 60_000]),
+    replaceDeadAfterMs: prng.pick([2_000, 8_000, 60_000]),
   }
 }

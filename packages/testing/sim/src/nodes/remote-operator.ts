@@ -5,22 +5,27 @@ import type { Fault } from '../stores/coverage.ts'
 import type { World } from '../stores/world.ts'
 import type { Guest } from './guest.ts'
 
+interface OperatorDeps {
+  someKey(): string | Uint8Array
+  isIdle(): boolean
+}
+
 export class RemoteOperator {
   readonly #world: World
   readonly #guest: Guest
   readonly #client: KvClient
-  readonly #someKey: () => string | Uint8Array
+  readonly #deps: OperatorDeps
   #isStopped = false
 
-  constructor(world: World, guest: Guest, client: KvClient, someKey: () => string | Uint8Array) {
+  constructor(world: World, guest: Guest, client: KvClient, deps: OperatorDeps) {
     this.#world = world
     this.#guest = guest
     this.#client = client
-    this.#someKey = someKey
+    this.#deps = deps
   }
 
   begin(): void {
-    this.#repeat('split', () => this.#client.split({ key: this.#someKey() }))
+    this.#repeat('split', () => this.#client.split({ key: this.#deps.someKey() }))
     this.#repeat('merge', async () => {
       const { ranges } = await this.#client.describe()
       const at = this.#guest.random.below(Math.max(ranges.length - 1, 1))
@@ -44,6 +49,7 @@ export class RemoteOperator {
     if (!plan.faults.has(fault)) return
     this.#guest.timers.after(this.#guest.random.gap(plan.manageGapMs), () => {
       if (this.#isStopped) return
+      if (this.#deps.isIdle()) return this.#repeat(fault, act)
       coverage.add(fault)
       act()
         .then(

@@ -1,31 +1,68 @@
+/** The workloads of complete nodes. Each runner redirects Node's timers to the simulated processes. */
+import type { Prng } from '../prng.ts'
 import { installProcessTime } from '../process-time.ts'
 import type { Runner } from '../stores/commands.ts'
-import { degradations, nodeFaults, storeFaults } from '../stores/coverage.ts'
+import { type Counted, degradations, nodeFaults, nodeSituations, storeFaults } from '../stores/coverage.ts'
+import type { Plan } from '../stores/plan.ts'
 import { type BrokerStore, brokerStores } from './brokers/broker-load.ts'
-import { drawsNever } from './plan.ts'
-import { runNodesSeed } from './run.ts'
+import { drawLongPlan, drawNodesPlan, drawsNever } from './plan.ts'
+import { type NodesMode, runNodesSeed } from './run.ts'
+import { brokers, dataApi, registers } from './workload.ts'
 
-/**
- * Redirects Node's timers to the simulated processes. @param service the service for all seeds; by default kv.store, or with
- * `brokers` an MQTT service that depends on the seed
- */
-export function nodesRunner({ brokers }: { readonly brokers: boolean }, service?: BrokerStore): Runner {
+const EVERY_FAULT: readonly Counted[] = [
+  ...storeFaults.filter((fault) => !drawsNever.has(fault)),
+  ...nodeFaults,
+  ...degradations,
+  'election',
+  'snapshotPulled',
+  'replicaCreated',
+  'replicaRemoved',
+  'crashedWhileOpening',
+  'poisoned',
+  'replicasCompared',
+]
+
+function runnerOf(flag: string, wanted: readonly Counted[], modeOf: (seed: number) => NodesMode): Runner {
   installProcessTime()
-  const serviceOf = (seed: number) => service ?? (brokers ? brokerStores[seed % brokerStores.length] : 'kv.store')
+  return { flags: [flag], wanted, run: (seed, write) => runNodesSeed(seed, modeOf(seed), write) }
+}
+
+export const nodesRunner = (): Runner =>
+  runnerOf('--nodes', [...EVERY_FAULT, ...nodeSituations], () => ({
+    draw: drawNodesPlan,
+    service: 'kv.store',
+    workload: registers,
+    hasEpisodes: true,
+  }))
+
+/** @param service for all seeds; by default it depends on the seed */
+export const brokersRunner = (service?: BrokerStore): Runner =>
+  runnerOf('--brokers', EVERY_FAULT, (seed) => ({
+    draw: drawLongPlan,
+    service: service ?? (brokerStores[seed % brokerStores.length] as BrokerStore),
+    workload: brokers,
+    hasEpisodes: false,
+  }))
+
+export const dataRunner = (): Runner =>
+  runnerOf('--data', ['split', 'merge', 'transfer', 'election', 'snapshotPulled'], () => ({
+    draw: drawDataPlan,
+    service: 'kv.store',
+    workload: dataApi,
+    hasEpisodes: false,
+  }))
+
+/** Short and dense: boundaries must change while transactions are in flight. */
+function drawDataPlan(seed: number, prng: Prng): Plan {
+  const plan = drawLongPlan(seed, prng)
+  const faults = new Set([...plan.faults, 'split', 'merge'] as const)
   return {
-    flags: [brokers ? '--brokers' : '--nodes'],
-    run: (seed, write) => runNodesSeed(seed, write, serviceOf(seed)),
-    wanted: [
-      ...storeFaults.filter((fault) => !drawsNever.has(fault)),
-      ...nodeFaults,
-      ...degradations,
-      'election',
-      'snapshotPulled',
-      'replicaCreated',
-      'replicaRemoved',
-      'crashedWhileOpening',
-      'poisoned',
-      'replicasCompared',
-    ],
+    ...plan,
+    faults,
+    faultyMs: 30_000,
+    manageGapMs: 1_000,
+    // Each kind of fault has its own schedule. Together they must leave time for transactions to commit.
+    faultGapMs: faults.size * prng.pick([2_000, 6_000]),
+    thinkMs: 150,
   }
 }

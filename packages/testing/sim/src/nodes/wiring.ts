@@ -2,7 +2,7 @@
  * The network between complete nodes: connections, which deliver in order or not at all, and datagrams, which can be lost,
  * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
-import { assert, KvError } from '@base-kv/base/internal'
+import { KvError } from '@base-kv/base/internal'
 import type { NodeIoDeps } from '@base-kv/daemon/internal'
 import {
   type MemoryServer,
@@ -13,23 +13,19 @@ import {
   type ServiceTable,
   type UnaryHandler,
 } from '@base-kv/rpc/internal'
-import type { LinkDegradation } from '../network.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../stores/machine.ts'
 import type { World } from '../stores/world.ts'
+import { Cable, type Link } from './cable.ts'
 
 /** A waiting caller drops a connection that has been silent for this long. */
 const SILENCE_MS = 2_000
 const POLL_MS = 500
-/** The retransmission delay of a lost segment. */
-const RESENT_MS = 200
-/** How often a degraded link is checked for messages that have arrived. */
-const HELD_UP_MS = 20
 
 export const addressOf = (machine: number): string => `10.0.0.${machine + 1}:7701`
 const machineAt = (address: string): number => Number(/^10\.0\.0\.(\d+):7701$/.exec(address)?.[1]) - 1
 
-type AdminNode = Parameters<NodeIoDeps['startAdminServer']>[1]['node']
+export type AdminNode = Parameters<NodeIoDeps['startAdminServer']>[1]['node']
 
 /** A process that opens connections. */
 export interface Caller {
@@ -50,7 +46,10 @@ export class Wiring {
   readonly #admins = new WeakMap<Process, AdminNode>()
   /** By 'caller>address': when the return path stopped working. */
   readonly #silentSinceMs = new Map<string, number>()
-  readonly #exchange = memoryExchange((from, to) => this.#cable(from, to))
+  readonly #exchange = memoryExchange(
+    (from, to) => this.#cable(from, to),
+    (from, to) => this.#refuses(from, to),
+  )
 
   constructor(world: World, prng: Prng) {
     this.#world = world
@@ -109,9 +108,10 @@ export class Wiring {
       openStorage: (options, deps) => process.openStorage(options, deps),
       keptFile: (path) => ({
         path,
-        read: async () => machine.files.get(path),
+        read: async () => (process.beforeCall('readFile'), machine.files.get(path)),
         write: (text) =>
           new Promise((resolve) => {
+            process.beforeCall('writeFile')
             const finish = (): void => {
               if (machine.areFilesHung) return void process.later(POLL_MS, finish)
               if (!process.effect()) return
@@ -153,8 +153,8 @@ export class Wiring {
 
   #datagram(from: Machine, to: number, bytes: Uint8Array): void {
     if (to === from.number) return
-    const { plan, calm } = this.#world
-    if (!calm && plan.faults.has('corrupt') && this.#prng.chance(0.01)) {
+    const { plan, network } = this.#world
+    if (!network.isCalm(from.number, to) && plan.faults.has('corrupt') && this.#prng.chance(0.01)) {
       const at = this.#prng.below(bytes.length)
       bytes[at] = (bytes[at] ?? 0) ^ (1 << this.#prng.below(8))
     }
@@ -183,15 +183,22 @@ export class Wiring {
   }
 
   /** Either end is a caller's name or an address. */
+  #linkOf(from: string, to: string): Link {
+    const [sender = null, receiver = null] = [from, to].map((name) => this.#machineOf(name))
+    return sender === null || receiver === null ? null : [sender, receiver]
+  }
+
+  #refuses(from: string, to: string): boolean {
+    const link = this.#linkOf(from, to)
+    return link !== null && this.#world.network.refusesConnections(...link)
+  }
+
   #cable(from: string, to: string): Way {
     const callerTo = this.#callers.get(to)
-    const [sender, receiver] = [from, to].map((name) => this.#callers.get(name)?.machine ?? this.#numberAt(name))
-    assert(sender !== undefined && receiver !== undefined, 'a cable has two ends')
-    return new Cable(this.#world, this.#prng, {
-      isCut: () => sender !== null && receiver !== null && this.#world.network.isCut(sender, receiver),
-      cloggedMs: () => (sender === null || receiver === null ? 0 : this.#world.network.cloggedMs(sender, receiver)),
-      degradation: () =>
-        sender === null || receiver === null ? undefined : this.#world.network.degradationOf(sender, receiver),
+    const receiver = this.#machineOf(to)
+    return new Cable(this.#linkOf(from, to), {
+      world: this.#world,
+      prng: this.#prng,
       arrive: (run) => {
         if (callerTo) return callerTo.enter(run)
         const { process } = this.#world.machines[receiver ?? 0] ?? {}
@@ -202,73 +209,9 @@ export class Wiring {
     })
   }
 
-  #numberAt(name: string): number | null {
-    const number = machineAt(name)
+  #machineOf(name: string): number | null {
+    const number = this.#callers.get(name)?.machine ?? machineAt(name)
     return Number.isNaN(number) ? null : number
-  }
-}
-
-interface Ends {
-  isCut(): boolean
-  cloggedMs(): number
-  degradation(): LinkDegradation | undefined
-  arrive(run: () => void): void
-}
-
-/** One direction of one connection. */
-class Cable implements Way {
-  readonly #world: World
-  readonly #prng: Prng
-  readonly #ends: Ends
-  #inFlight: { readonly deliver: () => void; readonly bytes: number; readonly sentMs: number }[] = []
-  #isMoving = false
-  /** When the link had carried the messages that have arrived. */
-  #carriedMs = 0
-  #isHeldUp = false
-
-  constructor(world: World, prng: Prng, ends: Ends) {
-    this.#world = world
-    this.#prng = prng
-    this.#ends = ends
-  }
-
-  carry(deliver: () => void, bytes = 0): void {
-    this.#inFlight.push({ deliver, bytes, sentMs: this.#world.heap.now })
-    this.#move()
-  }
-
-  #move(): void {
-    if (this.#isMoving || this.#inFlight.length === 0) return
-    this.#isMoving = true
-    this.#world.heap.after(this.#delayMs, () => {
-      this.#isMoving = false
-      if (!this.#ends.isCut()) {
-        for (const { deliver } of this.#inFlight.splice(0, this.#arrivedCount())) this.#ends.arrive(deliver)
-      }
-      this.#move()
-    })
-  }
-
-  /** The number of messages that a degraded link has carried by now. */
-  #arrivedCount(): number {
-    const { delayMs = 0, bytesPerSecond = Infinity, messageBytesMax = Infinity } = this.#ends.degradation() ?? {}
-    const waiting = this.#inFlight.findIndex(({ bytes, sentMs }) => {
-      const carriedMs = Math.max(this.#carriedMs, sentMs) + (1_000 * bytes) / bytesPerSecond
-      if (bytes > messageBytesMax || carriedMs + delayMs > this.#world.heap.now) return true
-      this.#carriedMs = carriedMs
-      return false
-    })
-    this.#isHeldUp = waiting >= 0
-    return waiting < 0 ? this.#inFlight.length : waiting
-  }
-
-  get #delayMs(): number {
-    const { plan, calm, coverage } = this.#world
-    if (this.#ends.isCut()) return RESENT_MS
-    if (this.#isHeldUp) return HELD_UP_MS
-    const isResent = !calm && this.#prng.chance(plan.lossShare)
-    if (isResent) coverage.add('loss')
-    return plan.latencyMs * (0.5 + this.#prng.gap(0.5)) + (isResent ? RESENT_MS : 0) + this.#ends.cloggedMs()
   }
 }
 

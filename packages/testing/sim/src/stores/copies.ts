@@ -11,6 +11,7 @@ import type { Member } from '@base-kv/raft/internal'
 import type { DataStore, LogStore, Storage } from '@base-kv/storage/internal'
 import { must } from '../checkers/violation.ts'
 import type { Machine } from './machine.ts'
+import { observe } from './observe.ts'
 import { type Ownership, show, tiles } from './ownership.ts'
 import { shortStore } from './store-names.ts'
 
@@ -30,6 +31,7 @@ export class Copies {
   readonly #splits = new Map<RangeId, Reshape>()
   readonly #merges = new Map<RangeId, Reshape & { readonly frozenAt: number }>()
   #isDue = false
+  #isAllLost = false
 
   constructor(ownership: Ownership) {
     this.#ownership = ownership
@@ -66,6 +68,10 @@ export class Copies {
     })
   }
 
+  loseAll(): void {
+    this.#isAllLost = true
+  }
+
   /** After each event. */
   check(): void {
     if (!this.#isDue) return
@@ -86,7 +92,7 @@ export class Copies {
 
   /** A store that became a range's voter by a split must keep some copy of its keys, however old. */
   #checkDiscard({ identity: { store }, data }: Storage, ids: readonly RangeId[], arriving: readonly Boundary[]): void {
-    if (this.#lost.has(store)) return
+    if (this.#isAllLost || this.#lost.has(store)) return
     const boundaryOf = (id: RangeId): Boundary => data.range(id).record.boundary
     const discarded = ids.filter((id) => data.has(id)).map(boundaryOf)
     for (const { id, state } of this.#ownership.serving) {
@@ -137,18 +143,3 @@ const appliedAt = ({ data }: Storage, id: RangeId): number => data.range(id).rec
 
 /** A replica that is being destroyed loses its log before its data. */
 const hasLog = ({ log }: Storage, id: RangeId): boolean => (log as LogStore & Pick<DataStore, 'has'>).has(id)
-
-/** Calls `onCall` with the result and the arguments of each call of a method. */
-function observe<Name extends string, Target extends Record<Name, (...args: never[]) => unknown>>(
-  target: Target,
-  name: Name,
-  onCall: (result: ReturnType<Target[Name]>, ...args: Parameters<Target[Name]>) => void,
-): void {
-  const original = target[name]
-  const observed = (...args: Parameters<Target[Name]>): unknown => {
-    const result = Reflect.apply(original, target, args) as ReturnType<Target[Name]>
-    onCall(result, ...args)
-    return result
-  }
-  Object.assign(target, { [name]: observed })
-}

@@ -42,6 +42,9 @@ export const nodeFaults = [
   'lowDisk',
   'fullDisk',
   'bitRot',
+  'refusedConnections',
+  'failedCall',
+  'failingCalls',
 ] as const
 /** Faults of complete nodes that keep answering. */
 export const degradations = ['degradedDisk', 'allDisksSlow', 'diskHang', 'degradedLinks'] as const
@@ -76,7 +79,29 @@ const storeSituations = [
 ] as const
 export type StoreSituation = (typeof storeSituations)[number]
 
-export type Counted = Fault | StoreSituation | 'stopApproved' | 'stopRefused'
+/** What the episodes of complete nodes should meet. */
+export const nodeSituations = [
+  'callFailed',
+  'logReadFailed',
+  'faultsStayed',
+  'stayedWhileHibernating',
+  'stayedWhileLagging',
+  'stayedBeforeSnapshot',
+  'statusHealthy',
+  'statusNotHealthy',
+  'drained',
+  'stopApproved',
+  'stopRefused',
+  'machineStopped',
+  'stoppedAnyway',
+  'decommissioned',
+  'decommissionRefused',
+  'majorityLost',
+  'rangeRecovered',
+  'keysRecreated',
+] as const
+
+export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number]
 
 /** What a sweep of store runs must cover. */
 export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]

@@ -8,6 +8,7 @@ import {
   type Engine,
   entriesOf,
   type LogEngine,
+  type LogView,
   type Pairs,
   PairsBatch,
   PairsView,
@@ -15,6 +16,7 @@ import {
   valueOf,
 } from '@base-kv/storage/internal'
 import type { Prng } from '../prng.ts'
+import type { StorageCall } from './storage-failures.ts'
 
 export interface DatabaseDeps {
   readonly prng: Prng
@@ -25,6 +27,8 @@ export interface DatabaseDeps {
   readMs(): number
   /** Whether this write should fail. */
   fails(): boolean
+  /** Precedes every other call. @throws KvError if it should fail */
+  beforeCall(call: StorageCall): void
   /** A crash point. @returns false if the process crashed here */
   effect(): boolean
 }
@@ -48,7 +52,7 @@ export class SimDatabase {
   #heldWrite: (() => void) | null = null
   /** Counts modifications. */
   changes = 0
-  /** Reads take no simulated time. For checkers, which run outside the simulation. */
+  /** Reads take no simulated time and never fail. For checkers, which run outside the simulation. */
   readsAtOnce = false
 
   get size(): number {
@@ -78,7 +82,11 @@ export class SimDatabase {
   }
 
   release(): void {
-    if (--this.#holds > 0) return
+    if (--this.#holds <= 0) this.releaseAll()
+  }
+
+  releaseAll(): void {
+    this.#holds = 0
     const start = this.#heldWrite
     this.#heldWrite = null
     start?.()
@@ -107,23 +115,27 @@ export class SimDatabase {
   }
 
   open(deps: DatabaseDeps): Engine & LogEngine {
+    const before = (call: StorageCall): void => void (this.readsAtOnce || deps.beforeCall(call))
     return {
-      get: (key) => valueOf(this.#pairs, key),
-      entries: (logId, wanted) => entriesOf(this.#pairs, logId, wanted),
+      get: (key) => (before('get'), valueOf(this.#pairs, key)),
+      entries: (logId, wanted) => (before('entries'), entriesOf(this.#pairs, logId, wanted)),
       batch: () =>
         new PairsBatch((changes, sync) => {
           assert(sync, 'every batch of these databases is synced')
           return this.#write(changes, deps)
         }),
-      readView: () => {
+      readView: (): LogView => {
+        before('readView')
         this.#isShared = true
-        return new PairsView(this.#pairs, (run) => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run)))
+        const read = (run: () => void): void => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run))
+        return new FailingView(this.#pairs, read, before)
       },
-      compactRange: async () => {},
-      approximateSize: async (start, end) => sizeBetween(this.#pairs, start, end),
-      checkFiles: async () => {},
+      compactRange: async () => before('compactRange'),
+      approximateSize: async (start, end) => (before('approximateSize'), sizeBetween(this.#pairs, start, end)),
+      checkFiles: async () => before('checkFiles'),
       close: async () => {
         await this.#inFlight?.ended
+        before('close')
       },
     }
   }
@@ -169,5 +181,26 @@ export class SimDatabase {
       else this.#pairs.set(key, value)
     }
     return undo.reverse()
+  }
+}
+
+class FailingView extends PairsView {
+  readonly #before: DatabaseDeps['beforeCall']
+
+  constructor(pairs: Pairs, read: (run: () => void) => void, before: DatabaseDeps['beforeCall']) {
+    super(pairs, read)
+    this.#before = before
+  }
+
+  override get(key: Uint8Array): Uint8Array | undefined {
+    this.#before('viewGet')
+    return super.get(key)
+  }
+
+  override iterate(options: Parameters<LogView['iterate']>[0]): ReturnType<LogView['iterate']> {
+    const iterator = super.iterate(options)
+    const next = iterator.next.bind(iterator)
+    iterator.next = async (step) => (this.#before('scan'), next(step))
+    return iterator
   }
 }

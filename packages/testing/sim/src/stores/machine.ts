@@ -22,6 +22,7 @@ import type { Prng } from '../prng.ts'
 import { actAs, type Actor, runAs } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
 import { SimDatabase } from './database.ts'
+import { exitIfInjected, type StorageCall, StorageFailures } from './storage-failures.ts'
 import { idOf } from './store-names.ts'
 import type { SharedWorld } from './shared-world.ts'
 
@@ -71,7 +72,12 @@ export class Machine implements StoreFiles {
   readonly otherStores = new Map<string, StoreFiles>()
   /** Small files beside the databases. */
   readonly files = new Map<string, string>()
+  readonly failures = new StorageFailures()
   process: Process | null = null
+  /** It was lost or decommissioned, and never starts again. */
+  isGone = false
+  /** A bit of its log was flipped, so some of its replicas may be out of service. */
+  mayBeCorrupt = false
   store: StoreId
   /** Earlier store IDs of this machine, whose disks were wiped. */
   readonly dead: StoreId[] = []
@@ -121,6 +127,26 @@ export class Machine implements StoreFiles {
     return this.dataStalledUntilMs > this.world.heap.now
   }
 
+  /** Cancels the crashes and single failures that are set up but have not happened yet. */
+  disarm(): void {
+    this.writesUntilFailure = Infinity
+    this.effectsUntilCrash = 0
+    this.failures.disarm()
+  }
+
+  /** Ends all faults of its disk, and a pause. */
+  repair(): void {
+    this.disarm()
+    this.failures.repair()
+    this.isFull = this.isLow = false
+    this.hungUntilMs = this.syncDelayMs = 0
+    this.dataStalledUntilMs = Number.NEGATIVE_INFINITY
+    this.syncMs = this.world.plan.syncMs
+    this.log.releaseAll()
+    this.data.releaseAll()
+    this.resume()
+  }
+
   /** The files of a further store, which are created on first use. */
   filesOf(service: string): StoreFiles {
     const store = idOf(this.number, this.dead.length, this.otherStores.size + 1)
@@ -165,6 +191,7 @@ export class Machine implements StoreFiles {
     this.otherStores.clear()
     this.files.clear()
     this.level = 1
+    this.mayBeCorrupt = false
     this.store = idOf(this.number, this.dead.length)
   }
 
@@ -313,8 +340,23 @@ export class Process implements Actor {
       this.served = await this.machine.deps.open(this)
     } catch (thrown) {
       // Ignore errors of a process that has already ended.
-      if (this.isAlive) throw thrown
+      if (this.isAlive && !exitIfInjected(thrown)) throw thrown
     }
+  }
+
+  /** @throws KvError if this storage call is to fail */
+  beforeCall(call: StorageCall): void {
+    const { failures, world, number } = this.machine
+    const failure = this.isAlive ? failures.take(call, this) : null
+    if (!failure) return
+    world.trace.add('fails', number, call)
+    world.coverage.add(call === 'entries' ? 'logReadFailed' : 'callFailed')
+    throw failure
+  }
+
+  /** Ends the process, as an uncaught exception does. */
+  exit(error: KvError): void {
+    if (this.machine.process === this) this.machine.crash(error.message)
   }
 
   /** Opens a store's storage on the machine's disk. */
@@ -333,6 +375,7 @@ export class Process implements Actor {
         identity: { store: files.store, cluster: 'sim', formatVersion: 1, created: '', level: files.level },
         saveIdentity: ({ level = 1 }) =>
           new Promise((resolve) => {
+            this.beforeCall('saveIdentity')
             this.later(machine.syncMs + machine.syncDelayMs, () => {
               if (!this.effect()) return
               files.level = level
@@ -375,6 +418,7 @@ export class Process implements Actor {
         machine.writesUntilFailure = Infinity
         return true
       },
+      beforeCall: (call) => this.beforeCall(call),
       effect: () => this.effect(),
     })
   }

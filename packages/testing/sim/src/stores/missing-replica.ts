@@ -6,7 +6,7 @@ import type { World } from './world.ts'
 
 /** @returns what is missing, or null */
 export function missingReplica(world: World, ownership: Ownership): string | null {
-  if (world.machines.some(({ up }) => !up)) return 'a machine that serves'
+  if (world.machines.some(({ up, isGone }) => !up && !isGone)) return 'a machine that serves'
   const stores = described(world)
   const living = new Set(stores.map(({ id }) => id))
   for (const { id, state } of ownership.serving) {

@@ -14,14 +14,19 @@ const HIT_ALL: ReadonlySet<Fault> = new Set(['crashAll', 'allDisksSlow'])
 /** The action of each fault. */
 export type Acts = Partial<Record<Fault, () => void>>
 
+export function startIfDown(machine: Machine): void {
+  if (!machine.process && !machine.isGone) machine.start()
+}
+
 export class StoreNemesis {
   readonly #world: World
   readonly #prng: Prng
   readonly #connections: Pick<Connections, 'died' | 'reset'>
   readonly #ownership: Ownership
   readonly #more: (nemesis: StoreNemesis) => Acts
-  /** Ends the faults that `stop` cannot undo by itself. */
-  readonly #repairs = new Set<() => void>()
+  #acts: Acts = {}
+  /** The machine that the fault being injected must hit. */
+  #victim: Machine | undefined
   #isStopped = false
   #isFrozen = false
 
@@ -47,7 +52,7 @@ export class StoreNemesis {
   }
 
   begin(): void {
-    const all: Acts = {
+    this.#acts = {
       isolate: () => this.#isolate(),
       halves: () => this.#halves(),
       oneWay: () => this.#oneWay(),
@@ -66,7 +71,7 @@ export class StoreNemesis {
       wallJump: () => this.#wallJump(),
       ...this.#more(this),
     }
-    for (const [name, act] of Object.entries(all)) {
+    for (const [name, act] of Object.entries(this.#acts)) {
       const { faults, faultGapMs } = this.#world.plan
       if (faults.has(name as Fault)) this.#repeat(name as Fault, faultGapMs * (HIT_ALL.has(name as Fault) ? 4 : 1), act)
     }
@@ -78,18 +83,27 @@ export class StoreNemesis {
     this.#world.calm = true
     this.#world.network.calm = true
     this.#world.network.mendAll()
-    for (const repair of this.#repairs) repair()
     for (const machine of this.#world.machines) {
-      machine.writesUntilFailure = Infinity
-      machine.isFull = false
-      machine.isLow = false
-      machine.hungUntilMs = machine.syncDelayMs = 0
-      machine.dataStalledUntilMs = Number.NEGATIVE_INFINITY
-      machine.syncMs = this.#world.plan.syncMs
-      machine.effectsUntilCrash = 0
-      machine.resume()
-      if (!machine.process && !stayDown.includes(machine)) machine.start()
+      machine.repair()
+      if (!stayDown.includes(machine)) startIfDown(machine)
     }
+  }
+
+  /** Ends the faults of these machines and of the links between them. */
+  heal(machines: readonly Machine[]): void {
+    for (const machine of machines) {
+      for (const other of machines) this.#world.network.repair(machine.number, other.number)
+      machine.repair()
+      startIfDown(machine)
+    }
+  }
+
+  /** Injects a fault now, even one that the plan has not drawn. */
+  inject(name: Fault, victim: Machine): void {
+    this.#world.trace.add('fault', name, victim.number)
+    this.#victim = victim
+    this.#acts[name]?.()
+    this.#victim = undefined
   }
 
   #repeat(name: Fault, gapMs: number, act: () => void): void {
@@ -111,36 +125,31 @@ export class StoreNemesis {
     })
   }
 
-  /** Like `after`, but `repair` also runs when the nemesis stops. */
-  repairAfter(timeouts: number, repair: () => void): void {
-    this.#repairs.add(repair)
-    this.after(timeouts, () => {
-      this.#repairs.delete(repair)
-      repair()
-    })
-  }
-
   /** Until the result is disposed, no fault begins or ends, and no machine restarts. */
   freeze(): Disposable {
     this.#isFrozen = true
+    for (const machine of this.#world.machines) machine.disarm()
     return { [Symbol.dispose]: () => void (this.#isFrozen = false) }
   }
 
   #restartLater(machine: Machine): void {
     this.#connections.died(machine.number)
     if (this.#isStopped) {
-      this.#world.heap.after(10, () => {
-        if (!machine.process) machine.start()
-      })
+      this.#world.heap.after(10, () => startIfDown(machine))
       return
     }
     // After a data stall the machine stays down for long enough to be removed from its ranges.
-    this.after(machine.isDataStalled ? 15 : this.#prng.pick([0.05, 0.5, 2, 6]), () => {
-      if (!machine.process) machine.start()
-    })
+    this.after(machine.isDataStalled ? 15 : this.#prng.pick([0.05, 0.5, 2, 6]), () => startIfDown(machine))
   }
 
+  /** A random machine, running or not. */
+  target(): Machine {
+    return this.#victim ?? this.#prng.pick(this.#world.machines)
+  }
+
+  /** A random machine that has a process. */
   any(): Machine | undefined {
+    if (this.#victim) return this.#victim
     const up = this.#world.machines.filter((machine) => machine.process)
     return up.length > 0 ? this.#prng.pick(up) : undefined
   }
@@ -159,7 +168,7 @@ export class StoreNemesis {
   }
 
   #isolate(): void {
-    const number = this.#prng.below(this.#world.machines.length)
+    const { number } = this.target()
     this.cut(this.pairs().filter((pair) => pair.includes(number)))
   }
 
@@ -169,7 +178,7 @@ export class StoreNemesis {
   }
 
   #oneWay(): void {
-    const number = this.#prng.below(this.#world.machines.length)
+    const { number } = this.target()
     const isDeaf = this.#prng.chance(0.5)
     this.cut(this.pairs().filter(([from, to]) => (isDeaf ? to : from) === number))
   }
@@ -188,7 +197,7 @@ export class StoreNemesis {
 
   /** Crashes while a split or merge is durable on only some stores. */
   #crashAfterReshaping(machine: Machine): void {
-    if (this.#isStopped || !this.#world.plan.faults.has('crashAtEffect')) return
+    if (this.#isStopped || this.#isFrozen || !this.#world.plan.faults.has('crashAtEffect')) return
     if (this.#prng.chance(0.2)) machine.effectsUntilCrash = this.#prng.integer(1, 12)
     if (!this.#prng.chance(0.1)) return
     for (const other of this.#world.machines) other.effectsUntilCrash = this.#prng.integer(1, 12)

@@ -42,6 +42,10 @@ export interface Plan extends LinkOptions {
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
   readonly keepsDisks: boolean
+  /** For complete nodes: the `node.machine` of each. */
+  readonly machineNames?: readonly string[]
+  /** For complete nodes: the rule of that name, if it is not the default. */
+  readonly replaceDeadAfterMs?: number
   /** A script makes replicas diverge on purpose, so the checks that compare them are off. */
   readonly mayDiverge?: boolean
 }

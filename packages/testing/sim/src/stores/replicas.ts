@@ -10,6 +10,7 @@ import { Configurations } from '../checkers/configurations.ts'
 import { must } from '../checkers/violation.ts'
 import { actAs } from '../process-time.ts'
 import { mix } from '../registers.ts'
+import { Acknowledgements } from './acknowledgements.ts'
 import { Copies } from './copies.ts'
 import type { Machine, Process } from './machine.ts'
 import { shortStore } from './store-names.ts'
@@ -20,6 +21,7 @@ export class Replicas {
   readonly #ownership: Ownership
   readonly #coverage: StoreCoverage
   readonly #copies: Copies
+  readonly #acknowledgements = new Acknowledgements()
   /** By range, index and term: an ID of the entry and all its predecessors. */
   readonly #chains = new Map<string, number>()
   /** By range and index: the term of the applied entry. */
@@ -32,6 +34,7 @@ export class Replicas {
   /** Cached reads, valid while the database's change count is the same. */
   readonly #read = new WeakMap<Process, Map<RangeId, { record: RangeRecord; changes: number; digest: string }>>()
   readonly #configurations = new Map<RangeId, Configurations>()
+  #isHistoryLost = false
   comparisons = 0
 
   constructor(ownership: Ownership, coverage: StoreCoverage) {
@@ -43,6 +46,7 @@ export class Replicas {
   /** Sees every entry that goes into a log. */
   watch(machine: Machine, storage: Storage): Storage {
     this.#copies.watch(machine, storage)
+    this.#acknowledgements.watchLog(storage)
     const { log } = storage
     const append = log.append.bind(log)
     log.append = (range, change, onDurable) => {
@@ -76,8 +80,16 @@ export class Replicas {
     return known
   }
 
+  /** A majority is permanently lost, and acknowledged writes with it. Only logs are compared from now on. */
+  loseHistory(): void {
+    this.#isHistoryLost = true
+    this.#copies.loseAll()
+  }
+
   /** After each event. */
   check(machines: readonly Machine[]): void {
+    this.#acknowledgements.check()
+    if (this.#isHistoryLost) return
     for (const { process } of machines) if (process?.hasRun) this.#checkReplica(process)
     this.#ownership.check()
     this.#copies.check()
@@ -88,7 +100,10 @@ export class Replicas {
     process.hasRun = false
     if (!storage || !store) return
     let seen = this.#seen.get(process)
-    if (!seen) this.#seen.set(process, (seen = new Map()))
+    if (!seen) {
+      this.#seen.set(process, (seen = new Map()))
+      this.#acknowledgements.watchMessages(store)
+    }
     for (const id of storage.data.ranges) {
       const { record } = storage.data.range(id)
       let last = seen.get(id)
@@ -125,6 +140,7 @@ export class Replicas {
 
   /** Checks that replicas with equal applied indexes hold equal data. */
   async compare(machines: readonly Machine[]): Promise<void> {
+    if (this.#isHistoryLost) return
     for (const machine of machines) {
       const { process } = machine
       if (!process?.storage || !process.isServing) continue

@@ -18,6 +18,7 @@ import { Machine, type MachineDeps } from './machine.ts'
 import { Ownership } from './ownership.ts'
 import type { Plan } from './plan.ts'
 import { Replicas } from './replicas.ts'
+import { exitIfInjected } from './storage-failures.ts'
 import type { Packet, World } from './world.ts'
 
 /** The result of one seed. */
@@ -93,9 +94,7 @@ export class Stage {
     const { heap, trace } = this.world
     let violation: Outcome['violation'] = null
     let recoveryTimeouts = 0
-    const noted = (thrown: unknown): void => {
-      this.#thrown ??= thrown
-    }
+    const noted = (thrown: unknown): void => this.#noteUncaught(thrown)
     process.on('unhandledRejection', noted)
     process.on('uncaughtException', noted)
     try {
@@ -168,11 +167,12 @@ export class Stage {
     }
   }
 
-  async runUntil(untilMs: number): Promise<void> {
+  /** @param isDone ends the run early, and is asked after each event */
+  async runUntil(untilMs: number, isDone = (): boolean => false): Promise<void> {
     const { heap, machines } = this.world
     const compareGapMs = 2 * this.plan.raft.electionTimeoutMs
     let compareMs = heap.now + compareGapMs
-    while (this.#runNext(untilMs)) {
+    while (!isDone() && this.#runNext(untilMs)) {
       await quiescence()
       if (this.#thrown !== null && this.world.endedAt !== heap.count) throw this.#thrown
       this.#thrown = null
@@ -189,8 +189,12 @@ export class Stage {
     try {
       return this.world.heap.runNext(untilMs)
     } catch (thrown) {
-      this.#thrown ??= thrown
+      this.#noteUncaught(thrown)
       return true
     }
+  }
+
+  #noteUncaught(thrown: unknown): void {
+    if (!exitIfInjected(thrown)) this.#thrown ??= thrown
   }
 }

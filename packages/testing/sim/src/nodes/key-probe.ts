@@ -1,0 +1,61 @@
+/** Finds out which ranges serve, as a client does. */
+import { sleep, toKvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
+import { LETTERS, type Rig } from './rig.ts'
+
+const ATTEMPT_MS = 10_000
+const RETRY_MS = 500
+/** Larger than what a link with a wrong MTU carries. */
+const VALUE_BYTES = 2_000
+
+/** The error code of each letter whose keys were not served. */
+export type Failures = ReadonlyMap<string, string>
+
+export const showFailures = (failures: Failures): string =>
+  [...failures].map(([letter, code]) => `${letter}: ${code}`).join(', ')
+
+export class KeyProbe {
+  readonly #rig: Rig
+  readonly #client: KvClient
+
+  constructor(rig: Rig, client: KvClient) {
+    this.#rig = rig
+    this.#client = client
+  }
+
+  /** Reads and then writes a key of each letter, and retries until the time is up. */
+  async failures(withinMs: number, letters: Iterable<string> = LETTERS): Promise<Failures> {
+    const { heap, trace } = this.#rig.world
+    const endMs = heap.now + withinMs
+    const failures = new Map<string, string>()
+    const probe = async (letter: string): Promise<void> => {
+      const code = await this.#probe(letter, endMs)
+      if (code !== null) failures.set(letter, code)
+    }
+    await this.#rig.complete('the probe', () => Promise.all(Array.from(letters, probe)))
+    trace.add('probed', Math.round(heap.now + withinMs - endMs), showFailures(failures))
+    return failures
+  }
+
+  /** The letters whose keys are served within that time. */
+  async served(withinMs: number): Promise<string[]> {
+    const failures = await this.failures(withinMs)
+    return Array.from(LETTERS).filter((letter) => !failures.has(letter))
+  }
+
+  async #probe(letter: string, endMs: number): Promise<string | null> {
+    const { world, guest } = this.#rig
+    const options = () => ({ timeoutMs: Math.ceil(Math.min(ATTEMPT_MS, Math.max(1, endMs - world.heap.now))) })
+    for (;;) {
+      try {
+        // No memtable has this key, so the read needs the disk.
+        await this.#client.get(`${letter}/absent`, options())
+        await this.#client.put(`${letter}/probe`, new Uint8Array(VALUE_BYTES), options())
+        return null
+      } catch (thrown) {
+        if (world.heap.now + RETRY_MS >= endMs) return toKvError(thrown).code
+        await sleep(guest.timers, RETRY_MS)
+      }
+    }
+  }
+}
