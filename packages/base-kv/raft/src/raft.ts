@@ -7,7 +7,6 @@ import { Core } from './core.ts'
 import { campaign, onVotePersisted } from './election.ts'
 import { installSnapshot } from './follower.ts'
 import { proposeHibernation, wakeUp } from './hibernation.ts'
-import { appendInOrder, isInOrderAppend } from './in-order-append.ts'
 import { changeMembers, quorumIndex } from './membership.ts'
 import { quorumValue } from './quorum.ts'
 import { confirmedReadIndex, joinRound, leaseReadIndex, needsRounds } from './reads.ts'
@@ -25,7 +24,6 @@ import {
   type Config,
   EntryType,
   type LogReader,
-  type InOrderAppend,
   type Member,
   type Message,
   type ProposeResult,
@@ -106,15 +104,6 @@ class Raft implements RaftMachine {
   step(nowMs: number, message: Message): void {
     this.core.begin(nowMs)
     step(this.core, message)
-  }
-
-  isInOrderAppend(message: Message): boolean {
-    return isInOrderAppend(this.core, message)
-  }
-
-  appendInOrder(nowMs: number, message: Message): InOrderAppend {
-    this.core.begin(nowMs)
-    return appendInOrder(this.core, message)
   }
 
   takeSharedHeartbeats(nowMs: number, canShare: (store: StoreId) => boolean): readonly SharedHeartbeat[] {

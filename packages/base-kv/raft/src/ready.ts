@@ -13,13 +13,9 @@ import type { Entry, HardState, Ready } from './types.ts'
 /** How far the persisted commit index may lag. It is only a startup hint, so it is not written with every entry. */
 const COMMIT_HINT_ENTRIES = 64
 
-export const isCommitHintDue = (core: Core, commit: number): boolean =>
-  commit - core.commitWritten >= COMMIT_HINT_ENTRIES
+const isCommitHintDue = (core: Core): boolean => core.commit - core.commitWritten >= COMMIT_HINT_ENTRIES
 
-export const hasReady = (core: Core): boolean => hasOutput(core) || applicable(core) > core.applying
-
-/** Whether the next batch has more than committed entries. */
-export function hasOutput(core: Core): boolean {
+export function hasReady(core: Core): boolean {
   const { out, log } = core
   return (
     core.leading?.dirty === true ||
@@ -31,7 +27,8 @@ export function hasOutput(core: Core): boolean {
     out.aborted.length > 0 ||
     out.pull !== null ||
     log.submitted < log.last ||
-    log.truncateFrom !== null
+    log.truncateFrom !== null ||
+    applicable(core) > core.applying
   )
 }
 
@@ -41,7 +38,7 @@ export function takeReady(core: Core): Ready {
   const truncateFrom = log.takeTruncation()
   const entries = log.takeUnwritten()
   const writesLog = truncateFrom !== null || entries.length > 0
-  const hardState = out.hardState || (writesLog && isCommitHintDue(core, core.commit)) ? takeHardState(core) : null
+  const hardState = out.hardState || (writesLog && isCommitHintDue(core)) ? takeHardState(core) : null
   const persistId = writesLog || hardState ? core.disk.begin(log.last, core.term, core.vote) : 0
   if (core.disk.idle && out.afterPersist.length > 0) out.messages = out.messages.concat(out.afterPersist.splice(0))
   const ready: Ready = {
@@ -101,7 +98,7 @@ function applicable(core: Core): number {
   return core.pull === null ? Math.min(core.commit, core.disk.stable) : core.applying
 }
 
-export function takeCommitted(core: Core): readonly Entry[] {
+function takeCommitted(core: Core): readonly Entry[] {
   const to = applicable(core)
   if (to <= core.applying) return NONE
   const entries = core.log.slice(core.applying + 1, to, core.options.applyBytesMax)

@@ -112,14 +112,6 @@ export interface Message {
   readonly snapshot: SnapshotMeta | null
 }
 
-/** What the driver must do for an in-order append, as it would for a `Ready` batch with the message's entries. */
-export interface InOrderAppend {
-  readonly persistId: number
-  /** To be sent once the entries are durable. */
-  readonly response: Message
-  readonly committed: readonly Entry[]
-}
-
 /** One group's part of a heartbeat that the driver sends for many groups; see shared-heartbeats.ts. */
 export interface SharedHeartbeat {
   readonly leader: Member
@@ -293,10 +285,6 @@ export interface RaftMachine {
   /** Whether the next tick will campaign, if it may. */
   isElectionDue(nowMs: number): boolean
   step(nowMs: number, message: Message): void
-  /** Whether the message only adds commands to the end of this follower's log, and nothing else is pending. */
-  isInOrderAppend(message: Message): boolean
-  /** An optional shortcut for `step` and `ready`, if `isInOrderAppend` has just returned true. */
-  appendInOrder(nowMs: number, message: Message): InOrderAppend
   /**
    * On a leader: the heartbeats that the driver must now deliver to the followers for which `canShare` is true. Calling
    * this once per heartbeat interval replaces the periodic heartbeat messages to them.

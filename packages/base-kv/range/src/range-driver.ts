@@ -54,17 +54,9 @@ export class RangeDriver {
     }
   }
 
-  /**
-   * The shortcut for `step` and `handleReady` in a follower's steady state. The caller schedules the apply phase.
-   * @returns false, without any effect, if the message needs `step`
-   */
-  appendInOrder(message: Message): boolean {
-    if (this.#context.closed || !this.#context.raft.isInOrderAppend(message)) return false
-    const now = this.#context.nowMs()
-    this.#parts.leadership.received(message.type, now)
-    this.#parts.lag.received(message)
-    this.#parts.cycle.appendInOrder(now, message)
-    return true
+  /** @deprecated Always false. Use `step`. */
+  appendInOrder(_message: Message): boolean {
+    return false
   }
 
   /** Whether a Ready cycle would have anything to do after a message. Many responses change nothing. */

@@ -310,7 +310,6 @@ export class Store {
       return
     }
     if (this.#parts.fence.rejects(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
-    if (range.driver.appendInOrder(message)) return this.#context.scheduler.addToApply(range)
     range.driver.step(message)
     if (message.type !== MessageType.appendResponse || range.driver.needsCycle) this.#context.scheduler.add(range)
   }

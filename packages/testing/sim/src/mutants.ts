@@ -4,7 +4,6 @@ import { dataMutants } from './mutants/data.ts'
 import { recreateMutants } from './mutants/recreate.ts'
 import { electionsMutants } from './mutants/elections.ts'
 import { heartbeatsMutants } from './mutants/heartbeats.ts'
-import { inOrderAppendMutants } from './mutants/in-order-append.ts'
 import { livenessMutants } from './mutants/liveness.ts'
 import { logMutants } from './mutants/log.ts'
 import { membershipMutants } from './mutants/membership.ts'
@@ -28,7 +27,6 @@ export const mutants: readonly Mutant[] = [
   ...livenessMutants,
   ...heartbeatsMutants,
   ...logMutants,
-  ...inOrderAppendMutants,
   ...splitMergeMutants,
   ...stateMutants,
   ...upgradeMutants,

@@ -79,15 +79,6 @@ export class ReadyCycle implements Writes {
     }
   }
 
-  /** Replaces the first phase on a follower in its steady state. */
-  appendInOrder(now: number, message: Message): void {
-    const { id, raft, storage } = this.#context
-    const { persistId, response, committed } = raft.appendInOrder(now, message)
-    const write = { hardState: null, truncateFrom: null, entries: message.entries }
-    storage.log.append(id, write, () => this.#persisted(persistId, [response]))
-    this.#parts.applier.queue.push(committed)
-  }
-
   /** Applies committed entries and answers the writes and reads that wait for them. */
   apply(): void {
     const { raft, machine } = this.#context

@@ -67,11 +67,6 @@ export class Scheduler {
     this.#dirty.add(range)
   }
 
-  /** Adds a replica to the next apply phase only. The caller must call `run`. */
-  addToApply(range: Range): void {
-    this.#toApply.add(range)
-  }
-
   /** Marks a replica dirty and arranges for its cycle to run. */
   schedule(range: Range, when: CycleTime = 'soon'): void {
     this.#dirty.add(range)

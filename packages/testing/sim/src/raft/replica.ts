@@ -42,20 +42,6 @@ export interface Host {
   removed(replica: Replica): void
 }
 
-const emptyReady: Ready = {
-  hardState: null,
-  truncateFrom: null,
-  entries: [],
-  persistId: 0,
-  messages: [],
-  messagesAfterPersist: [],
-  committed: [],
-  reads: [],
-  readsAborted: [],
-  pullSnapshot: null,
-  statusChanged: false,
-}
-
 export class Replica {
   readonly self: Member
   readonly machine: RaftMachine
@@ -137,14 +123,7 @@ export class Replica {
   step(message: Message): void {
     this.input((machine, nowMs) => {
       this.leadership.received(message, nowMs)
-      const { inOrderAppends } = this.world.swarm
-      if (!inOrderAppends || !machine.isInOrderAppend(message)) return machine.step(nowMs, message)
-      if (inOrderAppends === 'general') {
-        machine.step(nowMs, message)
-        return this.handle(machine.ready(nowMs))
-      }
-      const { persistId, response, committed } = machine.appendInOrder(nowMs, message)
-      this.handle({ ...emptyReady, entries: message.entries, persistId, messagesAfterPersist: [response], committed })
+      machine.step(nowMs, message)
     })
   }
 

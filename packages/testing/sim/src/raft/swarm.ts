@@ -50,8 +50,6 @@ export interface Swarm extends LinkOptions {
   readonly majorityFirst: boolean
   /** Stores with a lower number take shared heartbeats. The others stand for earlier releases. */
   readonly sharingStores?: number
-  /** How an in-order append is handled at once: by its shortcut, or by `step` and `ready`. By default it waits for a cycle. */
-  readonly inOrderAppends?: 'shortcut' | 'general' | undefined
 }
 
 function drawSwarm(prng: Prng): Swarm {
@@ -116,7 +114,6 @@ function drawSwarm(prng: Prng): Swarm {
     membersGapShare: 0.4,
     majorityFirst: false,
     sharingStores: prng.pick([0, stores - 1, stores, stores]),
-    inOrderAppends: prng.chance(0.5) ? ('shortcut' as const) : undefined,
   }
   return { ...swarm, raft: { ...swarm.raft, lazyCommitNotices: swarm.sharingStores > 0 } }
 }
