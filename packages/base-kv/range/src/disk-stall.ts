@@ -10,3 +10,9 @@ export function diskBusySinceMs({ log, data }: Storage, nowMs: number): number |
   if (nowMs - flushSinceMs < impairmentLimits.stalledMs) return log.busySinceMs
   return Math.min(flushSinceMs, log.busySinceMs ?? nowMs)
 }
+
+/**
+ * How long a sync of the log has lately taken, without any wait for a hung disk. Time in a LevelDB write stall counts
+ * here, so that a leader allows for it.
+ */
+export const usualSyncMs = ({ log }: Storage): number => Math.max(log.recentSyncsMs?.[0] ?? 0, log.writeStallMs ?? 0)

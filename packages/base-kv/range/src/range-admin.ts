@@ -13,6 +13,7 @@ import * as refuse from './refusals.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { ReplicaParts } from './replica-parts.ts'
 import { BackupHold } from './snapshot/backup-hold.ts'
+import { crashOnBug } from './throw-uncaught.ts'
 
 export class RangeAdmin {
   readonly #context: ReplicaContext
@@ -26,7 +27,7 @@ export class RangeAdmin {
   /** Starts a leadership transfer. @throws KvError if it cannot start */
   transferLeader(target: StoreId): void {
     if (this.#context.isLeader && this.#parts.merge.underWay) throw refuse.changeInProgress()
-    this.#context.transferLeader(target)
+    crashOnBug(() => this.#context.transferLeader(target))
   }
 
   /** Whether a leadership transfer is in progress. */
@@ -36,12 +37,12 @@ export class RangeAdmin {
 
   /** Starts a transfer to the most up-to-date live voter. Returns false if there is none, or this is not the leader. */
   handOver(): boolean {
-    return this.#context.isLeader && this.#parts.membership.handOver()
+    return this.#context.isLeader && crashOnBug(() => this.#parts.membership.handOver())
   }
 
   /** Resolves when the target configuration is committed. @throws KvError */
   changeReplicas(target: ReplicaTarget): Promise<void> {
-    return this.#parts.membership.change(target)
+    return crashOnBug(() => this.#parts.membership.change(target))
   }
 
   /**
@@ -64,7 +65,7 @@ export class RangeAdmin {
    */
   async merge(target: MergeTarget, ver?: RangeVersion): Promise<RangeVersion> {
     const state = this.#changeableState()
-    return this.#parts.merge.begin(target, ver ?? state.ver)
+    return crashOnBug(() => this.#parts.merge.begin(target, ver ?? state.ver))
   }
 
   /** Raises the feature level. The caller must know that every member has enabled that level. @throws KvError */
@@ -82,7 +83,7 @@ export class RangeAdmin {
 
   /** Pauses proposals until the returned hold is released. */
   holdForBackup(): BackupHold {
-    return new BackupHold(this.#context, this.#parts)
+    return crashOnBug(() => new BackupHold(this.#context, this.#parts))
   }
 
   /** Whether this replica missed the split that created `other`, so that recovering it would reclaim those keys. */
@@ -96,6 +97,8 @@ export class RangeAdmin {
 
   /** Examines the splits and merges in the unapplied log, and commits those that are proven. Any replica can do this. */
   commitReshapes(): LoggedReshapes {
+    // The log is already that of the snapshot, and the boundary is about to be.
+    if (this.#parts.snapshots.incoming.installing) return { areApplying: true, splitKeys: [] }
     return commitReshapes(this.#context)
   }
 
@@ -115,11 +118,10 @@ export class RangeAdmin {
   }
 
   #replicate(kind: number, body: Uint8Array): Promise<Uint8Array> {
-    return this.#parts.membership.exclusively(
-      () =>
-        new Promise((resolve, reject) => {
-          this.#context.proposeRangeCommand(kind, body, (error, reply) => (reply ? resolve(reply) : reject(error)))
-        }),
-    )
+    const propose = (): Promise<Uint8Array> =>
+      new Promise((resolve, reject) => {
+        this.#context.proposeRangeCommand(kind, body, (error, reply) => (reply ? resolve(reply) : reject(error)))
+      })
+    return crashOnBug(() => this.#parts.membership.exclusively(propose))
   }
 }

@@ -12,6 +12,7 @@ import { FIRST_LEVEL, type RangeVersion, type ReplicaDescriptor } from '@base-kv
 import type { Member } from '@base-kv/raft/internal'
 import type { FoundRange } from '@base-kv/storage/internal'
 import { replicaDescriptor } from './descriptor.ts'
+import type { Command } from './log/command-batch.ts'
 import { validateRequestId, type RequestId } from './log/request-id.ts'
 import { RangeAdmin } from './range-admin.ts'
 import { RangeAliases } from './range-aliases.ts'
@@ -22,6 +23,7 @@ import { noSpaceAt } from './refusals.ts'
 import { type RangeOptions, ReplicaContext } from './replica-context.ts'
 import type { ReplicaHost } from './replica-host.ts'
 import { createParts, type ReplicaParts } from './replica-parts.ts'
+import { crashOnBug } from './throw-uncaught.ts'
 import type { Done } from './write/proposals.ts'
 
 export type RangeDeps = ReplicaHost<Range>
@@ -51,7 +53,6 @@ export class Range extends RangeAliases {
    */
   propose(kind: number, body: Uint8Array, done: Done, requestId?: RequestId | null): void {
     const context = this.#context
-    const { proposals } = context
     const { service } = context.machine
     // A command that `check` only defers, such as a delete of a locked key, is well-formed.
     const lowVoter = context.host.voterLowOnSpace(context.raft.config.voters)
@@ -68,7 +69,16 @@ export class Range extends RangeAliases {
       done(refusal, null)
       return
     }
+    // The coprocessor has only examined the client's input so far. From here on, the replica changes.
     const command = { kind, body: service.complete(kind, body), requestId: requestId ?? null }
+    crashOnBug(() => this.#collect(command, done))
+  }
+
+  #collect(command: Command, done: Done): void {
+    const context = this.#context
+    const { proposals } = context
+    const { service } = context.machine
+    const { kind } = command
     const isDeferred = service.defer(kind, command.body, this.#proposeDeferred)
     const isQueued = proposals.collect(command, done, service.weight(kind, command.body), isDeferred)
     if (isQueued && !isDeferred && service.isUrgent(kind)) proposals.markUrgent()
@@ -83,7 +93,7 @@ export class Range extends RangeAliases {
 
   /** Calls `onReady` when `query` can answer with the requested consistency, or with an error. */
   read(consistency: ReadConsistency, onReady: ReadCallback): void {
-    this.#parts.reads.read(consistency, onReady)
+    crashOnBug(() => this.#parts.reads.read(consistency, onReady))
   }
 
   /** Whether followers and learners answer linearizable queries of this kind. */

@@ -9,6 +9,7 @@ import { logKeys } from './log/log-keys.ts'
 import { recoverLogs } from './log/log-recovery.ts'
 import { GroupLogStore } from './log/log-store.ts'
 import { Poison } from './poison.ts'
+import { stopOnFailedReads } from './read-failures.ts'
 import type {
   Compacted,
   DiskSpace,
@@ -85,19 +86,20 @@ export class EngineStorage implements Storage {
     const tail = lostTail(logNumber, dataNumber)
     const allReasons = tail === null ? storeCorruption : [...storeCorruption, tail]
     if (tail !== null) await disk.recordCorruption(allReasons)
-    const logs = await recoverLogs(engines.log)
+    const poison = new Poison(options.onPoison)
+    const guarded = stopOnFailedReads(engines, poison)
+    const logs = await recoverLogs(guarded.log)
     const stored = await recoverData(engines.data)
     if (disk.isNew && (logs.logs.size > 0 || stored.ranges.size > 0)) {
       throw new KvError('Corrupt', 'a store has ranges but no identity.json', {
         hint: "restore the file, or move that store's directory out of `stores`: the node then creates a new store",
       })
     }
-    const poison = new Poison(options.onPoison)
     const { clock, timers } = deps
-    const log = new GroupLogStore({ engine: engines.log, poison, clock, number: logNumber, dataNumber }, logs)
+    const log = new GroupLogStore({ engine: guarded.log, poison, clock, number: logNumber, dataNumber }, logs)
     const data = new BufferedDataStore(
       {
-        engine: engines.data,
+        engine: guarded.data,
         poison,
         clock,
         timers,

@@ -1,4 +1,7 @@
-/** The interfaces of the two databases: `data` is in LevelDB, `log` in LevelDB or a journal, or both in memory. */
+/**
+ * The interfaces of the two databases: `data` is in LevelDB, `log` in LevelDB or a journal, or both in memory. An I/O error
+ * is reported as StorageFailed, with that error as its cause.
+ */
 
 /** Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. */
 export interface Engine {

@@ -1,6 +1,6 @@
 /**
  * A store's fail-stop latch. After a failed append, LevelDB still acknowledges writes but loses them at the next start.
- * The first write error in either database therefore stops all acknowledgements from both.
+ * The first write error in either database therefore stops all acknowledgements from both, and so does a failed read.
  */
 import { KvError } from '@base-kv/base/internal'
 
@@ -17,11 +17,11 @@ export class Poison {
     return this.#error
   }
 
-  /** Fails the store after a write error. Only the first error is reported. */
-  trip(where: 'log' | 'data', thrown: unknown): void {
+  /** Fails the store after an I/O error. Only the first error is reported. */
+  trip(where: 'log' | 'data', thrown: unknown, doing: 'writing to' | 'reading' = 'writing to'): void {
     const message = thrown instanceof Error ? thrown.message : String(thrown)
     this.fail(
-      new KvError('StorageFailed', `writing to database ${where}: ${message}`, {
+      new KvError('StorageFailed', `${doing} database ${where}: ${message}`, {
         cause: thrown,
         hint: 'the process stops; check the disk, then start the node again: nothing acknowledged is lost',
       }),

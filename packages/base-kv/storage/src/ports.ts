@@ -121,6 +121,8 @@ export interface Renewal {
   readonly replica: ReplicaId
   readonly hardState: HardState
   readonly entries: readonly Entry[]
+  /** Replicas that get a tombstone in the same write, so that the splits in `entries` discard them. */
+  readonly barred?: readonly { readonly range: RangeId; readonly replica: ReplicaId }[]
 }
 
 export interface DiskSpace {

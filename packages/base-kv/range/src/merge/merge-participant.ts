@@ -1,5 +1,5 @@
 /** What the store asks of the two local replicas in a merge, whether or not they lead. */
-import type { LogIndex, StoreId } from '@base-kv/base/internal'
+import { type LogIndex, logIndex, type StoreId } from '@base-kv/base/internal'
 import type { Pair } from '@base-kv/storage/internal'
 import type { CoprocessorHost } from '../apply/coprocessor-host.ts'
 import type { ReplicaContext } from '../replica-context.ts'
@@ -26,9 +26,9 @@ export class MergeParticipant {
   /** The merge for which this mergee is frozen, or will be once it has applied its log. */
   get frozenFor(): MergeName | null {
     const { id, state, machine, storage } = this.#context
-    return (
-      state && frozenFor(state, storage.log.reader(id), { applied: machine.applied, last: storage.log.lastIndex(id) })
-    )
+    // While a snapshot is being installed, the log may begin after the applied index.
+    const applied = logIndex(Math.max(machine.applied, storage.log.snapshot(id).index))
+    return state && frozenFor(state, storage.log.reader(id), { applied, last: storage.log.lastIndex(id) })
   }
 
   /** Whether this merger has applied the outcome of the merge that it prepared at index `task`. */

@@ -71,6 +71,10 @@ export class GroupLogStore implements LogStore {
     return this.#flush.recentSyncsMs
   }
 
+  get writeStallMs(): number {
+    return (this.busySinceMs ?? 0) - (this.#flush.busySinceMs ?? 0)
+  }
+
   probe(): Promise<void> {
     return this.#flush.write((batch) => this.#putNextLogId(batch))
   }
@@ -281,9 +285,11 @@ export class GroupLogStore implements LogStore {
   }
 
   /** Atomically writes the new replica ID, hard state and entries of a recovery. */
-  renew(range: RangeId, { replica, hardState, entries }: Renewal): Promise<void> {
+  renew(range: RangeId, { replica, hardState, entries, barred = [] }: Renewal): Promise<void> {
     const log = this.log(range)
     assert(replica > log.replica, () => `replica ${log.replica} of ${range} cannot become the older ${replica}`)
+    // Writes that are queued together share a batch. A failure rejects the append too.
+    for (const one of barred) this.destroyReplica(one.range, one.replica).catch(() => {})
     log.replica = replica
     this.#changed.add(log)
     return this.#deps.poison.promise((onDurable) => this.append(range, { hardState, entries }, onDurable))

@@ -87,6 +87,19 @@ export class Scheduler {
     this.#isStopped = true
   }
 
+  /**
+   * Runs a phase of a cycle, or handles an event from a peer. An exception leaves that half done, so it must crash the
+   * process. It is rethrown as uncaught because the callers are RPC handlers, which would turn it into an error response.
+   */
+  guard(work: () => void): void {
+    try {
+      work()
+    } catch (thrown) {
+      this.stop()
+      throwUncaught(thrown)
+    }
+  }
+
   run(): void {
     if (this.#isStopped || this.#isRunning) return
     const ranges = this.#dirty
@@ -167,18 +180,11 @@ export class Scheduler {
     if (this.#dirty.size > 0 || this.#toApply.size > 0) this.#runSoon()
   }
 
-  /**
-   * Runs one phase. An exception leaves a cycle half done, so it must crash the process. It is rethrown as uncaught
-   * because cycles run inside RPC handlers, which would turn it into an error response.
-   */
   #forEach(ranges: ReadonlySet<Range>, phase: (range: Range) => void): void {
     this.#isRunning = true
-    try {
+    this.guard(() => {
       for (const range of ranges) phase(range)
-    } catch (thrown) {
-      this.stop()
-      throwUncaught(thrown)
-    }
+    })
     this.#isRunning = false
   }
 

@@ -186,6 +186,15 @@ export class NodeCluster extends SimCluster<ClusterNode> {
     }
   }
 
+  /** Its open connections to other nodes keep working, and new ones fail in both directions. `heal` repairs that. */
+  refuseConnections(node: ClusterNode): void {
+    const { network } = this.stage.world
+    for (const { machine } of this.others(node)) {
+      network.refuseConnections(node.machine.number, machine.number, true)
+      network.refuseConnections(machine.number, node.machine.number, true)
+    }
+  }
+
   /** A channel for raw RPCs. */
   channel(node: ClusterNode): RpcChannel {
     return this.wiring.openChannel(this.#guest, node.address)

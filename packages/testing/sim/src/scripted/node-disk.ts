@@ -2,6 +2,7 @@ import { assert } from '@base-kv/base/internal'
 import type { Pairs } from '@base-kv/storage/internal'
 import type { SimDatabase } from '../stores/database.ts'
 import type { Machine, StoreFiles } from '../stores/machine.ts'
+import type { StorageCall } from '../stores/storage-failures.ts'
 import { checkChoice } from './check-choice.ts'
 
 type StoreImage = Pick<StoreFiles, 'store' | 'level'> & { readonly log: Pairs; readonly data: Pairs }
@@ -81,6 +82,11 @@ export class NodeDisk {
   /** One write fails after this many have succeeded, which ends the process. */
   failAfter(writes: number): void {
     this.#machine.writesUntilFailure = writes
+  }
+
+  /** The next call of that kind fails. */
+  failOnce(call: StorageCall): void {
+    this.#machine.failures.failOnce(call)
   }
 
   /** Flips one bit of one entry in the first store's Raft log. The node must be down. */

@@ -125,10 +125,18 @@ export class StoreNemesis {
     })
   }
 
+  /** Whether it injects faults now. */
+  get isActive(): boolean {
+    return !this.#isStopped && !this.#isFrozen
+  }
+
   /** Until the result is disposed, no fault begins or ends, and no machine restarts. */
   freeze(): Disposable {
     this.#isFrozen = true
-    for (const machine of this.#world.machines) machine.disarm()
+    for (const machine of this.#world.machines) {
+      machine.disarm()
+      if (machine.process?.isStopping) machine.crash('its shutdown is cut short')
+    }
     return { [Symbol.dispose]: () => void (this.#isFrozen = false) }
   }
 

@@ -25,7 +25,7 @@ class InjectedFailure extends KvError {
   readonly #caller: Caller
 
   constructor(call: StorageCall, caller: Caller) {
-    super('StorageFailed', `the simulated disk says EIO to ${call}`)
+    super('StorageFailed', `the simulated disk says EIO to ${call}`, { cause: new Error('EIO') })
     this.#caller = caller
   }
 

@@ -1,0 +1,71 @@
+/**
+ * Stops the store at the first read that fails with an I/O error, as a failed write does. No caller can then act on half
+ * a result, and a leader whose disk cannot be read does not keep its ranges from healthy voters.
+ */
+import { KvError } from '@base-kv/base/internal'
+import type { Engine, EngineIterator, EngineView, LogEngine } from './engine.ts'
+import type { Poison } from './poison.ts'
+
+/** Reports an error and rethrows it. */
+type Fail = (thrown: unknown) => never
+
+/** The engines as the log store and the data store use them. Only their owner closes them. */
+export function stopOnFailedReads(
+  { log, data }: { readonly log: LogEngine; readonly data: Engine },
+  poison: Poison,
+): { readonly log: LogEngine; readonly data: Engine } {
+  const failing =
+    (database: 'log' | 'data'): Fail =>
+    (thrown) => {
+      // Without a cause, the caller has used a view after it was closed.
+      if (thrown instanceof KvError && thrown.code === 'StorageFailed' && thrown.cause !== undefined)
+        poison.trip(database, thrown, 'reading')
+      throw thrown
+    }
+  const [failLog, failData] = [failing('log'), failing('data')]
+  const openView = guarded((slices?: Parameters<Engine['readView']>[0]) => data.readView(slices), failData)
+  return {
+    log: {
+      ...(log.discardEntriesMax !== undefined && { discardEntriesMax: log.discardEntriesMax }),
+      ...(log.isStalled && { isStalled: () => log.isStalled?.() ?? false }),
+      get: guarded((key) => log.get(key), failLog),
+      entries: guarded((logId, wanted) => log.entries(logId, wanted), failLog),
+      batch: () => log.batch(),
+      readView: () => log.readView(),
+      close: () => log.close(),
+    },
+    data: {
+      get: guarded((key) => data.get(key), failData),
+      readView: (slices) => guardedView(openView(slices), failData),
+      batch: () => data.batch(),
+      compactRange: (start, end) => data.compactRange(start, end),
+      approximateSize: (start, end) => data.approximateSize(start, end),
+      checkFiles: (slices, pace) => data.checkFiles(slices, pace),
+      close: () => data.close(),
+    },
+  }
+}
+
+const guarded =
+  <Args extends unknown[], Result>(read: (...args: Args) => Result, fail: Fail) =>
+  (...args: Args): Result => {
+    try {
+      return read(...args)
+    } catch (thrown) {
+      return fail(thrown)
+    }
+  }
+
+const guardedView = (view: EngineView, fail: Fail): EngineView => ({
+  undoLog: view.undoLog,
+  get: guarded((key) => view.get(key), fail),
+  iterate: (options) => guardedIterator(view.iterate(options), fail),
+  close: () => view.close(),
+  [Symbol.asyncDispose]: () => view.close(),
+})
+
+const guardedIterator = (iterator: EngineIterator, fail: Fail): EngineIterator => ({
+  next: (step) => iterator.next(step).catch(fail),
+  close: () => iterator.close(),
+  [Symbol.asyncDispose]: () => iterator.close(),
+})
