@@ -1,11 +1,12 @@
 /** Calls about the replica of one store, on any member of its range: Recover, Recreate, ZombieQuit, Compact, Bootstrap. */
-import { assert, KvError, type StoreId, toKvError } from '@base-kv/base/internal'
-import { formatVersion } from '@base-kv/landscape/internal'
+import { assert, KvError, toKvError } from '@base-kv/base/internal'
+import { formatVersion, type ReplicaDescriptor } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { ServiceTable } from '@base-kv/rpc/internal'
 import type { Store } from '@base-kv/store/internal'
 import { recreate } from './recreate-call.ts'
+import { ReplicasElsewhere } from './replicas-elsewhere.ts'
 import {
   answer,
   asRange,
@@ -25,6 +26,7 @@ const QUIT_TIMEOUT_MS = 3_000
 const RECOVERED_CYCLES_MAX = 200
 
 export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
+  const replicasElsewhere = new ReplicasElsewhere(deps.peers)
   return {
     [path('Recover')]: (body, call, reply) => {
       void answer(reply, async () => {
@@ -38,8 +40,10 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         }
         try {
           if (range) refuseRecover(deps, store, range, request)
+          const elsewhere = await replicasElsewhere.of(call.storeName())
+          if (range) refuseTakingBack(deps, store, range, { elsewhere, lost: request.lostStores })
           const before = range?.ver.high ?? 0
-          const alone = await store.recover(request.rangeId as Range['id'])
+          const alone = await store.recover(request.rangeId as Range['id'], elsewhere)
           await serves(alone, before)
           return management(null, alone)
         } catch (thrown) {
@@ -96,12 +100,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
 }
 
 /** @throws KvError */
-function refuseRecover(
-  { peers, directory }: StoreServiceDeps,
-  store: Store,
-  range: Range,
-  request: v1.RecoverRequest,
-): void {
+function refuseRecover({ peers }: StoreServiceDeps, store: Store, range: Range, request: v1.RecoverRequest): void {
   const { acceptDataLoss, verHigh, verLow } = request
   if (!acceptDataLoss) {
     throw new KvError('BadRequest', 'recovery may lose writes that only the lost replicas had', {
@@ -124,19 +123,29 @@ function refuseRecover(
   for (const one of others) {
     if (!lost.includes(one) && !answering.has(one)) throw bad(`store ${one} is unreachable but not listed as lost`)
   }
-  const serves = (leader: StoreId | null) => leader !== null && (leader === store.id || answering.has(leader))
+}
+
+/** Refuses while gossip reports a live newer half that no connected store has listed. @throws KvError */
+function refuseTakingBack(
+  { directory }: StoreServiceDeps,
+  store: Store,
+  range: Range,
+  { elsewhere, lost }: { readonly elsewhere: readonly ReplicaDescriptor[]; readonly lost: readonly string[] },
+): void {
+  const listed = new Set([...elsewhere, ...store.ranges].map(({ id }) => id))
   const half = directory
     .ranges(store.options.name, [])
-    .find((one) => serves(one.leader) && range.admin.wouldTakeBackFrom(one))
-  if (half) {
-    throw new KvError(
-      'BadRequest',
-      `range ${half.id} serves keys that recovery would replace with this replica's stale copy`,
-      {
-        hint: 'choose a replica that has applied the split, or export that range and stop its nodes first',
-      },
+    .find(
+      (one) => one.leader && !lost.includes(one.leader) && !listed.has(one.id) && range.admin.wouldTakeBackFrom(one),
     )
-  }
+  if (!half) return
+  throw new KvError(
+    'TryLater',
+    `range ${half.id} serves keys that recovery would replace with this replica's stale copy`,
+    {
+      hint: `node ${store.options.node} cannot reach that range; repair the network, then repeat the command`,
+    },
+  )
 }
 
 /** Resolves when the replica leads and has applied its recovery. @throws KvError OutcomeUnknown */

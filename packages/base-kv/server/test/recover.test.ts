@@ -35,7 +35,7 @@ const described: ReplicaDescriptor = {
   damage: '',
 }
 
-/** Recovers the range from the local store, while a half that was split off is led by `leader`. */
+/** Recovers the range from the local store, while gossip says that a half which no connected store has is led by `leader`. */
 async function recoverWhile(leader: StoreId | null) {
   let recovered = 0
   const range = {
@@ -51,6 +51,7 @@ async function recoverWhile(leader: StoreId | null) {
   const store = {
     id: here,
     options: { name: 'kv.store' },
+    ranges: [range],
     range: () => range,
     recover: async () => {
       recovered++
@@ -59,7 +60,7 @@ async function recoverWhile(leader: StoreId | null) {
   }
   const deps = {
     stores: new Map([['kv.store', store]]),
-    peers: { known: () => [{ store: there, connected: true }] },
+    peers: { known: () => [{ store: there, connected: false }], reachable: () => [] },
     directory: { ranges: () => [described, { ...described, id: '7_5', leader }] },
   } as unknown as StoreServiceDeps
   const request = { rangeId: described.id, acceptDataLoss: true, lostStores: [lost] }
@@ -73,16 +74,13 @@ async function recoverWhile(leader: StoreId | null) {
   return { code, message, recovered }
 }
 
-test.each([here, there])(
-  'a replica that missed a split is not recovered while the other half is served at %s',
-  async (leader) => {
-    expect(await recoverWhile(leader)).toEqual({
-      code: 'BadRequest',
-      message: expect.stringContaining('range 7_5 serves keys'),
-      recovered: 0,
-    })
-  },
-)
+test('a replica that missed a split is not recovered while the other half is served out of its reach', async () => {
+  expect(await recoverWhile(there)).toEqual({
+    code: 'TryLater',
+    message: expect.stringContaining('range 7_5 serves keys'),
+    recovered: 0,
+  })
+})
 
 test.each([lost, null])('it is when that half is led by %s, because no node serves it', async (leader) => {
   expect(await recoverWhile(leader)).toMatchObject({ code: 'Ok', recovered: 1 })

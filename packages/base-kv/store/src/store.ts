@@ -4,10 +4,16 @@
  */
 import { assert, KvError, type RangeId, rangeId, sameBytes, type StoreId } from '@base-kv/base/internal'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
-import type { Leaving, RangeDescriptor, RangeVersion, StoreDescriptor } from '@base-kv/landscape/internal'
+import type {
+  Leaving,
+  RangeDescriptor,
+  RangeVersion,
+  ReplicaDescriptor,
+  StoreDescriptor,
+} from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { initialConfig, MessageType } from '@base-kv/raft/internal'
-import { diskBusySinceMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
+import { crashOnBug, diskBusySinceMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
@@ -174,7 +180,7 @@ export class Store {
    * @returns false, without calling `read`, if the read must go to the leader
    */
   readOnFollower(range: Range, read: FollowerRead): boolean {
-    return this.#parts.followerReads.add(range, read)
+    return crashOnBug(() => this.#parts.followerReads.add(range, read))
   }
 
   /** Refreshes the range sizes that `describe` reports, waiting at most `timeoutMs`. Unchanged ranges are skipped. */
@@ -215,17 +221,19 @@ export class Store {
 
   /**
    * Makes the local replica the only voter after permanent quorum loss. Writes that only other replicas had are lost.
-   * Durable when resolved; the replica then elects itself. @throws KvError
+   * Durable when resolved; the replica then elects itself.
+   * @param elsewhere the intact replicas on the other stores. The range gives up the keys of those that are newer.
+   * @throws KvError
    */
-  recover(id: RangeId): Promise<Range> {
-    return recoverAlone(this.#context, this.#parts, id)
+  recover(id: RangeId, elsewhere: readonly ReplicaDescriptor[] = []): Promise<Range> {
+    return crashOnBug(() => recoverAlone(this.#context, this.#parts, id, elsewhere))
   }
 
   /**
    * Asks the group whether the local replica was removed. Resolves with whether it was destroyed within `timeoutMs`.
    */
   quitIfDismissed(id: RangeId, timeoutMs: number): Promise<boolean> {
-    return this.#parts.gc.quitIfRemoved(id, timeoutMs)
+    return crashOnBug(() => this.#parts.gc.quitIfRemoved(id, timeoutMs))
   }
 
   /**
@@ -237,12 +245,12 @@ export class Store {
 
   /** Fences the local replicas of ranges that a peer reports as recovered without them. */
   heardRenewed(from: StoreId, renewed: Iterable<Renewed>): void {
-    this.#parts.fence.learn(from, renewed)
+    this.#context.scheduler.guard(() => this.#parts.fence.learn(from, renewed))
   }
 
   /** Creates empty ranges, with this store as their only voter, for keys that no store holds. @throws KvError */
   recreate(keys: LostKeys, steps: RecreateSteps): Promise<RangeId[]> {
-    return this.#parts.recreator.recreate(keys, steps)
+    return crashOnBug(() => this.#parts.recreator.recreate(keys, steps))
   }
 
   /** Confirms to another store that it may re-create the keys. @throws KvError */
@@ -256,19 +264,22 @@ export class Store {
   }
 
   learnRecreation(record: Recreation): void {
-    if (!this.#context.closed) this.#parts.recreated.learn(record)
+    if (!this.#context.closed) this.#context.scheduler.guard(() => this.#parts.recreated.learn(record))
   }
 
   /** Deletes a corrupt or empty replica of a range that no longer exists. @returns false if the replica was kept */
   discardAbandoned(id: RangeId): boolean {
-    return this.#parts.gc.discardAbandoned(id)
+    return crashOnBug(() => this.#parts.gc.discardAbandoned(id))
   }
 
   // ---- peers --------------------------------------------------------------------------------------------------------
 
   /** Handles the messages of one frame that are addressed to this store, then runs the resulting Ready cycles. */
   receive(messages: readonly Incoming[]): void {
-    if (this.#context.closed) return
+    if (!this.#context.closed) this.#context.scheduler.guard(() => this.#receive(messages))
+  }
+
+  #receive(messages: readonly Incoming[]): void {
     let hasOwn = false
     for (const one of messages) {
       const isRaft = isIncomingRaft(one)
@@ -328,6 +339,10 @@ export class Store {
 
   /** The connection to `store` broke; messages in flight are lost. */
   peerDown(store: StoreId): void {
+    this.#context.scheduler.guard(() => this.#peerDown(store))
+  }
+
+  #peerDown(store: StoreId): void {
     this.#parts.space.forget(store)
     this.#parts.heartbeats.forget(store)
     this.#parts.leaderChecks.peerDown(store)
@@ -344,6 +359,10 @@ export class Store {
 
   /** The process that serves `store` has started or restarted. */
   peerUp(store: StoreId): void {
+    this.#context.scheduler.guard(() => this.#peerUp(store))
+  }
+
+  #peerUp(store: StoreId): void {
     this.#parts.space.forget(store)
     this.#parts.heartbeats.forget(store)
     for (const range of this.#context.ranges.values()) {

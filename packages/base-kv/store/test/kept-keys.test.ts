@@ -31,8 +31,8 @@ import { carries, isAbout, putLetters } from './reshaping.ts'
 const SETTLE_MS = 8_000
 
 /** Every node has flushed the letters, and the first one leads. */
-async function start(count = 3) {
-  const c = await startStores(count, eagerCompaction)
+async function start(count = 3, options = {}) {
+  const c = await startStores(count, { ...eagerCompaction, ...options })
   const [leader, other, late] = c.nodes as [StoreNode, StoreNode, StoreNode]
   await lead(c, '', leader)
   await putLetters(c)
@@ -292,8 +292,8 @@ describe('a follower that logged a split without applying it', () => {
 
 describe('after a merge and another split', () => {
   /** `late` has the frozen range from `m`, and missed its merge and the split at `t`. It gets no snapshot from `t` on. */
-  async function missMerge() {
-    const started = await start()
+  async function missMerge(options = {}) {
+    const started = await start(3, options)
     const { c, late, left } = started
     const mergee = await splitAt(c, 'm')
     await converged(c)
@@ -316,10 +316,12 @@ describe('after a merge and another split', () => {
     expect(startKeys(late)).toEqual(['', 't'])
   })
 
-  test('a recovery deletes the kept replica instead of reviving it', async () => {
-    const { late, mergee } = await missMerge()
+  test('a recovery saves the keys that only the kept replica has, and does not revive it', async () => {
+    const { late, mergee } = await missMerge({ mayDiverge: true })
     await expect(late.store.recover(mergee)).rejects.toMatchObject({ code: 'NotFound' })
-    expect(late.store.range(mergee)).toBeUndefined()
+    await until('the replica is gone', () => !late.store.range(mergee))
+    expect(startKeys(late)).toEqual(['', 't'])
+    expect(await copyAt(late, 'z')).toBe('1')
   })
 
   test('a follower that logged both applies the merge, to keep the writes between them', async () => {

@@ -1,13 +1,24 @@
 /**
- * A survivor can hold the right half of a split and a left replica that has not logged that split. Recovering the left one as
- * it is would bring back its stale copy of those keys, so the recovery first splits it at the edges of the newer replicas.
- * Each piece that is split off is either superseded by one of them, or is the only copy and needs recovery itself.
+ * A survivor may have missed splits and merges, so that newer replicas, on any store, have some of its keys. Recovering it
+ * as it is would bring back its stale copy of those keys. The recovery therefore first splits it at their edges. Each piece
+ * is either superseded and is discarded, or is the only copy of its keys and needs recovery itself.
  */
-import { compareKeys, KvError, type LogIndex, logIndex, type RangeId, type Term } from '@base-kv/base/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
+import {
+  type Boundary,
+  compareKeys,
+  compareStarts,
+  intersect,
+  KvError,
+  type LogIndex,
+  logIndex,
+  type RangeId,
+  type Term,
+} from '@base-kv/base/internal'
+import { layClaims, type ReplicaDescriptor } from '@base-kv/landscape/internal'
 import { encodeConfig, type Entry, EntryType, type LogReader } from '@base-kv/raft/internal'
 import { commandBytes, encodeCommands, isControlEntry, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
+import { encodeFreeze } from '../merge/merge-apply.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import { effectOf } from './entry-effect.ts'
 import { encodeSplit, isInside } from './split.ts'
@@ -31,36 +42,54 @@ export function finalState({ id, state: applied, log, ...indexes }: Survivor): R
   return state
 }
 
-/** The replicas that were split off by entries that the survivor lacks. */
-export const missedHalves = ({ ver, boundary }: ReplicatedState, neighbours: readonly Neighbour[]): Neighbour[] =>
-  neighbours.filter((one) => one.ver.high > ver.high && one.boundary.start && isInside(boundary, one.boundary.start))
+/** The parts of a replica's boundary that no newer replica has, in key order. */
+export function ownSpans(own: Omit<Neighbour, 'id'>, neighbours: readonly Neighbour[]): Boundary[] {
+  const newer = neighbours.filter(({ ver, boundary }) => ver.high > own.ver.high && intersect(boundary, own.boundary))
+  return layClaims([...newer, own]).flatMap(({ claim, boundary }) => (claim === own ? boundary : []))
+}
 
-/** The entries, to follow `at`, that split a range in that state at the edges of `halves`. */
-export function splitEntries(
+export interface Pieces {
+  readonly entries: readonly Entry[]
+  /** The right halves that the entries split off for keys outside the spans. */
+  readonly superseded: readonly RangeId[]
+}
+
+/** The entries, to follow `at`, that split a range in that state at the edges of `spans`. */
+export function splitInto(
+  spans: readonly Boundary[],
   id: RangeId,
   before: ReplicatedState,
-  halves: readonly Neighbour[],
   at: { readonly index: LogIndex; readonly term: Term },
-): Entry[] | KvError {
+): Pieces | KvError {
   const entries: Entry[] = []
+  const superseded: RangeId[] = []
   let state = before
-  const append = (type: EntryType, data: Uint8Array): void => {
+  const append = (type: EntryType, data: Uint8Array): RangeId | undefined => {
     const entry = { index: logIndex(at.index + entries.length + 1), term: at.term, type, data }
+    const effect = effectOf(id, state, entry)
     entries.push(entry)
-    state = effectOf(id, state, entry)?.state ?? state
+    state = effect?.state ?? state
+    return effect?.split?.rightId
   }
-  const edges = halves.flatMap(({ boundary: { start, end } }) => [start, end].filter((edge) => edge !== null))
+  const appendCommand = (kind: number, body: Uint8Array): RangeId | undefined => {
+    const command = { kind, body, requestId: null }
+    return append(EntryType.command, encodeCommands([command], commandBytes(command)))
+  }
+  const edges = spans.flatMap(({ start, end }) => [start, end].filter((edge) => edge !== null))
   for (const key of edges.sort((a, b) => compareKeys(b, a))) {
     if (!isInside(state.boundary, key)) continue
-    // Ends a membership change or a merge in progress, either of which would reject the split.
+    // A merge or a membership change in progress would reject the split.
+    if (state.merge?.role === 'mergee')
+      appendCommand(RangeCommand.thaw, encodeFreeze({ ...state.merge, ver: state.ver }))
     if (state.state !== 'Normal')
       append(EntryType.config, encodeConfig({ ...state.config, nextVoters: [], nextLearners: [] }))
-    const command = { kind: RangeCommand.split, body: encodeSplit({ ver: state.ver, key }), requestId: null }
-    append(EntryType.command, encodeCommands([command], commandBytes(command)))
-    if (!isInside(state.boundary, key)) continue
-    return new KvError('BadRequest', `this replica of range ${id} has missed a split, and cannot repeat it`, {
-      hint: 'recover from another replica, or restore a backup',
-    })
+    const right = appendCommand(RangeCommand.split, encodeSplit({ ver: state.ver, key }))
+    if (right === undefined) {
+      return new KvError('BadRequest', `this replica of range ${id} has missed a split, and cannot repeat it`, {
+        hint: 'recover from another replica, or restore a backup',
+      })
+    }
+    if (!spans.some(({ start }) => compareStarts(start, key) === 0)) superseded.push(right)
   }
-  return entries
+  return { entries, superseded }
 }

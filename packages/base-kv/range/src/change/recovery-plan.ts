@@ -9,12 +9,24 @@
  * The lost replicas may return as a majority of the old configuration. A far higher term keeps the range IDs from later
  * splits on the two sides distinct, and store/src/change/recovery-fence.ts stops the old side from serving.
  */
-import { compareKeys, KvError, type LogIndex, logIndex, type StoreId, term } from '@base-kv/base/internal'
+import {
+  compareKeys,
+  compareStarts,
+  covers,
+  KvError,
+  type LogIndex,
+  logIndex,
+  type RangeId,
+  type StoreId,
+  storeId,
+  term,
+} from '@base-kv/base/internal'
 import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
 import {
   canRenew,
   emptyConfig,
   encodeConfig,
+  type Entry,
   EntryType,
   generationOf,
   type LogReader,
@@ -25,9 +37,9 @@ import type { FoundRange, Renewal } from '@base-kv/storage/internal'
 import { encodeCommands, firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
 import { entriesAfter } from '../merge/frozen-for.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
-import { finalState, missedHalves, type Neighbour, splitEntries } from './missed-splits.ts'
+import { finalState, type Neighbour, ownSpans, splitInto } from './missed-splits.ts'
 import { encodeFloor, HIGH_STEP } from './recover-command.ts'
-import { decodeSplit, isInside } from './split.ts'
+import { decodeSplit, HALF_REPLICA, isInside } from './split.ts'
 
 const HIGH_MAX = 2 ** 32 - 1
 /** Added to the term: more than the lost replicas could reach through elections. */
@@ -35,7 +47,7 @@ const TERM_STEP = 2 ** 24
 
 /**
  * The writes that make the replica `found` its range's only member, or the reason why that is not allowed.
- * @param neighbours the store's other replicas
+ * @param neighbours the most recent replica of every other range, on any store
  */
 export function planRecovery(
   store: StoreId,
@@ -67,35 +79,47 @@ export function planRecovery(
   }
   const at = term(Math.max(hardState.term, snapshot.term) + TERM_STEP)
   const final = finalState({ id: range, state, log, applied: data.applied.index, last: lastIndex })
-  const halves = missedHalves(final, neighbours)
-  // Only its recovery makes a half's version higher than that of the stale piece.
-  const stuck = halves.find((half) => half.ver.high < final.ver.high + HIGH_STEP)
-  if (stuck) {
-    return new KvError('TryLater', `range ${stuck.id} has a newer copy of some keys of range ${range}`, {
-      hint: 'recover that one first',
-    })
-  }
-  const splits = splitEntries(range, final, halves, { index: lastIndex, term: at })
-  if (splits instanceof KvError) return splits
-  const index = lastIndex + splits.length + 1
+  const spans = ownSpans(final, neighbours)
+  if (spans.length === 0 && covers(final.boundary, state.boundary)) return mergedAway(range)
+  const pieces = splitInto(spans, range, final, { index: lastIndex, term: at })
+  if (pieces instanceof KvError) return pieces
+  const index = logIndex(lastIndex + pieces.entries.length + 1)
   const self: Member = { store, replica: replicaIdOf(generationOf(found.replica) + 1, index) }
+  const configOf = (voter: Member): Entry => ({
+    index,
+    term: at,
+    type: EntryType.config,
+    data: encodeConfig({ ...emptyConfig, voters: [voter] }),
+  })
+  const renewal = {
+    replica: self.replica,
+    barred: pieces.superseded.map((id) => ({ range: id, replica: HALF_REPLICA })),
+  }
+  // A range keeps its start key for life. If a newer one has that key, this range was merged away and must never lead
+  // again. It only applies its log, which splits off the pieces and then removes it.
+  if (!spans.some(({ start }) => compareStarts(start, state.boundary.start) === 0)) {
+    const entries = [...pieces.entries, configOf({ store: NO_STORE, replica: self.replica })]
+    return { ...renewal, hardState: { term: at, vote: null, commit: index }, entries }
+  }
   const command = { kind: RangeCommand.recover, body: encodeFloor(floor), requestId: null }
   return {
-    replica: self.replica,
+    ...renewal,
     hardState: { term: at, vote: null, commit: hardState.commit },
     entries: [
-      ...splits,
-      {
-        index: logIndex(index),
-        term: at,
-        type: EntryType.config,
-        data: encodeConfig({ ...emptyConfig, voters: [self] }),
-      },
+      ...pieces.entries,
+      configOf(self),
       { index: logIndex(index + 1), term: at, type: EntryType.command, data: encodeCommands([command], COMMAND_BYTES) },
     ],
   }
 }
 
+export const mergedAway = (range: RangeId): KvError =>
+  new KvError('NotFound', `range ${range} was merged away, and newer ranges serve its keys or need recovery`, {
+    hint: 'run `base-kv cluster recover`, which recovers all ranges',
+  })
+
+/** A configuration needs a voter. */
+const NO_STORE = storeId('00000000-0000-4000-8000-ffffffffffff')
 const COMMAND_BYTES = 64
 
 /**

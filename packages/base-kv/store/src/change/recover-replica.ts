@@ -1,21 +1,38 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
 import { KvError, type RangeId } from '@base-kv/base/internal'
-import { FIRST_LEVEL } from '@base-kv/landscape/internal'
-import { planRecovery, type Range, revisionFloorAt } from '@base-kv/range/internal'
+import { FIRST_LEVEL, type ReplicaDescriptor } from '@base-kv/landscape/internal'
+import {
+  mergedAway,
+  type Neighbour,
+  ownSpans,
+  planRecovery,
+  type Range,
+  revisionFloorAt,
+} from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import type { StoreParts } from '../store-parts.ts'
 
 /** Time without leader contact before a recovery is allowed, in election timeouts. */
 const SILENCE_ELECTION_TIMEOUTS = 4
 
-/** Durable when resolved. @returns the reopened replica @throws KvError */
-export async function recoverAlone(context: StoreContext, parts: StoreParts, id: RangeId): Promise<Range> {
+/**
+ * Durable when resolved.
+ * @param elsewhere the intact replicas on the other stores @returns the reopened replica @throws KvError
+ */
+export async function recoverAlone(
+  context: StoreContext,
+  parts: StoreParts,
+  id: RangeId,
+  elsewhere: readonly ReplicaDescriptor[],
+): Promise<Range> {
   const { id: store, storage, logger } = context
   const { replicas, fence } = parts
   const range = openRange(context, parts, id)
-  const refusal = await checkLeaderless(context, parts, range)
+  const refusal = (await checkLeaderless(context, range)) ?? (await checkNotMerged(context, parts, range, elsewhere))
   // A concurrent recovery may have started during the await.
-  const why = refusal ?? (openRange(context, parts, id) === range ? asError(planOf(context, id)) : isBusy(id))
+  const isSame = refusal === null && openRange(context, parts, id) === range
+  const neighbours = newestReplicas(parts, elsewhere).filter((one) => one.id !== id)
+  const why = refusal ?? (isSame ? asError(planOf(context, id, neighbours)) : isBusy(id))
   if (why) throw why
   const lost = range.members.filter((member) => member.store !== store)
   logger.warn('recovering a range from one replica: writes held only by the others are lost', {
@@ -24,21 +41,33 @@ export async function recoverAlone(context: StoreContext, parts: StoreParts, id:
   })
   const reopened = await replicas.reopen(range, async () => {
     // Plan again, now that the replica is closed and its log is final.
-    const plan = planOf(context, id)
+    const plan = planOf(context, id, neighbours)
     return plan instanceof KvError ? storage.replica(id) : storage.renewReplica(id, plan)
   })
   for (const member of lost) fence.notify(id, reopened.self, member)
+  if (!reopened.members.some((member) => member.store === store)) throw mergedAway(id)
   return reopened
 }
 
-const planOf = ({ id: store, storage, deps, ranges }: StoreContext, id: RangeId) =>
+const planOf = ({ id: store, storage, deps }: StoreContext, id: RangeId, neighbours: readonly Neighbour[]) =>
   planRecovery(
     store,
     storage.replica(id),
     storage.log.reader(id),
     storage.level > FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0,
-    [...ranges.values()].flatMap(({ id: other, ver, boundary }) => (boundary ? { id: other, ver, boundary } : [])),
+    neighbours,
   )
+
+/** The most recent replica of each range, here or elsewhere. */
+function newestReplicas({ replicas }: StoreParts, elsewhere: readonly Neighbour[]): Neighbour[] {
+  const local = [...replicas.ranges.values(), ...replicas.reopening].flatMap(({ id, ver, boundary }) =>
+    boundary ? { id, ver, boundary } : [],
+  )
+  const newest = new Map<RangeId, Neighbour>()
+  for (const one of [...local, ...elsewhere])
+    if (one.ver.high > (newest.get(one.id)?.ver.high ?? -1)) newest.set(one.id, one)
+  return [...newest.values()]
+}
 
 function openRange({ id: store, storage }: StoreContext, { replicas }: StoreParts, id: RangeId): Range {
   if (replicas.isInTransition(id)) throw isBusy(id)
@@ -53,7 +82,7 @@ function openRange({ id: store, storage }: StoreContext, { replicas }: StorePart
 }
 
 /** Returns an error unless the range has been without a leader for long enough. */
-async function checkLeaderless(context: StoreContext, parts: StoreParts, range: Range): Promise<KvError | null> {
+async function checkLeaderless(context: StoreContext, range: Range): Promise<KvError | null> {
   const { id, leader, isLeader } = range
   // The known leader may be stale, since a hibernating replica runs no timers.
   const hasLeader = isLeader ? await isConfirmed(range) : leader !== null && [...context.reachable()].includes(leader)
@@ -67,22 +96,47 @@ async function checkLeaderless(context: StoreContext, parts: StoreParts, range: 
     range.driver.wake()
     return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'retry shortly' })
   }
-  return checkNotMerged(context, parts, range)
+  return null
 }
 
 /** If the range is frozen for a merge, the left range decides its outcome. */
-async function checkNotMerged(context: StoreContext, parts: StoreParts, range: Range): Promise<KvError | null> {
+async function checkNotMerged(
+  context: StoreContext,
+  parts: StoreParts,
+  range: Range,
+  elsewhere: readonly ReplicaDescriptor[],
+): Promise<KvError | null> {
   const { id, driver } = range
   const { frozenFor } = driver.merge
-  if (frozenFor && parts.replicas.isAwaitedByMerge(id)) {
+  if (!frozenFor) return null
+  if (mayAbsorb(parts, id, frozenFor, elsewhere)) {
     return new KvError('TryLater', `range ${id} may be part of its left neighbour ${frozenFor.left} already`, {
       hint: 'recover that one first',
     })
   }
-  const isGone =
-    (frozenFor !== null && (await parts.gc.quitIfRemoved(id, context.electionTimeoutMs))) ||
-    (await parts.gc.discardAbsorbed(range))
-  return isGone ? new KvError('NotFound', `range ${id} was merged into its left neighbour long ago`) : null
+  return (await parts.gc.quitIfRemoved(id, context.electionTimeoutMs)) ? mergedAway(id) : null
+}
+
+/** Whether some replica of the left range may yet apply the merge, from its leader or by its own recovery. */
+function mayAbsorb(
+  parts: StoreParts,
+  right: RangeId,
+  { left, task }: { readonly left: RangeId; readonly task: number },
+  elsewhere: readonly ReplicaDescriptor[],
+): boolean {
+  const { replicas } = parts
+  if (replicas.isInTransition(left)) return true
+  const local = replicas.ranges.get(left)
+  if (local?.boundary && local.leader !== null) return replicas.isAwaitedByMerge(right)
+  const all = elsewhere.filter(({ id }) => id === left)
+  const mayBeUndecided = ({ state, applied, lastIndex }: ReplicaDescriptor): boolean =>
+    state === 'PreparedMerging' || applied < Math.min(task, lastIndex)
+  const leader = all.find(({ role }) => role === 'Leader')
+  if (leader) return leader.applied < leader.lastIndex && mayBeUndecided(leader)
+  // A range of which nothing is left to recover never applies the rest of its log.
+  const newest = newestReplicas(parts, elsewhere)
+  const isSuperseded = newest.some((one) => one.id === left && ownSpans(one, newest).length === 0)
+  return !isSuperseded && [...all, ...(local?.boundary ? [local.describe()] : [])].some(mayBeUndecided)
 }
 
 /** Whether a quorum confirms the local replica as leader. */

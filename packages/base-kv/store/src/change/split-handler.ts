@@ -59,7 +59,7 @@ export class SplitHandler {
     if (!boundary) return
     for (const other of [...ranges.values()]) {
       if (other === range || !other.boundary || other.ver.high >= ver.high) continue
-      if (covers(boundary, other.boundary)) this.#overtaken(other)
+      if (covers(boundary, other.boundary)) this.#overtaken(other, range)
     }
   }
 
@@ -76,13 +76,15 @@ export class SplitHandler {
         const other = sorted[next] as (typeof sorted)[number]
         const { start } = other.boundary
         if (one.boundary.end !== null && start !== null && compareKeys(start, one.boundary.end) >= 0) break
-        if (other.high < one.high && covers(one.boundary, other.boundary)) this.#overtaken(other.range)
-        if (one.high < other.high && covers(other.boundary, one.boundary)) this.#overtaken(one.range)
+        if (other.high < one.high && covers(one.boundary, other.boundary)) this.#overtaken(other.range, one.range)
+        if (one.high < other.high && covers(other.boundary, one.boundary)) this.#overtaken(one.range, other.range)
       }
     }
   }
 
-  #overtaken(range: Range): void {
+  #overtaken(range: Range, by: Range): void {
+    // Between the splits of a recovery, a stale replica can have a higher version than the ranges whose keys it gives up.
+    if (this.#replicas.ranges.get(by.id) === by && by.admin.commitReshapes().splitKeys.length > 0) return
     if (!this.#replicas.isAwaitedByMerge(range.id)) this.#replicas.destroy(range)
   }
 }

@@ -45,7 +45,6 @@ export class ReplicaGc {
   #askedMs = new Map<RangeId, number>()
   /** Replicas that are known to be removed, but are kept for their keys. */
   readonly #removed = new Set<Range>()
-  readonly #absorbed = new WeakSet<Range>()
   /** When `tick` next scans for replicas to ask about. */
   nextScanMs = Number.NEGATIVE_INFINITY
 
@@ -103,17 +102,6 @@ export class ReplicaGc {
     return true
   }
 
-  /**
-   * For a recovery, which must not revive a range that was merged away: quarantines and deletes such a replica, although
-   * it is kept for its keys. @returns false if the range is not known to be merged away
-   */
-  async discardAbsorbed(range: Range): Promise<boolean> {
-    if (!this.#absorbed.has(range)) return false
-    await this.#context.storage.keepAside(range.id, range.self.replica)
-    this.#replicas.destroyNow(range)
-    return true
-  }
-
   /** Deletes an empty or corrupt replica after a recovery found that its range is gone. Never deletes usable data. */
   discardAbandoned(id: RangeId): boolean {
     const range = this.#replicas.ranges.get(id)
@@ -125,10 +113,7 @@ export class ReplicaGc {
   }
 
   #destroyAbsorbed(id: RangeId, replica: ReplicaId): void {
-    if (this.#replicas.isAwaitedByMerge(id)) return
-    this.#destroyRemoved(id, replica)
-    const kept = this.#replicas.ranges.get(id)
-    if (kept?.self.replica === replica) this.#absorbed.add(kept)
+    if (!this.#replicas.isAwaitedByMerge(id)) this.#destroyRemoved(id, replica)
   }
 
   #destroyRemoved(id: RangeId, replica: ReplicaId): void {

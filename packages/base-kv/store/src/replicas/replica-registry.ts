@@ -38,6 +38,8 @@ export class ReplicaRegistry {
   readonly index = new RangeIndex(() => this.#context.ranges.values())
   readonly epoch = new EpochMembership()
   readonly kept: KeptKeys
+  /** The closed replicas that `reopen` is about to replace. They still hold their keys. */
+  readonly reopening = new Set<Range>()
   // Replicas that are out of service (corrupt or fenced), with their last known state.
   readonly #corrupt = new Map<RangeId, FoundRange>()
   // Replicas being created, destroyed or reopened. Their messages are dropped.
@@ -223,9 +225,11 @@ export class ReplicaRegistry {
     this.#forget(range)
     const closed = range.driver.close('this replica is restarting')
     let reopened: Range | null = null
+    this.reopening.add(range)
     await this.#exclusively(range.id, async () => {
       await closed
       const found = await work()
+      this.reopening.delete(range)
       if (this.#context.closed) return
       reopened = this.open(found)
       this.index.changed()
