@@ -184,3 +184,64 @@ test('a shortage of space that a restart has ended no longer blocks writes', asy
   }
   await c.client.put('key', 'value')
 })
+
+describe('a leader that commits nothing', () => {
+  test.each(['log', 'data'] as const)(
+    'gives way if its %s database hangs and it reaches only one follower',
+    async (which) => {
+      const c = await startNodes(3, { settings: noBalancers })
+      const leader = await c.leader()
+      c.partition(leader, c.others(leader)[0]!)
+      using _ = leader.disk.hold(which)
+      // Applying stops only once the write buffer is full.
+      const [count, timeoutMs] = which === 'log' ? [1, 4_000] : [80, 10_000]
+      for (let i = 0; i < count; i++) await c.client.put(`key${i}`, Buffer.alloc(1_000_000), { timeoutMs })
+      expect(leader.range.isLeader).toBe(false)
+    },
+  )
+
+  test.each([0, 3_000])(
+    'gives way if the hung write is of another range, after %i ms without requests',
+    async (idleMs) => {
+      const c = await startNodes(3, { settings: noBalancers })
+      await splitAt(c, 'm')
+      const leader = c.nodes[0]!
+      for (const key of 'am') await lead(c, key, leader)
+      for (const key of 'am') await c.client.put(key, 'old')
+      c.partition(leader, c.nodes[1]!)
+      await sleep(idleMs)
+      using _ = leader.disk.hold('log')
+      for (const key of 'am') await c.client.put(key, 'new', { timeoutMs: 4_000 })
+    },
+  )
+
+  test('gives way if its links pass heartbeats but no entries', async () => {
+    const c = await startNodes(3, { settings: noBalancers })
+    const leader = await c.leader()
+    for (const { store } of c.others(leader)) {
+      const receive = store.receive.bind(store)
+      store.receive = (messages) =>
+        receive(messages.filter((one) => !one.entries?.length || one.from.store !== leader.id))
+    }
+    await c.client.put('key', 'value', { timeoutMs: 4_000 })
+    expect(leader.range.isLeader).toBe(false)
+  })
+
+  test.each([
+    ['both followers have hung disks', [1, 2], []],
+    ['it and one follower have hung disks', [0, 1], []],
+    ['one follower has a hung disk and the other is down', [1], [2]],
+  ])('keeps its term and serves reads if %s', async (_, hung, down) => {
+    const c = await startNodes(3, { settings: noBalancers })
+    await c.client.put('key', 'value')
+    const leader = await c.leader()
+    const nodes = [leader, ...c.others(leader)]
+    const { term } = leader.range.describe()
+    for (const at of hung) nodes[at]!.disk.hold('log')
+    for (const at of down) nodes[at]!.crash()
+    await expect(c.client.put('other', 'value', { timeoutMs: 2_000 })).rejects.toThrow()
+    for (let i = 0; i < 60; i++, await sleep(1_000))
+      expect(await c.client.getText('key', { timeoutMs: 3_000 })).toBe('value')
+    expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
+  })
+})

@@ -45,8 +45,13 @@ export interface LeaderState {
   /** Index of this term's first entry. Earlier entries are never committed by counting replicas. */
   readonly termStart: number
   heartbeatDueMs: number
-  /** Start of the CheckQuorum window. Reset on election, after a process pause and on waking from hibernation. */
+  /** Start of the CheckQuorum window. Reset on election, after a process pause or a silence, and on waking from hibernation. */
   checkQuorumFromMs: number
+  /** The index up to which the leader had finished its entries at `progressMs`; see stuck-leader.ts. */
+  doneIndex: number
+  progressMs: number
+  /** A leader that is stuck sends nothing until this time, so that another voter can take over. */
+  silentUntilMs: number
   /** The latest heartbeat round. Never reused while the core runs. */
   round: number
   /** Send times of the latest round that a quorum acknowledged, and of all later rounds. */

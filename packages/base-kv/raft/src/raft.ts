@@ -18,6 +18,7 @@ import { shouldGiveWay } from './slow-disk.ts'
 import { isForSpareVoter } from './spare-voters.ts'
 import { publicCommit, statusOf } from './status.ts'
 import { step } from './step.ts'
+import { giveWayIfStuck, isSilent } from './stuck-leader.ts'
 import { abortLateTransfer, handOver, transferLeader } from './transfer.ts'
 import {
   type ChangeResult,
@@ -78,9 +79,10 @@ class Raft implements RaftMachine {
     return this.core.log.last as LogIndex
   }
 
-  tick(nowMs: number, mayCampaign = true): void {
+  tick(nowMs: number, mayCampaign = true, hasWork = false): void {
     const { core } = this
     core.begin(nowMs)
+    if (hasWork) wakeUp(core, true)
     const { electionTimeoutMs } = core.options
     const paused = core.nowMs - core.lastTickMs >= electionTimeoutMs && core.lastTickMs !== Number.NEGATIVE_INFINITY
     core.lastTickMs = core.nowMs
@@ -90,7 +92,7 @@ class Raft implements RaftMachine {
     if (core.leading) {
       // Responses may be unread after a pause, so restart the CheckQuorum window. Leases still expire by the clock.
       if (paused) core.leading.checkQuorumFromMs = core.nowMs
-      this.tickLeader()
+      this.tickLeader(hasWork)
     } else if (paused) core.restartTimer()
     else if (mayCampaign && this.isElectionDue(nowMs)) campaign(core, false)
   }
@@ -281,7 +283,7 @@ class Raft implements RaftMachine {
     return statusOf(this.core)
   }
 
-  private tickLeader(): void {
+  private tickLeader(hasWork: boolean): void {
     const { core } = this
     const { leading, nowMs } = core
     assert(leading, 'a leader leads')
@@ -296,7 +298,8 @@ class Raft implements RaftMachine {
       return
     }
     abortLateTransfer(core, leading)
-    if (nowMs < leading.heartbeatDueMs) return
+    giveWayIfStuck(core, leading, hasWork)
+    if (nowMs < leading.heartbeatDueMs || isSilent(core)) return
     if (needsRounds(core, leading) || !leading.voters.some((peer) => isShared(core, peer))) {
       sendHeartbeats(core, leading)
       joinRound(core, leading)

@@ -9,10 +9,12 @@ import type { Core, LeaderState } from './core.ts'
 import { entryBytes } from './log-view.ts'
 import { addedAt } from './generation.ts'
 import { type PeerProgress, toProbe, toReplicate, toSnapshot } from './progress.ts'
+import { isSilent } from './stuck-leader.ts'
 import { type Entry, type Message, MessageType } from './types.ts'
 
 /** Sends pending entries to every follower. */
 export function sendAppends(core: Core, leading: LeaderState): void {
+  if (isSilent(core)) return
   for (const peer of leading.peers.values()) {
     if (!peer.self && mayContact(core, peer)) sendTo(core, leading, peer)
   }
@@ -112,7 +114,7 @@ function startRound(core: Core, leading: LeaderState): void {
 }
 
 function sendHeartbeat(core: Core, { round }: LeaderState, peer: PeerProgress): void {
-  if (peer.self || !mayContact(core, peer)) return
+  if (peer.self || !mayContact(core, peer) || isSilent(core)) return
   const fields = { commit: announceCommit(core, peer), round, index: core.log.snapshotIndex + 1 }
   core.send(core.message(MessageType.heartbeat, peer.member, fields))
 }

@@ -12,6 +12,7 @@ import { sameMember } from './config.ts'
 import type { Core, LeaderState } from './core.ts'
 import { learnFromHeartbeat } from './follower.ts'
 import { announceCommit, onFollowerAlive } from './replication.ts'
+import { isSilent } from './stuck-leader.ts'
 import type { Member, SharedHeartbeat } from './types.ts'
 
 export function takeSharedHeartbeats(
@@ -20,7 +21,7 @@ export function takeSharedHeartbeats(
   canShare: (store: StoreId) => boolean,
 ): SharedHeartbeat[] {
   const heartbeats: SharedHeartbeat[] = []
-  if (core.hibernating) return heartbeats
+  if (core.hibernating || isSilent(core)) return heartbeats
   for (const peer of leading.peers.values()) {
     if (peer.self || !canShare(peer.member.store) || !peer.isFollowing || peer.state !== 'replicate') continue
     peer.sharedMs = core.nowMs

@@ -27,11 +27,15 @@ export function wouldGiveWay(core: Core, leading: LeaderState, { syncMs }: PeerP
   return isQuorum(leading, (peer) => isActive(core, peer) && isFaster(peer))
 }
 
-const isActive = ({ nowMs, options }: Core, { self, respondedMs }: PeerProgress): boolean =>
+export const isActive = ({ nowMs, options }: Core, { self, respondedMs }: PeerProgress): boolean =>
   self || nowMs - respondedMs < options.electionTimeoutMs
 
-const isQuorum = ({ voters, nextVoters }: LeaderState, counts: (peer: PeerProgress) => boolean): boolean =>
+export const isQuorum = ({ voters, nextVoters }: LeaderState, counts: (peer: PeerProgress) => boolean): boolean =>
   jointVoteResult(voters.map(counts), nextVoters.map(counts)) === 'won'
+
+/** Whether a vote would wait for a sync that may never end. Such a replica must not help to depose a leader. */
+export const isDiskHung = ({ stalledMs, options }: Core): boolean =>
+  stalledMs >= SYNC_TIMEOUTS_MAX * options.electionTimeoutMs
 
 /** The time to allow for `count` consecutive syncs. */
 export const timeForSyncsMs = (core: Core, count: number, syncMs: number): number =>

@@ -279,9 +279,10 @@ export interface RaftStatus {
 export interface RaftMachine {
   /**
    * Call about every 50 ms. One call handles at most one missed timeout. If `mayCampaign` is false, a due election is
-   * deferred to a later tick.
+   * deferred to a later tick. `hasWork` says that the driver has commands that it has not proposed yet, such as while
+   * the disk is busy.
    */
-  tick(nowMs: number, mayCampaign?: boolean): void
+  tick(nowMs: number, mayCampaign?: boolean, hasWork?: boolean): void
   /** Whether the next tick will campaign, if it may. */
   isElectionDue(nowMs: number): boolean
   step(nowMs: number, message: Message): void

@@ -8,7 +8,7 @@ import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { hasReserve } from './disk-reserve.ts'
-import { diskBusySinceMs } from './disk-stall.ts'
+import { diskBusySinceMs, usualSyncMs } from './disk-stall.ts'
 import { decodeCommands, firstKind, isControlEntry, needsOwnEntry } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { logBytesSoftOf } from './log/log-budget.ts'
@@ -85,7 +85,7 @@ export class RangeDriver {
     const { merge, membership, leadership, waiters } = this.#parts
     const now = context.nowMs()
     this.#reportDisk(now)
-    raft.tick(now, mayCampaign)
+    raft.tick(now, mayCampaign, this.hasCommands)
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)
     this.snapshots.expire(now)
@@ -297,7 +297,7 @@ export class RangeDriver {
 
   #reportDisk(nowMs: number): void {
     const { raft, storage } = this.#context
-    raft.diskBusySince(diskBusySinceMs(storage, nowMs), storage.log.recentSyncsMs?.[0])
+    raft.diskBusySince(diskBusySinceMs(storage, nowMs), usualSyncMs(storage))
   }
 
   #compactLog(nowMs: number): void {

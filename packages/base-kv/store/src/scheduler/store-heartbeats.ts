@@ -8,7 +8,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { diskBusySinceMs } from '@base-kv/range/internal'
+import { diskBusySinceMs, usualSyncMs } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import { storeOf, wireStore } from '../transport/raft-wire.ts'
 import {
@@ -79,7 +79,7 @@ export class StoreHeartbeats {
       { leader: from, follower: id },
       (range, heartbeat) => ranges.get(range)?.driver.heartbeats.receive(nowMs, heartbeat) ?? false,
     )
-    const syncMs = Math.max(nowMs - (diskBusySinceMs(storage, nowMs) ?? nowMs), storage.log.recentSyncsMs?.[0] ?? 0)
+    const syncMs = Math.max(nowMs - (diskBusySinceMs(storage, nowMs) ?? nowMs), usualSyncMs(storage))
     this.#send(from, StoreHeartbeatType.reply, reply, Math.floor(syncMs))
   }
 

@@ -18,6 +18,8 @@ export class Leadership {
   private diskFromMs = 0
   private lastTickMs = Number.NEGATIVE_INFINITY
   private configIndex = -1
+  /** When it last had entries that were not committed and durable. */
+  private workMs = Number.NEGATIVE_INFINITY
 
   constructor(disks: readonly Disk[], electionTimeoutMs: number) {
     this.disks = disks
@@ -83,9 +85,12 @@ export class Leadership {
     )
     if (gapMs >= timeout / 2 || index !== this.configIndex) this.watchFromMs = nowMs
     this.configIndex = index
-    if (nowMs - this.watchFromMs < 3 * timeout) return
+    if (machine.commit < machine.lastIndex || disk.busySinceMs !== null) this.workMs = nowMs
+    // A leader that is stuck asks its followers nothing for three timeouts.
+    const silenceMs = nowMs - this.workMs < 6 * timeout ? 3 * timeout : 0
+    if (nowMs - this.watchFromMs < 3 * timeout + silenceMs) return
     const alive = (member: Member): boolean =>
-      sameMember(member, self) || (this.heardMs.get(memberKey(member)) ?? 0) >= nowMs - 2.5 * timeout
+      sameMember(member, self) || (this.heardMs.get(memberKey(member)) ?? 0) >= nowMs - 2.5 * timeout - silenceMs
     must(
       'check quorum',
       quorumOf(config, alive),

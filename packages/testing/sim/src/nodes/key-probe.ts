@@ -23,7 +23,7 @@ export class KeyProbe {
     this.#client = client
   }
 
-  /** Reads and then writes a key of each letter, and retries until the time is up. */
+  /** Reads and writes a key of each letter, and retries until the time is up. */
   async failures(withinMs: number, letters: Iterable<string> = LETTERS): Promise<Failures> {
     const { heap, trace } = this.#rig.world
     const endMs = heap.now + withinMs
@@ -46,11 +46,14 @@ export class KeyProbe {
   async #probe(letter: string, endMs: number): Promise<string | null> {
     const { world, guest } = this.#rig
     const options = () => ({ timeoutMs: Math.ceil(Math.min(ATTEMPT_MS, Math.max(1, endMs - world.heap.now))) })
+    // Either may have to wake the range. No memtable has the key of the read, so it needs the disk.
+    const requests = guest.random.shuffled<() => Promise<unknown>>([
+      () => this.#client.get(`${letter}/absent`, options()),
+      () => this.#client.put(`${letter}/probe`, new Uint8Array(VALUE_BYTES), options()),
+    ])
     for (;;) {
       try {
-        // No memtable has this key, so the read needs the disk.
-        await this.#client.get(`${letter}/absent`, options())
-        await this.#client.put(`${letter}/probe`, new Uint8Array(VALUE_BYTES), options())
+        for (const request of requests) await request()
         return null
       } catch (thrown) {
         if (world.heap.now + RETRY_MS >= endMs) return toKvError(thrown).code
