@@ -46,6 +46,8 @@ export class Operation extends Alarm {
   pipeline: { forget(operation: Operation): void; timedOut(operation: Operation): void } | undefined = undefined
   /** Send queue of the latest pipeline. The operation stays in it until sent or settled. */
   queue: Set<Operation> | undefined = undefined
+  /** The address of the node that has the current attempt. */
+  address: string | undefined = undefined
   /** The address of the follower that has the current attempt, if the read was spread to one. */
   follower: string | undefined = undefined
   /** When the newest attempt began. */

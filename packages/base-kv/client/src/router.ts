@@ -355,6 +355,7 @@ export class Router implements NodeOwner, OperationOwner {
     this.#usedRoutes?.add(operation.key, route)
     operation.startAttempt(route?.position ?? operation.rejectedPosition, nowMs)
     const node = replica ?? this.#choose(operation, route)
+    operation.address = node?.address
     if (node !== undefined) node.submit(operation)
     else this.#pending.add(operation)
   }
@@ -433,6 +434,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (!operation.retriesAfter(error)) return
     if (operation.follower !== undefined) this.#spreader.avoid(this.nodeAt(operation.follower), this.nowMs)
     operation.follower = undefined
+    if (!isBetterPlaceKnown && operation.address === this.#lastUsed?.address) this.#useNextNode()
     if (error.applied === 'no') {
       this.refresh()
       if (operation.attempts > hopsMax) this.#dialFurther()
@@ -448,6 +450,13 @@ export class Router implements NodeOwner, OperationOwner {
     }
     if (isAtOnce) retry(nowMs)
     else this.#wheel.set(new CallAlarm(() => retry(this.nowMs)), delayMs)
+  }
+
+  /** A node that fails requests without a route may be the only one that cannot reach their leader. */
+  #useNextNode(): void {
+    const open = [...this.#nodes.values()].filter(({ state }) => state === 'open')
+    this.#lastUsed = open[(open.findIndex((node) => node === this.#lastUsed) + 1) % open.length]
+    if (open.length === 1) this.#dialFurther()
   }
 
   /** Connects to more nodes, in case the connected ones are partitioned from the rest of the cluster. */
