@@ -2,18 +2,22 @@
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base/internal'
 import { endpoint } from './endpoint.ts'
-import type { LifecycleProgress } from './lifecycle.ts'
+import type { Lifecycle, LifecycleProgress, NodeNames } from './lifecycle.ts'
 import { flag, integer, listOf, named, record, requestBody, text, word } from './schema.ts'
 
 const REASONS_MAX = 100
 
 const nodeName = text('Node name')
 const serviceName = text('Service name')
-const nodeRequest = named('NodeRequest', requestBody({ node: nodeName }, {}))
+const nodeNames = text('Node name, or several separated by commas')
+const nodeRequest = named(
+  'NodeRequest',
+  requestBody({}, { node: nodeNames, machine: text('Instead of `node`: all nodes with this node.machine') }),
+)
 const progress = named(
   'NodeProgress',
   record({
-    node: nodeName,
+    node: nodeNames,
     lifecycle: word<LifecycleProgress['lifecycle']>('active, drained, decommissioning or decommissioned'),
     leaders: integer('Ranges that the node leads, in all services'),
     replicas: integer('Ranges that have the node as a member, in all services'),
@@ -21,6 +25,27 @@ const progress = named(
     waitingFor: text('What remains; empty when done'),
   }),
 )
+
+/** @throws KvError */
+function selected(lifecycle: Lifecycle, { node, machine }: { node?: string; machine?: string }): NodeNames {
+  if (node && machine === undefined) return lifecycle.select({ node })
+  if (machine && node === undefined) return lifecycle.select({ machine })
+  throw new KvError('BadRequest', 'either node or machine is required', { hint: 'send exactly one of them' })
+}
+
+/** The progress of several nodes, as that of one. They are drained only if all of them are. */
+function together(each: readonly LifecycleProgress[]): LifecycleProgress {
+  const waiting = each.find(({ done }) => !done)
+  const { lifecycle = 'active' } = each.find((one) => one.lifecycle !== 'drained') ?? each[0] ?? {}
+  return {
+    node: each.map(({ node }) => node).join(),
+    lifecycle,
+    leaders: each.reduce((sum, { leaders }) => sum + leaders, 0),
+    replicas: each.reduce((sum, { replicas }) => sum + replicas, 0),
+    done: !waiting,
+    waitingFor: waiting ? waiting.waitingFor + (each.length > 1 ? ` (${waiting.node})` : '') : '',
+  }
+}
 
 const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
   endpoint({
@@ -30,14 +55,22 @@ const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
     about: `${about} Poll GET /node/progress until it is done.`,
     body: nodeRequest,
     answers: progress,
-    async handle(admin, _given, { node }) {
-      return (await admin.lifecycle()[action](node)) ?? admin.lifecycle().progress(node)
+    async handle(admin, _given, selection) {
+      const lifecycle = admin.lifecycle()
+      const nodes = selected(lifecycle, selection)
+      if (action === 'decommission' && (nodes.length > 1 || selection.machine))
+        throw new KvError('BadRequest', 'nodes are decommissioned one at a time', { hint: 'send one name as node' })
+      if (action !== 'undrain') await lifecycle[action](...nodes)
+      const each = []
+      for (const node of nodes)
+        each.push((action === 'undrain' && (await lifecycle.undrain(node))) || lifecycle.progress(node))
+      return together(each)
     },
   })
 
 export const lifecycleEndpoints = [
-  change('drain', 'Move all leaders off a node and keep them off. Returns 409 if no other node can lead.'),
-  change('undrain', 'Return a drained node to service, or cancel a decommission.'),
+  change('drain', 'Move all leaders off one or more nodes and keep them off. Returns 409 if no other node can lead.'),
+  change('undrain', 'Return drained nodes to service, or cancel a decommission.'),
   change('decommission', 'Move all replicas off a live or dead node. Returns 409 if that endangers a quorum.'),
 
   endpoint({
@@ -47,29 +80,39 @@ export const lifecycleEndpoints = [
     about: 'Show the progress of a drain or decommission.',
     needs: ['node'],
     answers: progress,
-    handle: (admin, { node }) => admin.lifecycle().progress(node),
+    handle: (admin, given) =>
+      together(selected(admin.lifecycle(), given).map((node) => admin.lifecycle().progress(node))),
   }),
 
   endpoint({
     method: 'GET',
     path: '/node/can-stop',
     operationId: 'canStopNode',
-    about: 'Check whether every range keeps its quorum if a node stops.',
-    needs: ['node'],
+    about: 'Check whether every range keeps its quorum if some nodes, or all nodes of a machine, stop together.',
+    takes: ['node', 'machine'],
     answers: named(
       'StopCheck',
       record(
         {
-          node: nodeName,
-          canStop: flag('Whether stopping the node is safe now'),
+          node: nodeNames,
+          canStop: flag('Whether stopping them is safe now'),
           reasons: listOf(text(`Why it is not; at most ${REASONS_MAX} are listed`)),
         },
-        { hint: text('The next step, if it is not') },
+        {
+          hint: text('The next step, if it is not'),
+          alsoStopped: listOf(text('A drained node of the same machine, which was counted as stopped')),
+        },
       ),
     ),
-    async handle(admin, { node }) {
-      const check = await admin.lifecycle().checkStop(node)
-      return { node, canStop: check.reasons.length === 0, ...check, reasons: check.reasons.slice(0, REASONS_MAX) }
+    async handle(admin, given) {
+      const nodes = selected(admin.lifecycle(), given)
+      const check = await admin.lifecycle().checkStop(...nodes)
+      return {
+        node: nodes.join(),
+        canStop: check.reasons.length === 0,
+        ...check,
+        reasons: check.reasons.slice(0, REASONS_MAX),
+      }
     },
   }),
 

@@ -6,18 +6,24 @@ import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/cl
  * change is unsafe.
  */
 export interface Lifecycle {
-  drain(node: string): Promise<void>
+  /** The names in a comma-separated list, or those of a machine's nodes. */
+  select(selection: NodeSelection): NodeNames
+  /** Several nodes are judged together. */
+  drain(...nodes: NodeNames): Promise<void>
   /** Also cancels a decommission. @returns the progress, if the cluster no longer knows the node afterwards */
   undrain(node: string): Promise<LifecycleProgress | void>
   decommission(node: string): Promise<void>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */
   stopObstacles(node: string): Promise<string[]>
-  /** As `stopObstacles`, with the next step if there are any. */
-  checkStop(node: string): Promise<StopCheck>
+  /** As `stopObstacles`, for nodes that stop together, and with the next step if there are any. */
+  checkStop(...nodes: NodeNames): Promise<StopCheck>
   /** Resolves when the ranges are recovered. */
   recover(request: RecoveryRequest): Promise<RecoveryReport>
 }
+
+export type NodeNames = readonly [string, ...string[]]
+export type NodeSelection = { readonly node: string } | { readonly machine: string }
 
 export interface LifecycleProgress {
   readonly node: string
@@ -32,4 +38,6 @@ export interface LifecycleProgress {
 export interface StopCheck {
   readonly reasons: string[]
   readonly hint?: string
+  /** The other drained nodes of the same machines, which were counted as stopped. */
+  readonly alsoStopped?: string[]
 }

@@ -8,7 +8,8 @@ import type { Lifecycle as WorkingLifecycle } from './lifecycle.ts'
 /** @deprecated Use `MetricFamily`. */
 export type Figure = MetricFamily
 
-export interface Lifecycle extends Omit<WorkingLifecycle, 'checkStop'>, Partial<Pick<WorkingLifecycle, 'checkStop'>> {}
+export interface Lifecycle
+  extends Omit<WorkingLifecycle, 'checkStop' | 'select'>, Partial<Pick<WorkingLifecycle, 'checkStop' | 'select'>> {}
 
 type Added =
   'isDecommissioned' | 'history' | 'enableLevel' | 'keys' | 'idempotentWriter' | 'cursorBases' | 'channelOf' | 'mqtt'
@@ -49,6 +50,9 @@ const completeNode = (node: AdminNode): WorkingNode =>
 
 const completeLifecycle = (lifecycle: Lifecycle): WorkingLifecycle =>
   withMembers<WorkingLifecycle>(lifecycle, {
+    select: (selection) => [
+      'node' in selection ? selection.node : fail('Unimplemented', 'this node knows no machines'),
+    ],
     checkStop: async (node) => ({ reasons: await lifecycle.stopObstacles(node) }),
   })
 

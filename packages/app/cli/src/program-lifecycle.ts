@@ -8,27 +8,37 @@ export function addLifecycleCommands(
   slot: ExitSlot,
 ): void {
   const lifecycle = () => import('./commands/lifecycle.ts')
+  const withSelection = (one: Command): Command =>
+    one
+      .argument('[names...]', 'node names')
+      .option('--machine <name>', 'all nodes with this node.machine, instead of names')
   const changes = [
-    ['drain', 'Move all leaders off a node and keep them off; its replicas stay', '2m'],
-    ['undrain', 'Return a drained node to service, or cancel a decommission', '2m'],
-    ['decommission', 'Permanently move all replicas off a live or dead node', '1h'],
+    ['drain', 'Move all leaders off nodes and keep them off; their replicas stay'],
+    ['undrain', 'Return drained nodes to service, or cancel a decommission'],
   ] as const
-  for (const [action, about, timeout] of changes) {
-    const change = command(action, about)
-      .argument('<name>', 'node name')
+  for (const [action, about] of changes) {
+    const change = withSelection(command(action, about))
       .option('--no-wait', 'return once the request is accepted')
-      .action(async (name, flags) => (await lifecycle()).changeLifecycle(action, name, flags))
-    withExamples(change, `node ${action} n3`)
-    groups.node.addCommand(addClientOptions(change, { withStore: false, timeout }))
+      .action(async (names, flags) => (await lifecycle()).changeLifecycle(action, names, flags))
+    withExamples(change, `node ${action} n3`, `node ${action} --machine m2`)
+    groups.node.addCommand(addClientOptions(change, { withStore: false, timeout: '2m' }))
   }
 
-  const canStop = command('can-stop', 'Check that every range keeps its quorum without a node; exit code 3 if not')
+  const decommission = command('decommission', 'Permanently move all replicas off a live or dead node')
     .argument('<name>', 'node name')
+    .option('--no-wait', 'return once the request is accepted')
+    .action(async (name, flags) => (await lifecycle()).changeLifecycle('decommission', [name], flags))
+  withExamples(decommission, 'node decommission n3')
+  groups.node.addCommand(addClientOptions(decommission, { withStore: false, timeout: '1h' }))
+
+  const canStop = withSelection(
+    command('can-stop', 'Check that every range keeps its quorum without these nodes; exit code 3 if not'),
+  )
     .option('--wait', 'repeat the check until it passes or --timeout expires')
-    .action(async (name, flags) => {
-      slot.exitCode = await (await lifecycle()).canStop(name, flags)
+    .action(async (names, flags) => {
+      slot.exitCode = await (await lifecycle()).canStop(names, flags)
     })
-  withExamples(canStop, 'node can-stop n3', 'node can-stop n3 --wait')
+  withExamples(canStop, 'node can-stop n3', 'node can-stop n3 n4 --wait', 'node can-stop --machine m2')
   groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
 
   const recover = command('recover', 'Recover all services after the permanent loss of a majority (may lose writes)')

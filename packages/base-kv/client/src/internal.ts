@@ -20,7 +20,14 @@ export {
   type NodeLifecycle,
   type ServiceHealth,
 } from './admin/health/health-types.ts'
-export { drainObstacles, missingReplicas, repairHint, stopHint, stopObstacles } from './admin/health/node-checks.ts'
+export {
+  drainObstacles,
+  missingReplicas,
+  repairHint,
+  servicesOf,
+  stopHint,
+  stopObstacles,
+} from './admin/health/node-checks.ts'
 export { inParallel } from './admin/in-parallel.ts'
 export { findStore } from './admin/management.ts'
 export { observeCluster } from './admin/observe.ts'

@@ -15,43 +15,78 @@ const REQUEST_ATTEMPTS_MAX = 3
 
 interface LifecycleFlags extends ClientFlags {
   readonly wait?: boolean
+  readonly machine?: string
 }
 
+type Selection = { readonly node: string } | { readonly machine: string }
+
 interface Progress {
+  /** The names of the selected nodes, separated by commas. */
+  readonly node: string
   readonly lifecycle: NodeLifecycle
   readonly done: boolean
   readonly waitingFor: string
 }
 
 const actions = {
-  drain: { states: ['drained'], result: 'is drained and leads no range' },
-  undrain: { states: ['active'], result: 'is back in service' },
+  drain: { states: ['drained'], result: ['is drained and leads no range', 'are drained and lead no range'] },
+  undrain: { states: ['active'], result: ['is back in service', 'are back in service'] },
   decommission: {
     states: ['decommissioning', 'decommissioned'],
-    result: 'is decommissioned; it can be stopped and its data directory deleted',
+    result: ['is decommissioned; it can be stopped and its data directory deleted'],
   },
 }
 
+/** @throws KvError unless there are either names or a machine */
+function selectionOf(names: readonly string[], { machine }: LifecycleFlags): Selection {
+  if (machine === undefined && names.length > 0) return { node: names.join() }
+  if (machine !== undefined && names.length === 0) return { machine }
+  throw new KvError('BadRequest', 'give either node names or --machine', {
+    hint: '`base-kv node list` shows the nodes',
+  })
+}
+
+/** Releases up to 0.3.0 take a list for one name, and know no machines. */
+function explainEarlierRelease(thrown: unknown, selection: Selection): unknown {
+  const { code, message } = toKvError(thrown)
+  const isRefused =
+    'node' in selection
+      ? selection.node.includes(',') && code === 'NotFound' && message.includes(`"${selection.node}"`)
+      : selection.machine !== '' && code === 'BadRequest'
+  if (!isRefused) return thrown
+  return new KvError('Unimplemented', 'the contacted node runs a release that judges only one node at a time', {
+    hint: 'choose an upgraded node with --endpoints, or stop the nodes one at a time',
+  })
+}
+
+const showNames = (node: string): string => node.replaceAll(',', ', ')
+
 export async function changeLifecycle(
   action: keyof typeof actions,
-  node: string,
+  names: readonly string[],
   flags: LifecycleFlags,
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
-  let { coordinator, progress } = await request(action, node, flags)
+  let { coordinator, progress } = await request(action, selectionOf(names, flags), flags)
+  const { node: selected } = progress
+  const node = showNames(selected)
+  const areSeveral = selected.includes(',')
   for (let shown = '', polls = 1; flags.wait && !progress.done; polls++) {
     if (progress.waitingFor !== shown)
       process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
     shown = progress.waitingFor
     if (performance.now() > deadlineMs) {
-      throw new KvError('DeadlineExceeded', `${node} is still waiting for ${shown}`, {
+      throw new KvError('DeadlineExceeded', `${node} ${areSeveral ? 'are' : 'is'} still waiting for ${shown}`, {
         hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\` and \`base-kv balancer plan\``,
       })
     }
     await sleep(POLL_MS)
     try {
-      progress = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/node/progress', query: { node } })
+      progress = await callAdmin(
+        { ...coordinator, timeout: POLL_TIMEOUT },
+        { path: '/node/progress', query: { node: selected } },
+      )
     } catch (thrown) {
       if (!toKvError(thrown).retry && !isUnanswered(thrown)) throw thrown
       polls = 0
@@ -66,7 +101,8 @@ export async function changeLifecycle(
   }
   await print(format, {
     json: progress,
-    table: () => `${node} ${progress.done ? actions[action].result : `is waiting for ${progress.waitingFor}`}\n`,
+    table: () =>
+      `${node} ${progress.done ? actions[action].result[Number(areSeveral)] : `${areSeveral ? 'are' : 'is'} waiting for ${progress.waitingFor}`}\n`,
     raw: () => `${progress.lifecycle}\n`,
   })
 }
@@ -74,30 +110,30 @@ export async function changeLifecycle(
 /** The request is idempotent, so another node gets it if the coordinator fails. */
 async function request(
   action: keyof typeof actions,
-  node: string,
+  selection: Selection,
   flags: LifecycleFlags,
 ): Promise<{ coordinator: ClientFlags; progress: Progress }> {
   for (let attempt = 1; ; attempt++) {
     const coordinator = await chooseCoordinator(flags)
     try {
-      const call = { method: 'PUT', path: `/node/${action}`, body: { node } } as const
+      const call = { method: 'PUT', path: `/node/${action}`, body: selection } as const
       return { coordinator, progress: await callAdmin<Progress>(coordinator, call) }
     } catch (thrown) {
       const { code } = toKvError(thrown)
       if (attempt === REQUEST_ATTEMPTS_MAX || (code !== 'OutcomeUnknown' && code !== 'Unreachable'))
-        throw withRepeatHint(thrown)
+        throw withRepeatHint(explainEarlierRelease(thrown, selection))
     }
   }
 }
 
 /** @returns the exit code */
-export async function canStop(node: string, flags: LifecycleFlags): Promise<number> {
+export async function canStop(names: readonly string[], flags: LifecycleFlags): Promise<number> {
+  const selection = selectionOf(names, flags)
   const format = parseFormat(flags.output)
   const deadlineMs = performance.now() + parseDuration(flags.timeout)
   const check = async () =>
-    callAdmin(await chooseCoordinator(flags), {
-      path: '/node/can-stop',
-      query: { node },
+    callAdmin(await chooseCoordinator(flags), { path: '/node/can-stop', query: selection }).catch((thrown: unknown) => {
+      throw explainEarlierRelease(thrown, selection)
     })
   let answer = await check()
   for (let shown = ''; flags.wait && !answer.canStop && performance.now() < deadlineMs; answer = await check()) {
@@ -106,6 +142,7 @@ export async function canStop(node: string, flags: LifecycleFlags): Promise<numb
     shown = reason
     await sleep(POLL_MS)
   }
+  const node = showNames(answer.node)
   const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
   await print(format, {
     json: answer,

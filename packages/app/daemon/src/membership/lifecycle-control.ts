@@ -16,12 +16,17 @@ import {
   type RecoveryRequest,
   repairHint,
   spareVoters,
-  stopHint,
-  stopObstacles,
   surveyServices,
 } from '@base-kv/client/internal'
-import { HttpError, type Lifecycle, type LifecycleProgress, type StopCheck } from '@base-kv/http/internal'
-import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
+import {
+  HttpError,
+  type Lifecycle,
+  type LifecycleProgress,
+  type NodeNames,
+  type NodeSelection,
+  type StopCheck,
+} from '@base-kv/http/internal'
+import { impairmentLimits, MACHINE_ATTRIBUTE, poorlyLinked } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import {
   type LifecycleRequest,
@@ -32,6 +37,7 @@ import {
 } from './gossip-records.ts'
 import type { HealthMonitor } from './health-monitor.ts'
 import type { Roster } from './roster.ts'
+import { judgeStop } from './stop-check.ts'
 
 /** Maximum stores recorded per node name. A name keeps the stores of earlier recoveries. */
 const DECOMMISSIONED_STORES_MAX = 64
@@ -54,25 +60,39 @@ export class LifecycleControl implements Lifecycle {
     this.#deps = deps
   }
 
-  async drain(node: string): Promise<void> {
-    const observation = await this.#observeFor(node)
-    const lifecycle = observation.lifecycles?.get(node)
-    if (lifecycle === 'decommissioning') {
+  select(selection: NodeSelection): NodeNames {
+    const names =
+      'node' in selection
+        ? selection.node.split(',')
+        : [...this.#machines()].flatMap(([node, machine]) => (machine === selection.machine ? node : [])).sort()
+    for (const name of names) this.#requireKnown(name)
+    const [first, ...others] = new Set(names)
+    if (first !== undefined) return [first, ...others]
+    const known = [...new Set(this.#machines().values())].sort()
+    const hint = known.length > 0 ? `machines: ${known.join(', ')}` : 'no node has the setting node.machine'
+    throw new KvError('NotFound', `no machine named "${Object.values(selection).join()}"`, { hint })
+  }
+
+  async drain(...nodes: NodeNames): Promise<void> {
+    const action = `drain ${nodes.join(', ')}`
+    const { observation } = await this.#observeFor(nodes)
+    for (const node of nodes) {
+      if (observation.lifecycles?.get(node) !== 'decommissioning') continue
       refuse(`drain ${node}`, ['it is being decommissioned'], `cancel that with \`base-kv node undrain ${node}\``)
     }
-    this.#requireSupport(`drain ${node}`, (name) => name === node)
+    this.#requireSupport(action, (name) => nodes.includes(name))
     refuse(
-      `drain ${node}`,
-      drainObstacles(observation, node),
-      repairHint(this.#withRunning(observation), node) ?? 'start, undrain or add another node first',
+      action,
+      drainObstacles(observation, nodes),
+      repairHint(this.#withRunning(observation), nodes) ?? 'start, undrain or add another node first',
     )
-    const stores = allMembers(observation).flatMap((member) => (member.node === node ? member.id : []))
-    await this.#request(node, { kind: 'drain', stores })
+    const storesOf = (node: string) => allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
+    await this.#request(new Map(nodes.map((node) => [node, { kind: 'drain', stores: storesOf(node) }])))
   }
 
   async undrain(node: string): Promise<LifecycleProgress | void> {
     this.#requireKnown(node)
-    await this.#request(node, null)
+    await this.#request(new Map([[node, null]]))
     if (this.#deps.roster.members().some((member) => member.node === node)) return
     // The request was all that the cluster remembered of a removed node.
     return { node, lifecycle: 'active', leaders: 0, replicas: 0, done: true, waitingFor: '' }
@@ -80,7 +100,7 @@ export class LifecycleControl implements Lifecycle {
 
   async decommission(node: string): Promise<void> {
     const action = `decommission ${node}`
-    const observation = await this.#observeFor(node)
+    const { observation } = await this.#observeFor([node])
     const own = allMembers(observation).filter((member) => member.node === node)
     // Already removed and forgotten.
     if (own.length === 0) return
@@ -97,7 +117,7 @@ export class LifecycleControl implements Lifecycle {
       const hint = `run \`base-kv balancer enable replica-count --service ${service}\``
       refuse(action, [`the replica-count balancer of ${service} is disabled`], hint)
     }
-    await this.#request(node, { kind: 'decommission', stores: own.map(({ id }) => id) })
+    await this.#request(new Map([[node, { kind: 'decommission', stores: own.map(({ id }) => id) }]]))
   }
 
   progress(name: string): LifecycleProgress {
@@ -126,15 +146,19 @@ export class LifecycleControl implements Lifecycle {
     return (await this.checkStop(node)).reasons
   }
 
-  async checkStop(node: string): Promise<StopCheck> {
-    const observation = await this.#observeFor(node)
-    const reasons = stopObstacles(observation, node)
-    if (reasons.length === 0) return { reasons }
-    const fuller = this.#withRunning(observation)
-    const confirmed = stopObstacles(fuller, node)
-    if (confirmed.length > 0) return { reasons: confirmed, hint: stopHint(fuller, node, confirmed) }
-    const step = repairHint(fuller, node) ?? 'retry'
-    return { reasons, hint: `the contacted node got no answer from a running one, so ask another; ${step}` }
+  async checkStop(...nodes: NodeNames): Promise<StopCheck> {
+    const { observation: answers, connected } = await this.#observeFor(nodes)
+    const machines = this.#machines()
+    const drained = [...machines].flatMap(([node, machine]) => {
+      const isSibling = !nodes.includes(node) && nodes.some((asked) => machines.get(asked) === machine)
+      return isSibling && answers.lifecycles?.get(node) === 'drained' ? node : []
+    })
+    const withRunning = this.#withRunning(answers)
+    const live = this.#deps.overlay.landscape().stores.flatMap((one) => (one.live ? one.descriptor : []))
+    const running = new Set([...connected, ...[...live, ...withRunning.stores].map(({ id }) => id)])
+    for (const { id } of answers.stores) running.delete(id)
+    const silent = allMembers(withRunning).filter(({ id }) => running.has(id))
+    return judgeStop(nodes, drained.sort(), { answers, withRunning, silent })
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {
@@ -180,30 +204,42 @@ export class LifecycleControl implements Lifecycle {
   }
 
   /** Has every node test its disk and links, because a safety check must not rely on gossip that may be seconds old. */
-  async #observeFor(node: string): Promise<ClusterObservation> {
-    this.#requireKnown(node)
+  async #observeFor(nodes: readonly string[]): Promise<{ observation: ClusterObservation; connected: string[] }> {
+    for (const node of nodes) this.#requireKnown(node)
     const describe = (client: KvClient) =>
       client.describe({ probeMs: PROBE_MS, timeoutMs: PROBE_MS + DESCRIBE_MS }).catch((thrown: unknown) => {
         if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
         throw thrown
       })
     const replies = await this.#withClients((clients) => Promise.all(clients.map(describe)))
-    return { ...this.#deps.monitor.observe(), stores: observeCluster(replies).stores }
+    const peers = replies.flatMap((reply) => reply.nodes).flatMap((node) => node.peers ?? [])
+    return {
+      observation: { ...this.#deps.monitor.observe(), stores: observeCluster(replies).stores },
+      // The stores to which some node that answered has an open connection.
+      connected: peers.flatMap(({ storeId, connected }) => (connected && storeId ? storeId : [])),
+    }
   }
 
   /**
-   * Adds, from gossip, the stores that did not answer but are known to run: those behind a broken link, or all of a service
-   * if not even this node answered. Gossip is too old to allow an action, but explains a refusal better.
+   * Adds, from gossip, the stores that did not answer but are known to run, such as those whose open connections work while
+   * new ones fail. Gossip is too old to allow an action, but explains a refusal better.
    */
   #withRunning(observation: ClusterObservation): ClusterObservation {
-    const { stores } = observation
-    const answered = new Set(stores.map(({ id }) => id))
-    const gossiped = this.#deps.monitor.observe().stores
-    const disconnected = new Set(gossiped.flatMap((store) => store.disconnected ?? []))
-    const running = gossiped.filter(
-      ({ id, name }) => !answered.has(id) && (disconnected.has(id ?? '') || !stores.some((one) => one.name === name)),
+    const answered = new Set(observation.stores.map(({ id }) => id))
+    const running = this.#deps.monitor.observe().stores.filter(({ id }) => !answered.has(id))
+    return { ...observation, stores: [...observation.stores, ...running] }
+  }
+
+  /** The machine of each node that names one. */
+  #machines(): Map<string, string> {
+    const { stores } = this.#deps.overlay.landscape()
+    // A running process comes last, and so replaces what an earlier one of its name published.
+    const described = stores.toSorted((a, b) => Number(a.live) - Number(b.live)).map(({ descriptor }) => descriptor)
+    const machines = new Map(
+      described.map(({ node, attributes }) => [node ?? '', attributes?.[MACHINE_ATTRIBUTE] ?? '']),
     )
-    return { ...observation, stores: [...stores, ...running] }
+    const members = new Set(this.#deps.roster.members().map(({ node }) => node))
+    return new Map([...machines].filter(([node, machine]) => machine !== '' && members.has(node)))
   }
 
   /** Opens one client for each service that has a reachable store. */
@@ -235,9 +271,9 @@ export class LifecycleControl implements Lifecycle {
     refuse(action, reasons, 'upgrade it first; SIGTERM hands over its leaders in every release')
   }
 
-  async #request(node: string, request: LifecycleRequest | null): Promise<void> {
+  async #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {
     const { overlay, roster } = this.#deps
-    const writes = lifecycleWrites(overlay.registers(), new Map([[node, request]]), roster.members())
+    const writes = lifecycleWrites(overlay.registers(), requests, roster.members())
     const outcome = await overlay.choose(writes)
     const hint = 'check `base-kv status`; the command is safe to repeat'
     if (outcome === 'overtaken')

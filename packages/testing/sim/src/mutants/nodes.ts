@@ -30,4 +30,89 @@ export const nodesMutants: readonly Mutant[] = [
     ],
     seed: 56,
   },
+  {
+    id: 'failed-log-read-swallowed',
+    bug: 'a replica continues after a failed read of its log, and acknowledges entries that it never wrote',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'storage',
+        file: 'read-failures.ts',
+        find: "poison.trip(database, thrown, 'reading')",
+        replace: "if (database === 'data') poison.trip(database, thrown, 'reading')",
+      },
+      {
+        package: 'store',
+        file: 'scheduler/scheduler.ts',
+        find: 'this.stop()\n      throwUncaught(thrown)',
+        replace: "if (thrown.code !== 'StorageFailed') throwUncaught(thrown)",
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'stuck-leader-stays',
+    bug: 'a leader whose disk hangs keeps leading while its link to one follower is broken',
+    among: 'nodes',
+    edits: [{ package: 'raft', file: 'raft.ts', find: 'giveWayIfStuck(core, leading, hasWork)', replace: '' }],
+    seed: 1,
+  },
+  {
+    id: 'recovery-revives-mergee',
+    bug: 'a recovery revives a range that was merged away',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'range',
+        file: 'change/missed-splits.ts',
+        find: '&& intersect(boundary, own.boundary)',
+        replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'recovery-refuses-left-half',
+    bug: 'a recovery refuses a survivor that missed a split whose right half serves elsewhere',
+    among: 'nodes',
+    edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
+    seed: 1,
+  },
+  {
+    id: 'recovery-ignores-other-stores',
+    bug: 'a recovery takes back keys of which another survivor has a newer copy',
+    among: 'nodes',
+    edits: [
+      { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'silent-nodes-are-down',
+    bug: 'can-stop advises the stop that ends a quorum of nodes that refuse new connections',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'daemon',
+        file: 'membership/stop-check.ts',
+        find: 'if (reasons.length === 0) return { reasons }',
+        replace: 'return reasons.length === 0 ? { reasons } : { reasons, hint: stopHint(answers, nodes, reasons) }',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'drained-nodes-stay',
+    bug: 'can-stop approves the drained nodes of a machine one by one',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'daemon',
+        file: 'membership/stop-check.ts',
+        find: 'const nodes = [...asked, ...drained]',
+        replace: 'const nodes = asked',
+      },
+    ],
+    seed: 1,
+  },
 ]

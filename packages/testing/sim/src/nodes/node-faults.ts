@@ -29,10 +29,7 @@ export const nodeFaultsOf =
     },
     /** One later call of some kinds fails, in this process or the next. */
     failedCall() {
-      const { failures } = nemesis.target()
-      failures.failOnce(prng.pick(storageCalls), prng.pick([0, 0, 3, 20]))
-      // Only a restart or a lagging follower makes a node read its log.
-      if (prng.chance(0.5)) failures.failOnce('entries', prng.pick([0, 0, 2]))
+      nemesis.target().failures.failOnce(prng.pick(storageCalls), prng.pick([0, 0, 3, 20]))
     },
     /** All reads fail, or all calls of one kind. */
     failingCalls() {

@@ -4,7 +4,7 @@ import { type ClientOptions, openClient, type SnapshotClient } from '@base-kv/cl
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
-import type { Machine } from '../stores/machine.ts'
+import type { Machine, Process } from '../stores/machine.ts'
 import { StoreNemesis } from '../stores/nemesis.ts'
 import type { Stage } from '../stores/stage.ts'
 import type { World } from '../stores/world.ts'
@@ -42,7 +42,7 @@ export class Rig {
     for (let number = 0; number < plan.stores; number++) {
       const machine = stage.addMachine(number, {
         open: (process) => openNode(process, this.wiring, service),
-        ended: (process) => this.wiring.ended(process),
+        ended: (process) => this.#ended(process),
         logged: (_level, message): void => this.onLog(machine, message),
       })
     }
@@ -109,6 +109,13 @@ export class Rig {
     })
     await this.wait(TIMEOUT_MS, () => answers.length > 0 || !process.isAlive || process.machine.isPaused)
     return answers.length > 0 ? (answers[0] as T | KvError) : new KvError('OutcomeUnknown', 'the node did not answer')
+  }
+
+  #ended(process: Process): void {
+    this.wiring.ended(process)
+    // A node reads its log mostly after a restart, which a failure at a random time would rarely meet.
+    if (this.nemesis.isActive && this.world.plan.faults.has('failedCall') && this.prng.chance(0.6))
+      process.machine.failures.failOnce('entries', this.prng.below(4))
   }
 
   anyUp(): Machine | undefined {

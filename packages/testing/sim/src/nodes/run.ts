@@ -151,7 +151,7 @@ class NodesRun {
 
   /** Also cancels a decommission that has not finished. */
   async #undrain({ tools }: EpisodeDeps): Promise<void> {
-    for (const node of [...tools.leaving]) if (!node.isGone) await tools.request('undrain', node)
+    for (const node of [...tools.leaving]) if (!node.isGone) await tools.request('undrain', [node])
   }
 
   async #verify(workload: Workload): Promise<void> {

@@ -1,4 +1,4 @@
-/** Whether one node is ready, and whether it can be stopped or drained. Each check returns its obstacles. */
+/** Whether a node is ready, and whether nodes can be stopped or drained. Each check returns its obstacles. */
 import { poorlyLinked } from '@base-kv/landscape/internal'
 import { assessHealth, ELECTION_HINT, targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
@@ -13,6 +13,12 @@ import {
   type SurveyedRange,
   surveyServices,
 } from '../survey.ts'
+
+/** One node by name, or several that are judged together. */
+type Nodes = string | readonly string[]
+
+const isAmong = (name: string | null | undefined, nodes: Nodes): boolean =>
+  typeof nodes === 'string' ? name === nodes : nodes.includes(name ?? '')
 
 /**
  * The replicas that a node has yet to receive or catch up on.
@@ -45,10 +51,10 @@ export function missingReplicas(observation: ClusterObservation, node: string, i
   })
 }
 
-/** The ranges that would be without a quorum after the node stops. */
-export function stopObstacles(observation: ClusterObservation, node: string): string[] {
-  const own = storesOf(observation, node)
-  return servicesOf(observation, node).flatMap((survey) => [
+/** The ranges that would be without a quorum after the nodes stop. */
+export function stopObstacles(observation: ClusterObservation, nodes: Nodes): string[] {
+  const own = storesOf(observation, nodes)
+  return servicesOf(observation, nodes).flatMap((survey) => [
     ...unserved(survey),
     ...obstacles(survey, (range) => {
       if (spareVoters(range) < 0) return NO_QUORUM
@@ -63,23 +69,33 @@ export function stopObstacles(observation: ClusterObservation, node: string): st
   ])
 }
 
-/** What to do about the result of `stopObstacles`. */
-export function stopHint(observation: ClusterObservation, node: string, reasons: readonly string[]): string {
+/**
+ * What to do about the result of `stopObstacles`.
+ * @param isCertain whether the stores that the observation lacks are known to be down
+ */
+export function stopHint(
+  observation: ClusterObservation,
+  nodes: Nodes,
+  reasons: readonly string[],
+  isCertain = true,
+): string {
   const step =
-    repairHint(observation, node) ??
+    repairHint(observation, nodes) ??
     'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas`'
-  const outages = new Set(servicesOf(observation, node).flatMap(unserved))
+  const outages = new Set(servicesOf(observation, nodes).flatMap(unserved))
   const isHarmless = reasons.every((reason) => outages.has(reason) || reason.endsWith(NO_QUORUM))
-  return isHarmless ? `${step}; if the repair requires it, stop ${node} anyway: no working range needs it` : step
+  if (!isHarmless || !isCertain) return step
+  const names = [nodes].flat()
+  return `${step}; if the repair requires it, stop ${names.join(', ')} anyway: no working range needs ${names.length > 1 ? 'them' : 'it'}`
 }
 
-/** The gravest problem of the node's services and its remedy, or null if they have none. */
-export function repairHint(observation: ClusterObservation, name: string): string | null {
-  const services = new Set(servicesOf(observation, name).map((survey) => survey.name))
+/** The gravest problem of the nodes' services and its remedy, or null if they have none. */
+export function repairHint(observation: ClusterObservation, nodes: Nodes): string | null {
+  const services = new Set(servicesOf(observation, nodes).map((survey) => survey.name))
   const peers = new Set(allMembers(observation).flatMap(({ node, service }) => (services.has(service) ? node : [])))
   const problems = assessHealth(observation).problems.filter(({ code, severity, service, node = '' }) => {
     if (severity === 'info' || code === 'ClockSkew') return false
-    if ((code === 'NodeDown' || code === 'NodeDegraded') && node === name) return false
+    if ((code === 'NodeDown' || code === 'NodeDegraded') && isAmong(node, nodes)) return false
     return service === undefined ? peers.has(node) : services.has(service)
   })
   // An election passes by itself, and may be the result of another problem.
@@ -91,10 +107,10 @@ export function repairHint(observation: ClusterObservation, name: string): strin
 }
 
 /** The ranges that no other node could lead. */
-export function drainObstacles(observation: ClusterObservation, node: string): string[] {
-  const own = storesOf(observation, node)
+export function drainObstacles(observation: ClusterObservation, nodes: Nodes): string[] {
+  const own = storesOf(observation, nodes)
   return surveyServices(observation).flatMap((survey) => {
-    const others = activeStores(observation, survey, node)
+    const others = activeStores(observation, survey, nodes)
     return obstacles(survey, (surveyed) => {
       const range = withoutImpaired(surveyed, survey)
       const voters = range.voterSets.flat()
@@ -117,19 +133,19 @@ export const CUT_OFF = ': the remaining voters cannot reach each other'
 const linksNote = ({ voterSets }: SurveyedRange, stays: (store: string) => boolean): string =>
   hasQuorum(voterSets, voterSets.flat().filter(stays), undefined) ? CUT_OFF : ''
 
-/** Trouble in a service that the node has no store of is no obstacle. */
-export function servicesOf(observation: ClusterObservation, name: string): ServiceSurvey[] {
-  const own = new Set(allMembers(observation).flatMap(({ node, service }) => (node === name ? service : [])))
+/** Trouble in a service that the nodes have no store of is no obstacle. */
+export function servicesOf(observation: ClusterObservation, nodes: Nodes): ServiceSurvey[] {
+  const own = new Set(allMembers(observation).flatMap(({ node, service }) => (isAmong(node, nodes) ? service : [])))
   return surveyServices(observation).filter((survey) => own.has(survey.name))
 }
 
-export const storesOf = (observation: ClusterObservation, name: string): ReadonlySet<string> =>
-  new Set(allMembers(observation).flatMap(({ id, node }) => (node === name ? id : [])))
+export const storesOf = (observation: ClusterObservation, nodes: Nodes): ReadonlySet<string> =>
+  new Set(allMembers(observation).flatMap(({ id, node }) => (isAmong(node, nodes) ? id : [])))
 
 /** Reachable stores of other nodes that are neither drained nor being removed. */
-export const activeStores = ({ lifecycles }: ClusterObservation, { stores }: ServiceSurvey, except: string): string[] =>
+export const activeStores = ({ lifecycles }: ClusterObservation, { stores }: ServiceSurvey, except: Nodes): string[] =>
   stores.flatMap(({ id, node }) =>
-    id && node !== except && (lifecycles?.get(node ?? '') ?? 'active') === 'active' ? id : [],
+    id && !isAmong(node, except) && (lifecycles?.get(node ?? '') ?? 'active') === 'active' ? id : [],
   )
 
 export const unserved = ({ name, gaps }: ServiceSurvey): string[] =>

@@ -25,8 +25,8 @@ async function refusalOf({ rig, tools }: EpisodeDeps): Promise<string | null> {
   if (problem) return `status: ${problem.message}`
   if (rig.machines.length < 3) return null
   const [node, coordinator] = [rig.prng.pick(rig.machines), rig.anyUp()]
-  const refusal = await tools.request('drain', node, coordinator)
+  const refusal = await tools.request('drain', [node], coordinator)
   const [reason = null] = refusal ? [refusal.message] : (await tools.canStop([node], coordinator)).reasons
-  await tools.request('undrain', node, coordinator)
+  await tools.request('undrain', [node], coordinator)
   return reason
 }

@@ -33,9 +33,9 @@ export const stopNodes: Episode = async (deps) => {
   const nodes = chooseNodes(rig)
   const coordinator = rig.anyUp()
   if (!coordinator) return
-  const areDrained = (nodes.length > 1 || prng.chance(0.7)) && (await drain(nodes, coordinator, deps))
+  const areDrained = prng.chance(0.7) && (await drain(nodes, coordinator, deps))
   // `can-stop` counts the other drained nodes of the machine as stopped, so it may be asked for each in turn.
-  const groups = areDrained ? nodes.map((node) => [node]) : [nodes.slice(0, 1)]
+  const groups = areDrained && prng.chance(0.7) ? nodes.map((node) => [node]) : [nodes]
   const ask = async (): Promise<'approved' | 'anyway' | 'refused'> => {
     const checks = []
     for (const group of groups) checks.push(await tools.canStop(group, coordinator))
@@ -51,10 +51,9 @@ export const stopNodes: Episode = async (deps) => {
   }
   world.coverage.add(({ approved: 'stopApproved', anyway: 'stoppedAnyway', refused: 'stopRefused' } as const)[verdict])
   if (verdict === 'refused') return
-  const stopped = groups.flat()
-  if (stopped.length > 1) world.coverage.add('machineStopped')
-  await stop(stopped, rig)
-  await mustServe('can-stop', `${verdict}: ${stopped.map(nameOf).join()}`, letters, deps)
+  if (nodes.length > 1) world.coverage.add('machineStopped')
+  await stop(nodes, rig)
+  await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps)
 }
 
 /** Removes a node or a machine permanently, if the tools allow it. */
@@ -63,7 +62,7 @@ export const decommissionNodes: Episode = async (deps) => {
   await setScene(rig)
   for (const node of chooseNodes(rig)) {
     const coordinator = rig.anyUp()
-    const refusal = await tools.request('decommission', node, coordinator)
+    const refusal = await tools.request('decommission', [node], coordinator)
     if (refusal) return rig.world.coverage.add('decommissionRefused')
     if (await tools.waitFor('decommissioned', node, DECOMMISSIONED_WITHIN_MS, coordinator)) return
     const letters = await probe.served(WORKS_WITHIN_MS)
@@ -96,7 +95,8 @@ function chooseNodes({ machines, prng, world }: Rig): Machine[] {
 }
 
 async function drain(nodes: readonly Machine[], coordinator: Machine, { rig, tools }: EpisodeDeps): Promise<boolean> {
-  for (const node of nodes) if (await tools.request('drain', node, coordinator)) return false
+  for (const group of rig.prng.chance(0.5) ? [nodes] : nodes.map((node) => [node]))
+    if (await tools.request('drain', group, coordinator)) return false
   for (const node of nodes) if (await tools.waitFor('drained', node, DRAINED_WITHIN_MS, coordinator)) return false
   rig.world.coverage.add('drained')
   return true

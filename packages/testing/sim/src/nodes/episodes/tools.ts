@@ -1,7 +1,7 @@
 /** The operator's commands. They call the functions behind the CLI and the admin API, at any running node. */
 import { KvError } from '@base-kv/base/internal'
 import { assessHealth, type ClusterHealth, type KvClient, observeCluster } from '@base-kv/client/internal'
-import type { StopCheck } from '@base-kv/http/internal'
+import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http/internal'
 import type { Machine } from '../../stores/machine.ts'
 import { nameOf } from '../open-node.ts'
 import type { Rig } from '../rig.ts'
@@ -9,6 +9,8 @@ import type { Rig } from '../rig.ts'
 /** As in `base-kv status`. */
 const STATUS_PROBE = { probeMs: 2_100, timeoutMs: 5_000 }
 const POLL_MS = 250
+
+const namesOf = (nodes: readonly Machine[]): NodeNames => nodes.map(nameOf) as unknown as NodeNames
 
 export class Tools {
   /** The nodes that may be drained or decommissioning. */
@@ -33,23 +35,28 @@ export class Tools {
 
   /** An error counts as a refusal. */
   async canStop(nodes: readonly Machine[], coordinator?: Machine): Promise<StopCheck> {
-    const answer = await this.#rig.ask((admin) => admin.lifecycle().checkStop(nameOf(nodes[0] as Machine)), coordinator)
+    const answer = await this.#rig.ask((admin) => admin.lifecycle().checkStop(...namesOf(nodes)), coordinator)
     const check = answer instanceof KvError ? { reasons: [answer.message] } : answer
     this.#rig.world.trace.add('can-stop', nodes.map(nameOf).join(), JSON.stringify(check))
     return check
   }
 
-  /** @returns the refusal, or null */
+  /** Only a drain takes several nodes. @returns the refusal, or null */
   async request(
     action: 'drain' | 'undrain' | 'decommission',
-    node: Machine,
+    nodes: readonly Machine[],
     coordinator?: Machine,
   ): Promise<KvError | null> {
-    const answer = await this.#rig.ask((admin) => admin.lifecycle()[action](nameOf(node)), coordinator)
+    const answer = await this.#rig.ask(
+      (admin) => (admin.lifecycle() as Record<typeof action, Lifecycle['drain']>)[action](...namesOf(nodes)),
+      coordinator,
+    )
     const refusal = answer instanceof KvError ? answer : null
-    if (action !== 'undrain') this.leaving.add(node)
-    else if (!refusal) this.leaving.delete(node)
-    this.#rig.world.trace.add(action, nameOf(node), refusal?.message ?? 'accepted')
+    for (const node of nodes) {
+      if (action !== 'undrain') this.leaving.add(node)
+      else if (!refusal) this.leaving.delete(node)
+    }
+    this.#rig.world.trace.add(action, namesOf(nodes).join(), refusal?.message ?? 'accepted')
     return refusal
   }
 
