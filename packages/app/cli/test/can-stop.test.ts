@@ -98,3 +98,10 @@ test('a node that is cut off does not advise to stop a node of the majority', as
   expect(code).toBe(3)
   expect(stdout).not.toContain('anyway')
 })
+
+test('a voter whose data database has just begun to hang does not count', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await sleep(3_000)
+  using _ = c.named('n3').disk.hold('data')
+  expect((await run(c, 'node can-stop n1')).code).toBe(3)
+})

@@ -193,7 +193,9 @@ export class Store {
     const { timers, transport } = this.#context.deps
     await new Promise<void>((resolve) => {
       const cancel = timers.after(Math.min(timeoutMs, PROBE_MS_MAX), resolve)
-      void Promise.all([this.#syncs.run(), transport.probeLinks?.()]).then(() => (cancel(), resolve()))
+      void Promise.all([this.#syncs.run(), this.#syncs.runOnData(), transport.probeLinks?.()]).then(
+        () => (cancel(), resolve()),
+      )
     })
   }
 

@@ -142,6 +142,8 @@ export interface DataStore {
   flushedApplied(range: RangeId): LogIndex
   /** Everything put so far is durable when resolved. */
   flushNow(): Promise<void>
+  /** Syncs a batch that changes no data, to test the database. */
+  probe?(): Promise<void>
   /** Called after each flush, when the log may be compacted up to `flushedApplied`. */
   onFlushed: (() => void) | null
   /** Monotonic time since which a flush is in flight, or null. */

@@ -141,6 +141,10 @@ export class BufferedDataStore implements DataStore {
     return this.#flush.flushNow()
   }
 
+  probe(): Promise<void> {
+    return this.#flush.enqueue(() => {})
+  }
+
   beginLoad(range: RangeId, { resumeKey }: LoadOptions = {}): Promise<SnapshotLoad> {
     return this.#loads.begin(range, resumeKey ?? null)
   }

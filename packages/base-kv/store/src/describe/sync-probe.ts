@@ -48,6 +48,17 @@ export class SyncProbe {
     if (this.#isUnconfirmed) await this.#sync()
   }
 
+  /**
+   * Resolves when the applied data has been synced, or at once if it is known to be stalled. A store whose flushes hang
+   * still acknowledges entries, but can neither split a range nor install a snapshot.
+   */
+  async runOnData(): Promise<void> {
+    const { storage, deps, closed } = this.#context
+    const busyMs = deps.clock.monotonicMs() - (storage.data.busySinceMs ?? Number.POSITIVE_INFINITY)
+    if (!closed && !storage.space.low && busyMs < impairmentLimits.stalledMs)
+      await storage.data.probe?.().catch(() => {})
+  }
+
   /** The last sync was slow and the one before it was not, so it may have been an exception. */
   get #isUnconfirmed(): boolean {
     const [lastSyncMs = 0, previousSyncMs = 0] = this.#context.storage.log.recentSyncsMs ?? []
