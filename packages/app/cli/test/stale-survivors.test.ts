@@ -102,3 +102,20 @@ test.each([
   await sleep(3_000)
   expect(await recover(c, [n1, n2], 'az')).toEqual(['old', 'new'])
 })
+
+test('a learner is recovered although its former leader still runs', async () => {
+  const c = await start(4)
+  const [n1, n2, n3, n4] = c.nodes as Five
+  await c.client.changeReplicas({
+    rangeId: (await c.leaderOf('')).range.id,
+    voters: ['n1', 'n2', 'n3'],
+    learners: ['n4'],
+  })
+  await lead(c, '', n1)
+  await putAll(c, 'a', 'old')
+  await sleep(500)
+  for (const node of [n2, n3]) node.crash()
+  await sleep(3_000)
+  await ok(c, `range recover --node ${n4.name} --lost n2,n3 --accept-data-loss`)
+  expect(await c.client.getText('a')).toBe('old')
+})

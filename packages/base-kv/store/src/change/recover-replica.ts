@@ -84,19 +84,17 @@ function openRange({ id: store, storage }: StoreContext, { replicas }: StorePart
 /** Returns an error unless the range has been without a leader for long enough. */
 async function checkLeaderless(context: StoreContext, range: Range): Promise<KvError | null> {
   const { id, leader, isLeader } = range
-  // The known leader may be stale, since a hibernating replica runs no timers.
-  const hasLeader = isLeader ? await isConfirmed(range) : leader !== null && [...context.reachable()].includes(leader)
-  if (hasLeader) {
-    return new KvError('BadRequest', `range ${id} has a leader: there is nothing to recover`, {
-      hint: 'change its members with `base-kv range replicas`',
-    })
-  }
   // Use the time since leader contact: a learner never campaigns, so it never forgets its leader.
-  if (range.driver.leaderlessMs < SILENCE_ELECTION_TIMEOUTS * context.electionTimeoutMs) {
-    range.driver.wake()
+  const isSilent = range.driver.leaderlessMs >= SILENCE_ELECTION_TIMEOUTS * context.electionTimeoutMs
+  if (isSilent) return null
+  // A hibernating replica runs no timers, so it would never notice that its leader is gone.
+  range.driver.wake()
+  const hasLeader = isLeader ? await isConfirmed(range) : leader !== null && context.reachable().includes(leader)
+  if (!hasLeader)
     return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'retry shortly' })
-  }
-  return null
+  return new KvError('BadRequest', `range ${id} has a leader: there is nothing to recover`, {
+    hint: 'change its members with `base-kv range replicas`',
+  })
 }
 
 /** If the range is frozen for a merge, the left range decides its outcome. */
