@@ -11,7 +11,7 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
   npm run sim -- --stores --seeds 100       stores, with clients, splits, merges and replica changes
   npm run sim -- --liveness                 Raft core, with crashes that lose unflushed membership changes
   npm run sim -- --stores --liveness        the same for stores, with splits and merges
-  npm run sim -- --nodes --seeds 20         complete nodes, with gossip, balancers and the client library
+  npm run sim -- --nodes --seeds 20         complete nodes, with faults that stay and an operator who follows the tools
   npm run sim -- --brokers --seeds 20       MQTT services, checked against reference models
   npm run sim -- --data --seeds 20          transactions, watch, TTLs and locks under faults
   npm run sim -- --data-scenarios           the same features in scripted corner cases, one per seed

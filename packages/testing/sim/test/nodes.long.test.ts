@@ -1,19 +1,28 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
 
-// Each run simulates two minutes with many faults.
 test('complete nodes keep every invariant under faults, and a seed always gives the same trace', async () => {
   const [first, second] = await Promise.all([0, 1].map(() => sim('--nodes', '--from', '5', '--trace')))
   expect(first?.out.trim().split('\n').at(-1)).toMatch(/^hash [0-9a-f]{16}, \d+ events$/)
-  expect(first?.out.length).toBeGreaterThan(50_000)
+  expect(first?.out.length).toBeGreaterThan(10_000)
   expect(second?.out).toBe(first?.out)
 }, 600_000)
 
-test('complete nodes heal themselves under load', async () => {
-  const { out } = await sim('--nodes', '--seeds', '1', '--from', '2', '--json')
-  const sums = JSON.parse(out) as { readonly operations: number; readonly violations: readonly object[] }
+test('a search of complete nodes meets every fault and episode, and finds no violation', async () => {
+  const { out } = await sim('--nodes', '--seeds', '150', '--from', '11', '--json')
+  expect(JSON.parse(out)).toMatchObject({ violations: [], seeds: 150, missing: [] })
+}, 900_000)
+
+test('complete nodes heal themselves after minutes of faults', async () => {
+  const { out } = await sim('--nodes', '--seeds', '1', '--from', '500', '--json')
+  const sums = JSON.parse(out) as {
+    readonly simulatedMs: number
+    readonly operations: number
+    readonly violations: readonly object[]
+  }
   expect(sums.violations).toEqual([])
-  expect(sums.operations).toBeGreaterThan(1_000)
+  expect(sums.simulatedMs).toBeGreaterThan(120_000)
+  expect(sums.operations).toBeGreaterThan(100)
 }, 600_000)
 
 // The seed modulo 3 selects the service, so each service runs once.

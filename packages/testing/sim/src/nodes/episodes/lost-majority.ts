@@ -71,7 +71,7 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   await rig.wait(prng.between(500, 6_000))
   const floors = new Map(Array.from(LETTERS, (letter) => [letter, survivingCount(counterOf(letter), rig)]))
   world.trace.add('surviving', JSON.stringify([...floors]), text())
-  await recover(lost, rig)
+  if (!(await recover(lost, rig))) return
 
   const client = await rig.complete('opening a client', async () => rig.openClient({ timeoutMs: 30_000 }))
   const forEach = (what: string, work: (letter: string) => Promise<unknown>) =>
@@ -98,8 +98,8 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
     must('later writes stay', later.get(letter) === count, () => `${letter} went from ${count} to ${later.get(letter)}`)
 }
 
-/** Repeats `cluster recover` with what its answers ask for. */
-async function recover(lost: readonly Machine[], rig: Rig): Promise<void> {
+/** Repeats `cluster recover` with what its answers ask for. @returns whether there was a cluster to recover */
+async function recover(lost: readonly Machine[], rig: Rig): Promise<boolean> {
   const { coverage, trace } = rig.world
   const names = new Set(lost.map(nameOf))
   let recreate: string[] = []
@@ -108,6 +108,12 @@ async function recover(lost: readonly Machine[], rig: Rig): Promise<void> {
     const report = await rig.ask((admin) => admin.lifecycle().recover(request))
     const answer = report instanceof KvError ? `${report.message}; ${report.hint}` : JSON.stringify(report)
     trace.add('recover', JSON.stringify(request), answer)
+    // A survivor that missed the whole bootstrap has nothing, and the operator is told to start again.
+    if (
+      /(?:never completed |has not been )bootstrap/.test(answer) &&
+      !replicasOf(rig).some(({ confirmed }) => confirmed)
+    )
+      return false
     if (report instanceof KvError) {
       for (const name of /--lost: (.*)$/.exec(report.hint)?.[1]?.split(',') ?? []) names.add(name)
       // A node that never had a replica is not lost once it runs again, and may be unknown.
@@ -116,7 +122,7 @@ async function recover(lost: readonly Machine[], rig: Rig): Promise<void> {
     } else {
       if (report.ranges.some(({ outcome }) => outcome === 'recovered')) coverage.add('rangeRecovered')
       if (report.recreated?.length) coverage.add('keysRecreated')
-      if (report.incomplete?.length === 0) return
+      if (report.incomplete?.length === 0) return true
       if (report.unrecoverable.length > 0) recreate = [rig.service]
     }
     must('recovery ends', attempt < ATTEMPTS_MAX, () => `${answer}${replicasText(rig.world, rig.stage.ownership)}`)
