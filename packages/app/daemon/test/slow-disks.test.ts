@@ -223,7 +223,7 @@ describe('a leader that commits nothing', () => {
       store.receive = (messages) =>
         receive(messages.filter((one) => !one.entries?.length || one.from.store !== leader.id))
     }
-    await c.client.put('key', 'value', { timeoutMs: 4_000 })
+    await c.client.put('key', 'value', { timeoutMs: 10_000 })
     expect(leader.range.isLeader).toBe(false)
   })
 

@@ -8,8 +8,10 @@
 import type { Core, LeaderState } from './core.ts'
 import { isActive, isQuorum, timeForSyncsMs } from './slow-disk.ts'
 
-/** In election timeouts: how long an entry may take beyond its syncs. */
-const STUCK_AFTER = 2
+/** In election timeouts: how long an entry may take beyond its syncs. Under overload it waits in queues for seconds. */
+const STUCK_AFTER = 10
+/** The same, while the leader's own sync hangs. */
+const STUCK_ON_DISK_AFTER = 2
 /** In election timeouts: a follower campaigns after at most two. */
 const SILENT_FOR = 3
 /** In election timeouts: the pause after a silence that no other voter used. A follower may need it to catch up. */
@@ -19,7 +21,7 @@ const RETRY_AFTER = 12
 export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolean): void {
   const { nowMs, log, options } = core
   // Entries wait to be applied for many reasons that another leader would share. A hung disk is not one of them.
-  const done = core.stalledMs >= options.electionTimeoutMs ? core.applied : Math.min(core.commit, core.disk.stable)
+  const done = isOnDisk(core) ? core.applied : Math.min(core.commit, core.disk.stable)
   if ((done === log.last && !hasWork) || done !== leading.doneIndex) {
     leading.doneIndex = done
     leading.progressMs = nowMs
@@ -32,11 +34,14 @@ export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolea
   leading.progressMs = leading.silentUntilMs + RETRY_AFTER * options.electionTimeoutMs
 }
 
+const isOnDisk = ({ stalledMs, options }: Core): boolean => stalledMs >= options.electionTimeoutMs
+
 /** An entry may wait for a sync in flight before its own, on the slowest disk that it needs. */
 function allowedMs(core: Core, { peers }: LeaderState): number {
   let syncMs = core.lastSyncMs
   for (const peer of peers.values()) if (peer.voter && isActive(core, peer)) syncMs = Math.max(syncMs, peer.syncMs ?? 0)
-  return core.stretched(STUCK_AFTER * core.options.electionTimeoutMs) + timeForSyncsMs(core, 3, syncMs)
+  const timeouts = isOnDisk(core) ? STUCK_ON_DISK_AFTER : STUCK_AFTER
+  return core.stretched(timeouts * core.options.electionTimeoutMs) + timeForSyncsMs(core, 3, syncMs)
 }
 
 export const isSilent = ({ nowMs, leading }: Core): boolean => leading !== null && nowMs < leading.silentUntilMs
