@@ -129,7 +129,7 @@ export class EngineStorage implements Storage {
       for (const { range, state, reason } of found) {
         if (state === 'damaged') deps.log.error('a replica is corrupt', { range, reason })
       }
-      return new EngineStorage({ engines, disk, deps, poison, log, data, found })
+      return new EngineStorage({ engines: guarded, disk, deps, poison, log, data, found })
     } catch (thrown) {
       await Promise.all([log.stop(), data.stop()])
       throw thrown

@@ -9,16 +9,20 @@ import type { Poison } from './poison.ts'
 /** Reports an error and rethrows it. */
 type Fail = (thrown: unknown) => never
 
-/** The engines as the log store and the data store use them. Only their owner closes them. */
 export function stopOnFailedReads(
   { log, data }: { readonly log: LogEngine; readonly data: Engine },
   poison: Poison,
 ): { readonly log: LogEngine; readonly data: Engine } {
+  let isClosed = false
+  const close = (engine: Engine | LogEngine): Promise<void> => {
+    isClosed = true
+    return engine.close()
+  }
   const failing =
     (database: 'log' | 'data'): Fail =>
     (thrown) => {
-      // Without a cause, the caller has used a view after it was closed.
-      if (thrown instanceof KvError && thrown.code === 'StorageFailed' && thrown.cause !== undefined)
+      // A late read of a closed database fails too, and so does that of a closed view, but without a cause.
+      if (!isClosed && thrown instanceof KvError && thrown.code === 'StorageFailed' && thrown.cause !== undefined)
         poison.trip(database, thrown, 'reading')
       throw thrown
     }
@@ -32,7 +36,7 @@ export function stopOnFailedReads(
       entries: guarded((logId, wanted) => log.entries(logId, wanted), failLog),
       batch: () => log.batch(),
       readView: () => log.readView(),
-      close: () => log.close(),
+      close: () => close(log),
     },
     data: {
       get: guarded((key) => data.get(key), failData),
@@ -41,7 +45,7 @@ export function stopOnFailedReads(
       compactRange: (start, end) => data.compactRange(start, end),
       approximateSize: (start, end) => data.approximateSize(start, end),
       checkFiles: (slices, pace) => data.checkFiles(slices, pace),
-      close: () => data.close(),
+      close: () => close(data),
     },
   }
 }
