@@ -47,14 +47,16 @@ const LONG_EVERY = 500
  */
 export function drawNodesPlan(seed: number, prng: Prng): Plan {
   const plan = drawLongPlan(seed, prng)
-  const stores = prng.pick([3, 3, 3, 3, 4, 4, 5, 6])
-  const machines = prng.pick([0, 0, 2, 3])
+  const losesMajority = prng.chance(0.25)
+  const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 3, 4, 4, 5, 6])
+  const machines = prng.pick([0, 2, 2, 3])
   const machineNames = machines > 0 ? Array.from({ length: stores }, (_, at) => `box${at % machines}`) : []
-  if (seed % LONG_EVERY === 0) return { ...plan, stores, machineNames }
-  return {
+  if (seed % LONG_EVERY === 0) return { ...plan, stores, machineNames, losesMajority }
+  const short: Plan = {
     ...plan,
     stores,
     machineNames,
+    losesMajority,
     faultyMs: prng.pick([2_000, 4_000, 8_000]),
     faultGapMs: plan.faults.size * prng.pick([400, 1_000, 2_500]),
     manageGapMs: prng.pick([300, 1_000, 4_000]),
@@ -67,4 +69,8 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
     replicaCheckMs: prng.pick([5_000, 60_000]),
     replaceDeadAfterMs: prng.pick([2_000, 8_000, 60_000]),
   }
+  if (!losesMajority) return short
+  // The survivors should hold replicas from different times, so ranges change and move all the time.
+  const faults = new Set<Fault>([...plan.faults, 'split', 'merge', ...(stores > 3 ? ['move' as const] : [])])
+  return { ...short, faults, faultyMs: prng.pick([1_000, 3_000]), manageGapMs: prng.pick([300, 600]) }
 }

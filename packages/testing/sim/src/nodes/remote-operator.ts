@@ -1,9 +1,10 @@
-/** Splits and merges ranges and transfers leadership at random through a client, while the balancers run. */
+/** Splits, merges and moves ranges and transfers leadership at random through a client, while the balancers run. */
 import { KvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import type { Fault } from '../stores/coverage.ts'
 import type { World } from '../stores/world.ts'
 import type { Guest } from './guest.ts'
+import { nameOf } from './open-node.ts'
 
 interface OperatorDeps {
   someKey(): string | Uint8Array
@@ -32,10 +33,18 @@ export class RemoteOperator {
       const [left, right] = ranges.slice(at, at + 2)
       if (right) await this.#client.merge({ leftId: left?.rangeId ?? '', rightId: right.rangeId })
     })
+    this.#repeat('move', async () => {
+      const { random } = this.#guest
+      const { rangeId } = random.pick((await this.#client.describe()).ranges)
+      await this.#client.changeReplicas({
+        rangeId,
+        voters: random.shuffled(this.#world.machines).slice(0, 3).map(nameOf),
+      })
+    })
     this.#repeat('transfer', async () => {
       const { ranges } = await this.#client.describe()
       const range = this.#guest.random.pick(ranges)
-      const to = `m${this.#guest.random.below(this.#world.machines.length)}`
+      const to = nameOf(this.#guest.random.pick(this.#world.machines))
       await this.#client.transfer({ rangeId: range.rangeId, to })
     })
   }

@@ -30,7 +30,6 @@ const IDLE_POLL_MS = 250
 const EPISODES: readonly Episode[] = [lastingFaults, lastingFaults, stopNodes, checkStatus]
 /** Only the last episode removes nodes, because the nemesis counts on all of them to return. */
 const LAST_EPISODES: readonly Episode[] = [...EPISODES, lastingFaults, lastingFaults, stopNodes, decommissionNodes]
-const LOST_MAJORITY_SHARE = 0.25
 
 export interface NodesMode {
   readonly draw: StageOptions['draw']
@@ -83,7 +82,7 @@ class NodesRun {
     rig.guest.begin(() => operator.begin())
     nemesis.begin()
     const episodes = this.#mode.hasEpisodes ? this.#episodeDeps(client) : null
-    const losesMajority = episodes !== null && prng.chance(LOST_MAJORITY_SHARE)
+    const { losesMajority = false } = world.plan
     if (losesMajority) rig.guest.begin(() => void countUp(rig, client, () => !world.calm))
 
     for (let leftMs = world.plan.faultyMs; leftMs > 0; leftMs -= POLL_MS) {

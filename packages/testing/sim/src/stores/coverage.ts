@@ -101,7 +101,7 @@ export const nodeSituations = [
   'keysRecreated',
 ] as const
 
-export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number]
+export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number] | 'majorityMoved'
 
 /** What a sweep of store runs must cover. */
 export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]

@@ -44,6 +44,8 @@ export interface Plan extends LinkOptions {
   readonly keepsDisks: boolean
   /** For complete nodes: the `node.machine` of each. */
   readonly machineNames?: readonly string[]
+  /** For complete nodes: the run ends with the permanent loss of a majority. */
+  readonly losesMajority?: boolean
   /** For complete nodes: the rule of that name, if it is not the default. */
   readonly replaceDeadAfterMs?: number
   /** A script makes replicas diverge on purpose, so the checks that compare them are off. */

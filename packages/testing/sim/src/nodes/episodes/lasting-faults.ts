@@ -43,6 +43,12 @@ export const lastingFaults: Episode = async (deps) => {
   for (const stayMs of [0, ...(prng.chance(0.3) ? [prng.pick([2_000, 2_000, 12_000])] : [])]) {
     await rig.wait(stayMs)
     const failures = await probe.failures(SERVES_WITHIN_MS)
+    // A membership change that was in progress may have given the majority to the faulty nodes.
+    const faulty = world.machines.filter(({ number }) => !world.network.healthy.has(number))
+    if (failures.size > 0 && spareOf(faulty, rig).length < faulty.length) {
+      world.coverage.add('majorityMoved')
+      break
+    }
     must('a healthy majority serves', failures.size === 0, () => {
       const healthy = [...world.network.healthy].join()
       return `healthy: ${healthy}; ${showFailures(failures)}${replicasText(world, stage.ownership)}`
@@ -56,14 +62,20 @@ export function addFaults({ prng, nemesis }: Rig, machine: Machine): void {
 }
 
 /** As many machines as every configuration that is or may become effective can spare. Leaders are preferred. */
-function chooseFaulty({ stage, world, prng }: Rig): Machine[] {
+function chooseFaulty(rig: Rig): Machine[] {
+  const { world, prng } = rig
+  const leads = ({ up }: Machine): number => Number([...(up?.store?.ranges ?? [])].some(({ isLeader }) => isLeader))
+  const candidates = prng.shuffled(world.machines)
+  if (prng.chance(0.6)) candidates.sort((a, b) => leads(b) - leads(a))
+  return spareOf(candidates, rig)
+}
+
+/** Those candidates, taken in order, that the configurations can do without. */
+function spareOf(candidates: readonly Machine[], { stage, world }: Rig): Machine[] {
   const configs = stage.ownership.living.flatMap(({ id, applied, state }): Config[] => [
     state.config,
     ...stage.replicas.configurations(id).after(applied),
   ])
-  const leads = ({ up }: Machine): number => Number([...(up?.store?.ranges ?? [])].some(({ isLeader }) => isLeader))
-  const candidates = prng.shuffled(world.machines)
-  if (prng.chance(0.6)) candidates.sort((a, b) => leads(b) - leads(a))
   // No healing brings back a replica that was wiped or is corrupt.
   const isLost = ({ store }: Member): boolean => {
     const machine = world.machines[machineOf(store)]

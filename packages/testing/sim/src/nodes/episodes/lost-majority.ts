@@ -33,19 +33,22 @@ export async function countUp({ guest, world }: Rig, client: Client, isRunning: 
 export async function chooseSurvivors(rig: Rig): Promise<Machine[]> {
   const { prng, machines, nemesis } = rig
   const [first = rig.prng.pick(machines), ...others] = prng.shuffled(machines)
+  // With three survivors, some ranges keep their quorum.
+  const survivors = [first, ...others.slice(0, others.length > 2 ? prng.pick([0, 1, 2, 2]) : 0)]
   // An outage leaves it with replicas of ranges that have changed since.
   if (prng.chance(0.8)) {
     using _frozen = nemesis.freeze()
     nemesis.heal(others)
     first.crash('an outage')
     await rig.wait(prng.between(1_000, 4_000))
+    if (prng.chance(0.3)) return survivors
     nemesis.heal(machines)
   }
   const change = prng.pick(CHANGES)
   let left = prng.pick([1, 1, 2])
   rig.onLog = (machine, message) => void (left -= Number(machine === first && message === change))
   await rig.wait(prng.between(0.2, 1) * CHANGE_WITHIN_MS, () => left <= 0)
-  return [first, ...others.slice(0, prng.below(Math.floor(others.length / 2)))]
+  return survivors
 }
 
 export function loseAllBut(survivors: readonly Machine[], rig: Rig): Machine[] {
@@ -138,11 +141,22 @@ function survivingCount(counter: string, rig: Rig): number {
   for (const range of replicasOf(rig))
     if (range.applied > (newest.get(range.id)?.applied ?? 0)) newest.set(range.id, range)
   const counts = [...newest.values()].map((range) => {
-    if (!range.boundary || !contains(range.boundary, key)) return 0
+    if (!range.boundary || !contains(range.boundary, key) || mayDiscard(range, key, rig)) return 0
     const reply = range.query(KvQuery.get, v1.GetRequest.encode({ key }).finish()) as Uint8Array
     return Number(Buffer.from(v1.GetReply.decode(reply).value ?? []).toString())
   })
   return Math.max(0, ...counts)
+}
+
+/** A logged split discards its right half if the store has that range already, even if that has split again since. */
+function mayDiscard(range: Range, key: Uint8Array, rig: Rig): boolean {
+  const { applied, lastIndex, boundary, ver } = range.describe()
+  const isHalf = ({ self, boundary: other, ver: { high } }: Range): boolean =>
+    self.store === range.self.store &&
+    high > ver.high &&
+    compareStarts(boundary.start, other?.start ?? null) < 0 &&
+    compareStarts(other?.start ?? null, key) <= 0
+  return applied < lastIndex && replicasOf(rig).some(isHalf)
 }
 
 function areTiled(rig: Rig): boolean {

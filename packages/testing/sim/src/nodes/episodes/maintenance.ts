@@ -33,9 +33,9 @@ export const stopNodes: Episode = async (deps) => {
   const nodes = chooseNodes(rig)
   const coordinator = rig.anyUp()
   if (!coordinator) return
-  const areDrained = prng.chance(0.7) && (await drain(nodes, coordinator, deps))
+  const areDrained = prng.chance(0.8) && (await drain(nodes, coordinator, deps))
   // `can-stop` counts the other drained nodes of the machine as stopped, so it may be asked for each in turn.
-  const groups = areDrained && prng.chance(0.7) ? nodes.map((node) => [node]) : [nodes]
+  const groups = areDrained && prng.chance(0.8) ? nodes.map((node) => [node]) : [nodes]
   const ask = async (): Promise<'approved' | 'anyway' | 'refused'> => {
     const checks = []
     for (const group of groups) checks.push(await tools.canStop(group, coordinator))
@@ -90,7 +90,7 @@ async function setScene(rig: Rig): Promise<void> {
 function chooseNodes({ machines, prng, world }: Rig): Machine[] {
   const node = prng.pick(machines)
   const names = world.plan.machineNames ?? []
-  if (names.length === 0 || prng.chance(0.3)) return [node]
+  if (names.length === 0 || prng.chance(0.2)) return [node]
   return machines.filter(({ number }) => names[number] === names[node.number])
 }
 
