@@ -12,7 +12,8 @@ export const argumentsAbout = {
   key: 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes.',
   strict: 'Also require that every key is served and that this node has its replicas.',
   node: 'Name of a node, as listed by GET /cluster/health. The routes under /node also take several, separated by commas.',
-  machine: 'Name of a machine, as in the setting node.machine. It selects all its nodes.',
+  machine:
+    'Name of a machine, as in the setting node.machine, or several separated by commas. It selects their running and drained nodes.',
   broker: 'ID of an MQTT broker, as listed by GET /mqtt/brokers.',
   tenant: 'MQTT tenant. Default: mqtt.',
   range: 'ID of a range.',

@@ -30,7 +30,9 @@ const progress = named(
 function selected(lifecycle: Lifecycle, { node, machine }: { node?: string; machine?: string }): NodeNames {
   if (node && machine === undefined) return lifecycle.select({ node })
   if (machine && node === undefined) return lifecycle.select({ machine })
-  throw new KvError('BadRequest', 'either node or machine is required', { hint: 'send exactly one of them' })
+  throw new KvError('BadRequest', 'exactly one of node and machine is required', {
+    hint: 'name either nodes or machines',
+  })
 }
 
 /** The progress of several nodes, as that of one. They are drained only if all of them are. */
@@ -78,7 +80,7 @@ export const lifecycleEndpoints = [
     path: '/node/progress',
     operationId: 'getNodeProgress',
     about: 'Show the progress of a drain or decommission.',
-    needs: ['node'],
+    takes: ['node', 'machine'],
     answers: progress,
     handle: (admin, given) =>
       together(selected(admin.lifecycle(), given).map((node) => admin.lifecycle().progress(node))),

@@ -6,7 +6,7 @@ import type { NodeLifecycle, RecoveryReport, RecoveryRequest } from '@base-kv/cl
  * change is unsafe.
  */
 export interface Lifecycle {
-  /** The names in a comma-separated list, or those of a machine's nodes. */
+  /** The names in a comma-separated list, or those of the nodes of such a list of machines. */
   select(selection: NodeSelection): NodeNames
   /** Several nodes are judged together. */
   drain(...nodes: NodeNames): Promise<void>

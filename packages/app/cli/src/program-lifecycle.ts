@@ -11,7 +11,11 @@ export function addLifecycleCommands(
   const withSelection = (one: Command): Command =>
     one
       .argument('[names...]', 'node names')
-      .option('--machine <name>', 'all nodes with this node.machine, instead of names')
+      .option(
+        '--machine <name>',
+        'all nodes with this node.machine, instead of names; may be repeated',
+        (name: string, earlier?: string) => (earlier === undefined ? name : `${earlier},${name}`),
+      )
   const changes = [
     ['drain', 'Move all leaders off nodes and keep them off; their replicas stay'],
     ['undrain', 'Return drained nodes to service, or cancel a decommission'],

@@ -29,17 +29,20 @@ describe('a machine with one voter of each range', () => {
     const nodes = ['n1', 'n4'].map((name) => c.named(name))
     for (const node of nodes) await node.stop()
     await c.client.put('key', 'later')
-    for (const node of nodes) await node.start()
+    await sleep(30_000)
+    await nodes[0]!.start()
     await sleep(3_000)
+    // n4 is still stopped, and gossip has forgotten its machine.
     expect(await ok(c, 'node undrain --machine m1')).toBe('n1, n4 are back in service\n')
   })
 
   test('nodes that may stop one by one are refused together', async () => {
     const c = await startMachines(['n1', 'n2', 'n3'])
     const codes = []
-    for (const names of ['n1', 'n2', 'n1 n2', 'n1,n2', 'n1 n5'])
+    for (const names of ['n1', 'n2', 'n1 n2', 'n1,n2', 'n1 n5', '--machine m1 --machine m2', '--machine m1,m2'])
       codes.push((await run(c, `node can-stop ${names}`)).code)
-    expect(codes).toEqual([0, 0, 3, 3, 0])
+    expect(codes).toEqual([0, 0, 3, 3, 0, 3, 3])
+    expect((await run(c, 'node can-stop n1 n2')).stdout).toContain('stop fewer at a time')
   })
 
   test('a drain of all voters is refused, and drains none of them', async () => {
@@ -53,6 +56,7 @@ describe('a machine with one voter of each range', () => {
     ['node can-stop', 'give either node names or --machine'],
     ['node drain n1 --machine m1', 'give either node names or --machine'],
     ['node can-stop --machine m9', 'machines: m1, m2, m3'],
+    ['node can-stop m2', '--machine m2'],
     ['node drain n1 n9', 'no node named "n9"'],
   ])('"%s" is an error', async (line, message) => {
     const { code, stderr } = await run(await startMachines(['n1', 'n2', 'n3']), line)

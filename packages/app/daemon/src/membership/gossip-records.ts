@@ -18,6 +18,8 @@ export interface NodeReport {
 export interface LifecycleRequest {
   readonly kind: 'drain' | 'decommission'
   readonly stores: readonly string[]
+  /** The `node.machine` of a drained node, which gossip forgets while the node is stopped. */
+  readonly machine?: string | undefined
 }
 
 /** The stores that a retired service had. They are no longer members. */
@@ -131,9 +133,11 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
   const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
   return own.map(([key, value]) => {
-    const { kind, stores, node } = value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
+    const { kind, stores, node, machine } = value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
     const request: LifecycleRequest | null =
-      kind === 'drain' || kind === 'decommission' ? { kind, stores: listOf(stores).filter(isText) } : null
+      kind === 'drain' || kind === 'decommission'
+        ? { kind, stores: listOf(stores).filter(isText), ...(isText(machine) && { machine }) }
+        : null
     return { key, node: isText(node) ? node : key.slice(REGISTER_PREFIX.length), request }
   })
 }

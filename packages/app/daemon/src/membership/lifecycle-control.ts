@@ -64,13 +64,10 @@ export class LifecycleControl implements Lifecycle {
     const names =
       'node' in selection
         ? selection.node.split(',')
-        : [...this.#machines()].flatMap(([node, machine]) => (machine === selection.machine ? node : [])).sort()
+        : selection.machine.split(',').flatMap((one) => this.#nodesOf(one))
     for (const name of names) this.#requireKnown(name)
-    const [first, ...others] = new Set(names)
-    if (first !== undefined) return [first, ...others]
-    const known = [...new Set(this.#machines().values())].sort()
-    const hint = known.length > 0 ? `machines: ${known.join(', ')}` : 'no node has the setting node.machine'
-    throw new KvError('NotFound', `no machine named "${Object.values(selection).join()}"`, { hint })
+    const [first = '', ...others] = new Set(names)
+    return [first, ...others]
   }
 
   async drain(...nodes: NodeNames): Promise<void> {
@@ -87,7 +84,10 @@ export class LifecycleControl implements Lifecycle {
       repairHint(this.#withRunning(observation), nodes) ?? 'start, undrain or add another node first',
     )
     const storesOf = (node: string) => allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
-    await this.#request(new Map(nodes.map((node) => [node, { kind: 'drain', stores: storesOf(node) }])))
+    const machines = this.#machines()
+    await this.#request(
+      new Map(nodes.map((node) => [node, { kind: 'drain', stores: storesOf(node), machine: machines.get(node) }])),
+    )
   }
 
   async undrain(node: string): Promise<LifecycleProgress | void> {
@@ -136,7 +136,8 @@ export class LifecycleControl implements Lifecycle {
       .every(({ descriptor }) => (descriptor.leaving === 'no') === (lifecycle === 'active'))
     let waitingFor = ''
     if (lifecycle === 'decommissioning' && replicas > 0) waitingFor = `${replicas} replicas to move`
-    else if (lifecycle !== 'active' && leaders > 0) waitingFor = `${leaders} leaders to move`
+    else if (lifecycle !== 'active' && leaders > 0)
+      waitingFor = `${leaders} ${leaders === 1 ? 'leader' : 'leaders'} to move`
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
     else if (isUnsettled(observation, name, lifecycle)) waitingFor = `every range to be served (${summary})`
     return { node: name, lifecycle, leaders, replicas, done: waitingFor === '', waitingFor }
@@ -230,16 +231,27 @@ export class LifecycleControl implements Lifecycle {
     return { ...observation, stores: [...observation.stores, ...running] }
   }
 
-  /** The machine of each node that names one. */
+  /** The machine of each node that names one, and that runs, has just stopped or is drained. */
   #machines(): Map<string, string> {
-    const { stores } = this.#deps.overlay.landscape()
-    // A running process comes last, and so replaces what an earlier one of its name published.
-    const described = stores.toSorted((a, b) => Number(a.live) - Number(b.live)).map(({ descriptor }) => descriptor)
+    const { overlay, roster } = this.#deps
     const machines = new Map(
-      described.map(({ node, attributes }) => [node ?? '', attributes?.[MACHINE_ATTRIBUTE] ?? '']),
+      [...lifecycleRequests(overlay.choices())].map(([node, { machine = '' }]) => [node, machine]),
     )
-    const members = new Set(this.#deps.roster.members().map(({ node }) => node))
+    // A running process comes last, and so replaces what an earlier one of its name published.
+    for (const { descriptor } of overlay.landscape().stores.toSorted((a, b) => Number(a.live) - Number(b.live)))
+      machines.set(descriptor.node ?? '', descriptor.attributes?.[MACHINE_ATTRIBUTE] ?? '')
+    const members = new Set(roster.members().map(({ node }) => node))
     return new Map([...machines].filter(([node, machine]) => machine !== '' && members.has(node)))
+  }
+
+  /** @throws KvError NotFound if there are none */
+  #nodesOf(machine: string): string[] {
+    const machines = this.#machines()
+    const nodes = [...machines].flatMap(([node, one]) => (one === machine ? node : []))
+    if (nodes.length > 0) return nodes.sort()
+    const known = [...new Set(machines.values())].sort()
+    const hint = known.length > 0 ? `machines: ${known.join(', ')}` : 'no running node has the setting node.machine'
+    throw new KvError('NotFound', `no running or drained node is on a machine named "${machine}"`, { hint })
   }
 
   /** Opens one client for each service that has a reachable store. */
@@ -262,7 +274,9 @@ export class LifecycleControl implements Lifecycle {
     const { roster } = this.#deps
     const names = new Set(roster.members().map((member) => member.node))
     if (names.has(node) || roster.lifecycles().has(node)) return
-    throw new KvError('NotFound', `no node named "${node}"`, { hint: `nodes: ${[...names].sort().join(', ')}` })
+    const isMachine = [...this.#machines().values()].includes(node)
+    const hint = isMachine ? `select its nodes with --machine ${node}` : `nodes: ${[...names].sort().join(', ')}`
+    throw new KvError('NotFound', `no node named "${node}"`, { hint })
   }
 
   #requireSupport(action: string, isNeeded: (node: string) => boolean): void {

@@ -11,13 +11,15 @@ export interface StopEvidence {
   readonly silent: readonly { readonly node: string; readonly service: string }[]
 }
 
+const SPREAD_STEP = 'move a voter; `base-kv balancer why` shows whether the balancers will'
+
 /** @param drained the other drained nodes of the same machines, which count as stopped */
 export function judgeStop(asked: readonly string[], drained: readonly string[], evidence: StopEvidence): StopCheck {
   const check = judge(asked, drained, evidence)
   if (drained.length === 0 || check.reasons.length === 0 || stopObstacles(evidence.answers, asked).length > 0)
     return { ...check, ...(drained.length > 0 && { alsoStopped: [...drained] }) }
   const names = drained.join(', ')
-  const hint = `drained nodes of the same machine count as stopped: ${names}; undrain them to stop ${asked.join(', ')} alone, or wait until the balancers have spread the voters across machines`
+  const hint = `drained nodes of the same machine count as stopped: ${names}; undrain them to stop ${asked.join(', ')} alone, or ${SPREAD_STEP}`
   return { reasons: check.reasons, hint, alsoStopped: [...drained] }
 }
 
@@ -31,13 +33,19 @@ function judge(asked: readonly string[], drained: readonly string[], evidence: S
     ...new Set(evidence.silent.flatMap(({ node, service }) => (services.has(service) ? node : []))),
   ].sort()
   const confirmed = stopObstacles(withRunning, nodes)
-  const step = repairHint(withRunning, nodes) ?? 'retry'
-  const askAnother = `the contacted node got no answer from a running one, so ask another; ${step}`
+  const step = repairHint(withRunning, nodes)
   if (confirmed.length === 0) {
+    const names = silent.join(', ')
     // The pre-stop hook of the Helm chart waits if it finds "would lose its quorum".
-    const reason = `no answer from ${silent.join(', ')}, without which a range would lose its quorum`
-    return { reasons: [reason], hint: askAnother }
+    const reason = `no answer from ${names}, without which a range would lose its quorum`
+    const hint = `the contacted node cannot open a new connection to ${names}; if asking another node does not help, look for certificate errors in their logs, and check the firewall`
+    return { reasons: [reason], hint: step ? `${hint}; ${step}` : hint }
   }
+  if (!step && asked.length > 1 && asked.every((node) => stopObstacles(answers, node).length === 0))
+    return {
+      reasons: confirmed,
+      hint: `together these nodes have too many voters of a range; stop fewer at a time, or ${SPREAD_STEP}`,
+    }
   // Nodes that did not answer may form a quorum that the contacted node cannot see.
   const isCertain = silent.length === 0 && asked.every((name) => answers.stores.some(({ node }) => node === name))
   return { reasons: confirmed, hint: stopHint(withRunning, nodes, confirmed, isCertain) }
