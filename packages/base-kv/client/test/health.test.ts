@@ -224,3 +224,11 @@ describe('recovery plan', () => {
     await expect(plan(lost)).rejects.toThrow(message)
   })
 })
+
+test('without a leader, the members in the longest log decide whether a range has a quorum', () => {
+  const follower = { role: 'Candidate', term: 9, lastTerm: 9 }
+  const joint = { voters: ['a', 'b', 'c'], nextVoters: ['b', 'c', 'd'] }
+  const on = { a: { ...follower, lastIndex: 14 }, b: { ...follower, lastIndex: 17, config: joint } }
+  const { problems } = assessHealth(cluster('ab', { voters: 'abc', on }))
+  expect(problems[0]?.message).toContain('has no quorum')
+})

@@ -6,6 +6,7 @@ import {
   allMembers,
   hasReplica,
   isFullyServed,
+  longestLogFirst,
   type ServiceSurvey,
   spareVoters,
   type SurveyedRange,
@@ -145,10 +146,11 @@ function abandonedReplicas({ stores }: ClusterObservation, { name, ranges }: Ser
 const hasData = ({ damage, config }: v1.RangeDescriptor.$Properties): boolean =>
   !damage && (config?.voters?.length ?? 0) > 0
 
-/** As in an election: the higher last term, then the longer log. */
+/** The replica that gave the range its members, even if those no longer include it. */
 function mostRecent(range: SurveyedRange): string | undefined {
+  const isMember = (store: string): number => Number(range.members.includes(store))
   const [best] = [...range.replicas]
-    .filter(([store]) => range.members.includes(store) && hasReplica(range, store))
-    .sort(([, a], [, b]) => (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0))
+    .filter(([store]) => hasReplica(range, store))
+    .sort(([one, a], [other, b]) => longestLogFirst(a, b) || isMember(other) - isMember(one))
   return best?.[0]
 }

@@ -159,9 +159,16 @@ function replicasByRange(stores: readonly Store[], counts: (replica: Replica) =>
 function surveyRange(replicas: ReadonlyMap<string, Replica>): SurveyedRange | undefined {
   const newest = [...replicas].filter(([, one]) => isInitialized(one)).sort(([, a], [, b]) => newestFirst(a, b))
   const leading = newest.find(([, { role, damage }]) => role === 'Leader' && !damage)
-  const [, descriptor] = leading ?? newest[0] ?? []
-  return descriptor && rangeOf(descriptor, leading?.[0] ?? null, replicas)
+  if (leading) return rangeOf(leading[1], leading[0], replicas)
+  const [, descriptor] = newest[0] ?? []
+  // A replica votes for no shorter log than its own, so the members in the longest one decide whether there is a quorum.
+  const [longest] = newest.flatMap(([, one]) => (one.damage ? [] : one)).sort(longestLogFirst)
+  return descriptor && rangeOf({ ...descriptor, config: (longest ?? descriptor).config ?? null }, null, replicas)
 }
+
+/** As in an election: the higher last term, then the longer log. */
+export const longestLogFirst = (a: Replica, b: Replica): number =>
+  (b.lastTerm ?? 0) - (a.lastTerm ?? 0) || (b.lastIndex ?? 0) - (a.lastIndex ?? 0)
 
 function rangeOf(descriptor: Replica, leader: string | null, replicas: SurveyedRange['replicas']): SurveyedRange {
   const { voters, nextVoters, learners, nextLearners } = descriptor.config ?? {}
