@@ -71,6 +71,6 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
   }
   if (!losesMajority) return short
   // The survivors should hold replicas from different times, so ranges change and move all the time.
-  const faults = new Set<Fault>([...plan.faults, 'split', 'merge', ...(stores > 3 ? ['move' as const] : [])])
+  const faults = new Set<Fault>([...plan.faults, 'split', 'merge', 'move'])
   return { ...short, faults, faultyMs: prng.pick([1_000, 3_000]), manageGapMs: prng.pick([300, 600]) }
 }

@@ -31,15 +31,14 @@ export class RemoteOperator {
       const { ranges } = await this.#client.describe()
       const at = this.#guest.random.below(Math.max(ranges.length - 1, 1))
       const [left, right] = ranges.slice(at, at + 2)
-      if (right) await this.#client.merge({ leftId: left?.rangeId ?? '', rightId: right.rangeId })
+      if (!left || !right) return
+      // A merge needs all replicas, so this is the only way for a node that is down to miss one.
+      if (this.#world.plan.faults.has('move')) await this.#moveTogether([left, right])
+      await this.#client.merge({ leftId: left.rangeId, rightId: right.rangeId })
     })
     this.#repeat('move', async () => {
-      const { random } = this.#guest
-      const { rangeId } = random.pick((await this.#client.describe()).ranges)
-      await this.#client.changeReplicas({
-        rangeId,
-        voters: random.shuffled(this.#world.machines).slice(0, 3).map(nameOf),
-      })
+      const { ranges } = await this.#client.describe()
+      await this.#moveTogether([this.#guest.random.pick(ranges)])
     })
     this.#repeat('transfer', async () => {
       const { ranges } = await this.#client.describe()
@@ -51,6 +50,14 @@ export class RemoteOperator {
 
   stop(): void {
     this.#isStopped = true
+  }
+
+  /** Gives the ranges the same voters, among the nodes that run. */
+  async #moveTogether(ranges: readonly { readonly rangeId: string }[]): Promise<void> {
+    const running = this.#world.machines.filter(({ process }) => process)
+    const voters = this.#guest.random.shuffled(running).slice(0, 3).map(nameOf)
+    if (voters.length < 2) return
+    for (const { rangeId } of ranges) await this.#client.changeReplicas({ rangeId, voters })
   }
 
   #repeat(fault: Fault, act: () => Promise<unknown>): void {

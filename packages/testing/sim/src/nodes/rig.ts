@@ -5,6 +5,7 @@ import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process } from '../stores/machine.ts'
+import { replicasText } from '../stores/missing-replica.ts'
 import { StoreNemesis } from '../stores/nemesis.ts'
 import type { Stage } from '../stores/stage.ts'
 import type { World } from '../stores/world.ts'
@@ -89,7 +90,8 @@ export class Rig {
     await this.wait(TIMEOUT_MS, () => results.length > 0)
     const [result] = results
     if (result?.status === 'fulfilled') return result.value
-    throw new Violation('progress', `${what}: ${result ? String(result.reason) : 'timed out'}`)
+    const why = result ? String(result.reason) : 'timed out'
+    throw new Violation('progress', `${what}: ${why}${replicasText(this.world, this.stage.ownership)}`)
   }
 
   /** Calls what the admin API of a node calls; by default that of any running node. @returns the answer or the error */

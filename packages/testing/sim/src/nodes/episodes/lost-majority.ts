@@ -8,8 +8,10 @@ import { KvQuery } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import { must } from '../../checkers/violation.ts'
+import { actAs } from '../../process-time.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'
+import { machineOf } from '../../stores/store-names.ts'
 import { nameOf } from '../open-node.ts'
 import { LETTERS, type Rig } from '../rig.ts'
 
@@ -40,8 +42,8 @@ export async function chooseSurvivors(rig: Rig): Promise<Machine[]> {
     using _frozen = nemesis.freeze()
     nemesis.heal(others)
     first.crash('an outage')
-    await rig.wait(prng.between(1_000, 4_000))
-    if (prng.chance(0.3)) return survivors
+    await rig.wait(prng.between(1_000, 5_000))
+    if (prng.chance(survivors.length > 1 ? 0.7 : 0.1)) return survivors
     nemesis.heal(machines)
   }
   const change = prng.pick(CHANGES)
@@ -74,7 +76,8 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   await rig.wait(prng.between(500, 6_000))
   const floors = new Map(Array.from(LETTERS, (letter) => [letter, survivingCount(counterOf(letter), rig)]))
   world.trace.add('surviving', JSON.stringify([...floors]), text())
-  if (!(await recover(lost, rig))) return
+  const outcome = await recover(lost, rig)
+  if (outcome === 'nothing left') return
 
   const client = await rig.complete('opening a client', async () => rig.openClient({ timeoutMs: 30_000 }))
   const forEach = (what: string, work: (letter: string) => Promise<unknown>) =>
@@ -83,7 +86,9 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   await forEach('a write after the recovery', async (letter) => {
     counts.set(letter, await client.increment(counterOf(letter), 1_000_000))
   })
-  for (const [letter, floor] of floors) {
+  for (const [letter, { floor, isInLoggedSplit }] of floors) {
+    // A split discards its right half if the store has had that range before. The tools then report the keys as lost.
+    if (isInLoggedSplit && outcome === 'recreated') continue
     const count = (counts.get(letter) ?? 0) - 1_000_000
     must('recovery keeps what survives', count >= floor, () => `${letter} went from ${floor} to ${count}${text()}`)
   }
@@ -101,8 +106,8 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
     must('later writes stay', later.get(letter) === count, () => `${letter} went from ${count} to ${later.get(letter)}`)
 }
 
-/** Repeats `cluster recover` with what its answers ask for. @returns whether there was a cluster to recover */
-async function recover(lost: readonly Machine[], rig: Rig): Promise<boolean> {
+/** Repeats `cluster recover` with what its answers ask for. */
+async function recover(lost: readonly Machine[], rig: Rig): Promise<'recovered' | 'recreated' | 'nothing left'> {
   const { coverage, trace } = rig.world
   const names = new Set(lost.map(nameOf))
   let recreate: string[] = []
@@ -116,7 +121,7 @@ async function recover(lost: readonly Machine[], rig: Rig): Promise<boolean> {
       /(?:never completed |has not been )bootstrap/.test(answer) &&
       !replicasOf(rig).some(({ confirmed }) => confirmed)
     )
-      return false
+      return 'nothing left'
     if (report instanceof KvError) {
       for (const name of /--lost: (.*)$/.exec(report.hint)?.[1]?.split(',') ?? []) names.add(name)
       // A node that never had a replica is not lost once it runs again, and may be unknown.
@@ -125,7 +130,7 @@ async function recover(lost: readonly Machine[], rig: Rig): Promise<boolean> {
     } else {
       if (report.ranges.some(({ outcome }) => outcome === 'recovered')) coverage.add('rangeRecovered')
       if (report.recreated?.length) coverage.add('keysRecreated')
-      if (report.incomplete?.length === 0) return true
+      if (report.incomplete?.length === 0) return recreate.length > 0 ? 'recreated' : 'recovered'
       if (report.unrecoverable.length > 0) recreate = [rig.service]
     }
     must('recovery ends', attempt < ATTEMPTS_MAX, () => `${answer}${replicasText(rig.world, rig.stage.ownership)}`)
@@ -135,28 +140,22 @@ async function recover(lost: readonly Machine[], rig: Rig): Promise<boolean> {
 const replicasOf = ({ machines }: Rig): Range[] => machines.flatMap(({ up }) => [...(up?.store?.ranges ?? [])])
 
 /** The highest value of a counter in the most recent replica of any range. */
-function survivingCount(counter: string, rig: Rig): number {
+function survivingCount(counter: string, rig: Rig): { readonly floor: number; readonly isInLoggedSplit: boolean } {
   const key = Buffer.from(counter)
   const newest = new Map<RangeId, Range>()
   for (const range of replicasOf(rig))
     if (range.applied > (newest.get(range.id)?.applied ?? 0)) newest.set(range.id, range)
-  const counts = [...newest.values()].map((range) => {
-    if (!range.boundary || !contains(range.boundary, key) || mayDiscard(range, key, rig)) return 0
+  const found = { floor: 0, isInLoggedSplit: false }
+  for (const range of newest.values()) {
+    const process = rig.world.machines[machineOf(range.self.store)]?.up
+    if (!process || !range.boundary || !contains(range.boundary, key)) continue
+    // The replica must read the clock of its own process.
+    actAs(process)
     const reply = range.query(KvQuery.get, v1.GetRequest.encode({ key }).finish()) as Uint8Array
-    return Number(Buffer.from(v1.GetReply.decode(reply).value ?? []).toString())
-  })
-  return Math.max(0, ...counts)
-}
-
-/** A logged split discards its right half if the store has that range already, even if that has split again since. */
-function mayDiscard(range: Range, key: Uint8Array, rig: Rig): boolean {
-  const { applied, lastIndex, boundary, ver } = range.describe()
-  const isHalf = ({ self, boundary: other, ver: { high } }: Range): boolean =>
-    self.store === range.self.store &&
-    high > ver.high &&
-    compareStarts(boundary.start, other?.start ?? null) < 0 &&
-    compareStarts(other?.start ?? null, key) <= 0
-  return applied < lastIndex && replicasOf(rig).some(isHalf)
+    found.floor = Math.max(found.floor, Number(Buffer.from(v1.GetReply.decode(reply).value ?? []).toString()))
+    found.isInLoggedSplit ||= range.admin.commitReshapes().splitKeys.some((split) => compareStarts(split, key) <= 0)
+  }
+  return found
 }
 
 function areTiled(rig: Rig): boolean {

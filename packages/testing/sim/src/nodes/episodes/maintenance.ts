@@ -42,6 +42,7 @@ export const stopNodes: Episode = async (deps) => {
     if (checks.every(({ reasons }) => reasons.length === 0)) return 'approved'
     return checks.every(({ hint = '' }) => hint.includes(' anyway')) ? 'anyway' : 'refused'
   }
+  const changesBefore = membershipChanges(rig)
   let verdict = await ask()
   let letters: Iterable<string> = LETTERS
   // Neither a shortage of space nor an outage is an obstacle if the stop does not make it worse.
@@ -53,6 +54,8 @@ export const stopNodes: Episode = async (deps) => {
   if (verdict === 'refused') return
   if (nodes.length > 1) world.coverage.add('machineStopped')
   await stop(nodes, rig)
+  // `can-stop` takes no lock, so a balancer may have moved a voter since.
+  if (membershipChanges(rig) > changesBefore) return world.coverage.add('majorityMoved')
   await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps)
 }
 
@@ -85,6 +88,9 @@ async function setScene(rig: Rig): Promise<void> {
   }
   await rig.wait(prng.between(0, 1_000))
 }
+
+const membershipChanges = ({ stage }: Rig): number =>
+  stage.ownership.ranges.reduce((sum, { id }) => sum + stage.replicas.configurations(id).after(0).length, 0)
 
 /** One node, or all nodes of its machine. */
 function chooseNodes({ machines, prng, world }: Rig): Machine[] {
