@@ -48,14 +48,14 @@ export const nodesMutants: readonly Mutant[] = [
         replace: "if (thrown.code !== 'StorageFailed') throwUncaught(thrown)",
       },
     ],
-    seed: 1,
+    seed: 8,
   },
   {
     id: 'stuck-leader-stays',
     bug: 'a leader whose disk hangs keeps leading while its link to one follower is broken',
     among: 'nodes',
     edits: [{ package: 'raft', file: 'raft.ts', find: 'giveWayIfStuck(core, leading, hasWork)', replace: '' }],
-    seed: 1,
+    seed: 182,
   },
   {
     id: 'recovery-revives-mergee',
@@ -69,14 +69,14 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 1,
+    seed: 82,
   },
   {
     id: 'recovery-refuses-left-half',
     bug: 'a recovery refuses a survivor that missed a split whose right half serves elsewhere',
     among: 'nodes',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 1,
+    seed: 559,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -85,7 +85,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 1,
+    seed: 36,
   },
   {
     id: 'silent-nodes-are-down',
@@ -99,7 +99,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return reasons.length === 0 ? { reasons } : { reasons, hint: stopHint(answers, nodes, reasons) }',
       },
     ],
-    seed: 1,
+    seed: 33,
   },
   {
     id: 'drained-nodes-stay',
@@ -113,6 +113,6 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const nodes = asked',
       },
     ],
-    seed: 1,
+    seed: 46,
   },
 ]

@@ -18,6 +18,8 @@ import { LETTERS, type Rig } from '../rig.ts'
 /** A node that has just logged one of these is between two states, so it is the most interesting survivor. */
 const CHANGES = ['installed a snapshot', 'installed a snapshot', 'split', 'merged', 'created a replica']
 const CHANGE_WITHIN_MS = 4_000
+const OUTAGE_MS_MAX = 5_000
+const POLL_MS = 100
 const ATTEMPTS_MAX = 4
 const SETTLED_WITHIN_MS = 60_000
 
@@ -41,8 +43,16 @@ export async function chooseSurvivors(rig: Rig): Promise<Machine[]> {
   if (prng.chance(0.8)) {
     using _frozen = nemesis.freeze()
     nemesis.heal(others)
+    const peers = peersOf(first, rig)
     first.crash('an outage')
-    await rig.wait(prng.between(1_000, 5_000))
+    if (survivors.length > 2 && peers.length > 0) {
+      // Only its peers are lost, preferably just when one more range can do without them.
+      const before = new Set(rangesWithout(peers, rig))
+      const hasMoved = (): boolean => rangesWithout(peers, rig).some((id) => !before.has(id))
+      for (let waited = 0; waited < OUTAGE_MS_MAX && !hasMoved(); waited += POLL_MS) await rig.wait(POLL_MS)
+      return machines.filter((machine) => !peers.includes(machine))
+    }
+    await rig.wait(prng.between(1_000, OUTAGE_MS_MAX))
     if (prng.chance(survivors.length > 1 ? 0.7 : 0.1)) return survivors
     nemesis.heal(machines)
   }
@@ -51,6 +61,22 @@ export async function chooseSurvivors(rig: Rig): Promise<Machine[]> {
   rig.onLog = (machine, message) => void (left -= Number(machine === first && message === change))
   await rig.wait(prng.between(0.2, 1) * CHANGE_WITHIN_MS, () => left <= 0)
   return survivors
+}
+
+/** The machines of the other members of the first range on a machine. */
+function peersOf(machine: Machine, { machines }: Rig): Machine[] {
+  const [range] = machine.up?.store?.ranges ?? []
+  const numbers = range?.members.map(({ store }) => machineOf(store)) ?? []
+  return machines.filter((one) => one !== machine && numbers.includes(one.number))
+}
+
+/** The ranges that have a majority of their voters on other machines. */
+function rangesWithout(lost: readonly Machine[], rig: Rig): RangeId[] {
+  const stays = (store: string): boolean => !lost.some(({ number }) => number === machineOf(store))
+  return rig.machines
+    .flatMap(({ up }) => up?.store?.describe().ranges ?? [])
+    .filter(({ role, config }) => role === 'Leader' && config.nextVoters.length === 0)
+    .flatMap(({ id, config: { voters } }) => (voters.filter(stays).length > voters.length / 2 ? id : []))
 }
 
 export function loseAllBut(survivors: readonly Machine[], rig: Rig): Machine[] {
