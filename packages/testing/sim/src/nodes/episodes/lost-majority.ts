@@ -102,8 +102,10 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   await rig.wait(prng.between(500, 6_000))
   const floors = new Map(Array.from(LETTERS, (letter) => [letter, survivingCount(counterOf(letter), rig)]))
   world.trace.add('surviving', JSON.stringify([...floors]), text())
+  // If the survivors were wiped too, the feature level is lost with the data, and increments wait for `cluster upgrade`.
+  const isEmpty = replicasOf(rig).length === 0
   const outcome = await recover(lost, rig)
-  if (outcome === 'nothing left') return
+  if (outcome === 'nothing left' || isEmpty) return
 
   const client = await rig.complete('opening a client', async () => rig.openClient({ timeoutMs: 30_000 }))
   const forEach = (what: string, work: (letter: string) => Promise<unknown>) =>
