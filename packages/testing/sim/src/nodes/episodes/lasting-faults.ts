@@ -20,6 +20,11 @@ const FURTHER_FAULTS: readonly (readonly [share: number, faults: readonly Fault[
   [0.7, ['partialCut', 'partialCut', 'oneWay', 'degradedLinks', 'degradedLinks', 'refusedConnections']],
   [0.15, ['pause', 'crash', 'isolate']],
 ]
+/** A node with one of each still looks alive to some of the others, which makes it the hardest to get rid of. */
+const GRAY_FAULTS: typeof FURTHER_FAULTS = [
+  [1, ['diskHang', 'diskHang', 'diskHang', 'degradedDisk']],
+  [1, ['partialCut', 'partialCut', 'partialCut', 'degradedLinks']],
+]
 const HIBERNATES_WITHIN_MS = 2_000
 const RESTART_MS = 3_000
 
@@ -33,7 +38,8 @@ export const lastingFaults: Episode = async (deps) => {
     const healthy = world.machines.filter((machine) => !faulty.includes(machine))
     world.trace.add('faults stay', ...faulty.map(({ number }) => number))
     countSituations(rig, healthy)
-    for (const machine of faulty) addFaults(rig, machine)
+    const groups = prng.chance(0.4) ? GRAY_FAULTS : FURTHER_FAULTS
+    for (const machine of faulty) addFaults(rig, machine, groups)
     nemesis.heal(healthy)
     world.network.healthy = new Set(healthy.map(({ number }) => number))
     if (idle) await rig.wait(prng.between(0, 2_000))
@@ -57,8 +63,8 @@ export const lastingFaults: Episode = async (deps) => {
   world.network.healthy = new Set()
 }
 
-export function addFaults({ prng, nemesis }: Rig, machine: Machine): void {
-  for (const [share, faults] of FURTHER_FAULTS) if (prng.chance(share)) nemesis.inject(prng.pick(faults), machine)
+export function addFaults({ prng, nemesis }: Rig, machine: Machine, groups = FURTHER_FAULTS): void {
+  for (const [share, faults] of groups) if (prng.chance(share)) nemesis.inject(prng.pick(faults), machine)
 }
 
 /** As many machines as every configuration that is or may become effective can spare. Leaders are preferred. */

@@ -76,14 +76,14 @@ export const decommissionNodes: Episode = async (deps) => {
   }
 }
 
-/** The tools refuse nearly everything amid many faults, so half of the scenes have only those of one or two nodes. */
+/** The tools refuse nearly everything amid many faults, so most scenes have only those of one or two nodes. */
 async function setScene(rig: Rig): Promise<void> {
   const { prng, world, nemesis } = rig
   if (prng.chance(0.3)) return
   nemesis.heal(world.machines)
   await rig.wait(prng.pick([500, 2_000]))
-  for (const machine of prng.shuffled(world.machines).slice(0, prng.pick([0, 1, 1, 2]))) {
-    if (prng.chance(0.6)) nemesis.inject(prng.pick(['crash', 'refusedConnections'] as const), machine)
+  for (const machine of prng.shuffled(world.machines).slice(0, prng.pick([0, 1, 2, 2]))) {
+    if (prng.chance(0.7)) nemesis.inject(prng.pick(['crash', 'refusedConnections'] as const), machine)
     else addFaults(rig, machine)
   }
   await rig.wait(prng.between(0, 1_000))
