@@ -42,7 +42,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'const last = Math.min(upTo - 1, queue.next - 1)',
       },
     ],
-    seed: 2,
+    seed: 4,
   },
   {
     id: 'drops-newest',
@@ -69,7 +69,7 @@ export const brokersMutants: readonly Mutant[] = [
   #dropFirst(): void {`,
       },
     ],
-    seed: 2,
+    seed: 5,
   },
   {
     id: 'living-gives-way',
@@ -90,7 +90,7 @@ export const brokersMutants: readonly Mutant[] = [
     bug: 'a page of a queue begins one message too late',
     among: 'inbox.store',
     edits: [{ package: 'inbox-store', file: 'fetch.ts', find: 'after + 1', replace: 'after + 2' }],
-    seed: 1,
+    seed: 4,
   },
   {
     id: 'will-claimed-twice',
@@ -104,7 +104,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'if ((broker && !will.claimed && will.broker !== broker)',
       },
     ],
-    seed: 1,
+    seed: 4,
   },
   {
     id: 'unclaimed-will-taken',
@@ -118,7 +118,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 1,
+    seed: 4,
   },
   {
     id: 'attached-session-expires',
@@ -146,7 +146,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'expirySeconds ?? 0',
       },
     ],
-    seed: 1,
+    seed: 6,
   },
   {
     id: 'replace-forgets-expiry',

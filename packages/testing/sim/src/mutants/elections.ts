@@ -41,7 +41,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'index >= last',
       },
     ],
-    seed: 232,
+    seed: 248,
   },
   {
     id: 'up-to-date-or',
@@ -53,7 +53,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'logTerm > lastTerm || index >= last',
       },
     ],
-    seed: 605,
+    seed: 781,
   },
   {
     id: 'up-to-date-by-term',
@@ -129,7 +129,7 @@ export const electionsMutants: readonly Mutant[] = [
     id: 'hung-disk-leads',
     bug: 'a leader whose disk hangs does not step down',
     edits: [{ file: 'raft.ts', find: 'if (shouldGiveWay(', replace: 'if (core.hibernating && shouldGiveWay(' }],
-    seed: 6,
+    seed: 49,
   },
   {
     id: 'no-check-quorum',
@@ -141,7 +141,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'if (nowMs < 0) {',
       },
     ],
-    seed: 5,
+    seed: 6,
   },
   {
     id: 'never-wakes',

@@ -83,7 +83,7 @@ export const logMutants: readonly Mutant[] = [
         replace: 'snapshot.index <= core.log.last',
       },
     ],
-    seed: 122,
+    seed: 137,
   },
   {
     id: 'compacted-term-zero',
@@ -100,7 +100,7 @@ export const logMutants: readonly Mutant[] = [
         replace: 'sendAppend',
       },
     ],
-    seed: 252,
+    seed: 284,
   },
   {
     id: 'heartbeat-commit',

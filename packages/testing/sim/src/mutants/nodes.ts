@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 2,
+    seed: 6,
   },
   {
     id: 'degraded-voters-count',
@@ -55,7 +55,7 @@ export const nodesMutants: readonly Mutant[] = [
     bug: 'a leader whose disk hangs keeps leading while its link to one follower is broken',
     among: 'nodes',
     edits: [{ package: 'raft', file: 'raft.ts', find: 'giveWayIfStuck(core, leading, hasWork)', replace: '' }],
-    seed: 182,
+    seed: 14,
   },
   {
     id: 'recovery-revives-mergee',
@@ -85,7 +85,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 36,
+    seed: 82,
   },
   {
     id: 'silent-nodes-are-down',
@@ -99,7 +99,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return reasons.length === 0 ? { reasons } : { reasons, hint: stopHint(answers, nodes, reasons) }',
       },
     ],
-    seed: 33,
+    seed: 61,
   },
   {
     id: 'drained-nodes-stay',

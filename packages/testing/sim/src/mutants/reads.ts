@@ -57,7 +57,7 @@ export const readsMutants: readonly Mutant[] = [
         replace: 'sentMs = Math.max(...leading.voters.map((peer) => peer.respondedMs))\n',
       },
     ],
-    seed: 1352,
+    seed: 1829,
   },
   {
     id: 'lease-by-timer',
@@ -81,7 +81,7 @@ export const readsMutants: readonly Mutant[] = [
         replace: 'this.noVoteUntilMs = nowMs',
       },
     ],
-    seed: 3556,
+    seed: 5195,
   },
   {
     id: 'lease-during-transfer',
@@ -93,7 +93,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'leader-unheard',
     bug: 'a follower with a live leader still votes for others',
     edits: [{ file: 'step.ts', find: '  core.leaderContactMs = core.nowMs\n', replace: '' }],
-    seed: 609,
+    seed: 1259,
   },
   {
     id: 'round-before-read',

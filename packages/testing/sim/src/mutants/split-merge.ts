@@ -42,7 +42,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 44,
+    seed: 53,
   },
   {
     id: 'frozen-takes-writes',
@@ -77,7 +77,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 45,
+    seed: 47,
   },
   {
     id: 'marker-before-freeze',
@@ -91,7 +91,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 36,
+    seed: 45,
   },
   {
     id: 'late-split-overwrites',
@@ -106,7 +106,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 888,
+    seed: 952,
   },
   {
     id: 'half-without-log',

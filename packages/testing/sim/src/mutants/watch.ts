@@ -167,7 +167,7 @@ export const watchMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 2,
+    seed: 5,
   },
   {
     id: 'fence-ignores-intents',
