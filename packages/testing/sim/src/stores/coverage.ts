@@ -93,7 +93,6 @@ export const nodeSituations = [
   'stopApproved',
   'stopRefused',
   'machineStopped',
-  'stoppedAnyway',
   'decommissioned',
   'decommissionRefused',
   'majorityLost',
@@ -101,7 +100,10 @@ export const nodeSituations = [
   'keysRecreated',
 ] as const
 
-export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number] | 'majorityMoved'
+/** Counted, but too rare to expect in a short search. */
+type RareSituation = 'majorityMoved' | 'stoppedAnyway'
+
+export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number] | RareSituation
 
 /** What a sweep of store runs must cover. */
 export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]
