@@ -287,7 +287,9 @@ class Raft implements RaftMachine {
     const { core } = this
     const { leading, nowMs } = core
     assert(leading, 'a leader leads')
-    if (shouldGiveWay(core, leading)) {
+    // Waiting work wakes a range in the middle of a sync, and its followers report their own only after their next tick.
+    const hasStaleReports = hasWork && nowMs - leading.leaseFromMs < 3 * core.options.heartbeatIntervalMs
+    if (!hasStaleReports && shouldGiveWay(core, leading)) {
       handOver(core, leading)
       return
     }
