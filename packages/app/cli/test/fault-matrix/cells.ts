@@ -145,7 +145,8 @@ const drain = (name: string, refusedUnder: FaultName[]): Cell => ({
     expect(await site.lifecycleOf(name)).toBe('drained')
     expect((await site.run('status')).stdout).toContain(`node ${name} is drained`)
     await site.ok(`node undrain ${name} --timeout 20s`)
-    expect(await site.lifecycleOf(name)).toBe('active')
+    // The command waits for one other node, which need not be the one that is asked.
+    await until('the node is active', async () => (await site.lifecycleOf(name)) === 'active')
   },
 })
 

@@ -2,7 +2,15 @@
  * Loses most nodes permanently at a random moment, and recovers as the hints say. Afterwards the ranges must cover all keys
  * exactly once, no key may be older than the survivors had it, and later writes must stay.
  */
-import { compareEnds, compareStarts, contains, KvError, type RangeId, sleep } from '@base-kv/base/internal'
+import {
+  compareEnds,
+  compareStarts,
+  contains,
+  KvError,
+  type RangeId,
+  sleep,
+  type StoreId,
+} from '@base-kv/base/internal'
 import type { Client } from '@base-kv/client/internal'
 import { KvQuery } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
@@ -72,7 +80,7 @@ function peersOf(machine: Machine, { machines }: Rig): Machine[] {
 
 /** The ranges that have a majority of their voters on other machines. */
 function rangesWithout(lost: readonly Machine[], rig: Rig): RangeId[] {
-  const stays = (store: string): boolean => !lost.some(({ number }) => number === machineOf(store))
+  const stays = (store: StoreId): boolean => !lost.some(({ number }) => number === machineOf(store))
   return rig.machines
     .flatMap(({ up }) => up?.store?.describe().ranges ?? [])
     .filter(({ role, config }) => role === 'Leader' && config.nextVoters.length === 0)
