@@ -55,12 +55,15 @@ export function compactionIndex(options: CompactionOptions, shape: LogShape): Lo
   return cut > first ? logIndex(cut) : null
 }
 
+/** Callers written for 0.3.0 may still pass these. */
+type RemovedMethods = Readonly<Record<'isInOrderAppend' | 'appendInOrder', unknown>>
+
 /** Compacts the log if it exceeds its limits. */
 export function compactLog(
   range: RangeId,
   options: CompactionOptions,
   of: {
-    readonly raft: Partial<RaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
+    readonly raft: Partial<RaftMachine & RemovedMethods> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
     readonly storage: Storage
     readonly nowMs: number
     readonly pulledIndex: LogIndex | null

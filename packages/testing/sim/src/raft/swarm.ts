@@ -50,6 +50,8 @@ export interface Swarm extends LinkOptions {
   readonly majorityFirst: boolean
   /** Stores with a lower number take shared heartbeats. The others stand for earlier releases. */
   readonly sharingStores?: number
+  /** @deprecated Has no effect. */
+  readonly inOrderAppends?: 'shortcut' | 'general' | undefined
 }
 
 function drawSwarm(prng: Prng): Swarm {
