@@ -4,7 +4,7 @@
  * what the leader keeps, because any of them may lead next.
  */
 import { limits, type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
-import type { RaftMachine, RaftStatus } from '@base-kv/raft/internal'
+import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import { logBytesSoftOf } from './log-budget.ts'
 
@@ -55,15 +55,12 @@ export function compactionIndex(options: CompactionOptions, shape: LogShape): Lo
   return cut > first ? logIndex(cut) : null
 }
 
-/** Callers written for 0.3.0 may still pass these. */
-type RemovedMethods = Readonly<Record<'isInOrderAppend' | 'appendInOrder', unknown>>
-
 /** Compacts the log if it exceeds its limits. */
 export function compactLog(
   range: RangeId,
   options: CompactionOptions,
   of: {
-    readonly raft: Partial<RaftMachine & RemovedMethods> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
+    readonly raft: Partial<ReleasedRaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
     readonly storage: Storage
     readonly nowMs: number
     readonly pulledIndex: LogIndex | null
