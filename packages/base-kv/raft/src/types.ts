@@ -362,3 +362,17 @@ export interface RaftMachine {
   readonly config: Config
   readonly lastIndex: LogIndex
 }
+
+interface InOrderAppend {
+  readonly persistId: number
+  readonly response: Message
+  readonly committed: readonly Entry[]
+}
+
+/** The machine as release 0.3.0 exported it. */
+export interface ReleasedRaftMachine extends RaftMachine {
+  /** @deprecated Always false. Pass every message to `step`. */
+  isInOrderAppend(message: Message): boolean
+  /** @deprecated Only allowed if `isInOrderAppend` has returned true. */
+  appendInOrder(nowMs: number, message: Message): InOrderAppend
+}
