@@ -128,7 +128,7 @@ export const electionsMutants: readonly Mutant[] = [
   {
     id: 'hung-disk-leads',
     bug: 'a leader whose disk hangs does not step down',
-    edits: [{ file: 'raft.ts', find: 'if (shouldGiveWay(', replace: 'if (core.hibernating && shouldGiveWay(' }],
+    edits: [{ file: 'raft.ts', find: '&& shouldGiveWay(', replace: '&& core.hibernating && shouldGiveWay(' }],
     seed: 49,
   },
   {
