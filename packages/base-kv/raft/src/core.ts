@@ -2,13 +2,14 @@
  * The state of one Raft replica. Leader-only state lives in `leading`, which exists exactly while the role is leader,
  * so nothing carries over from one leadership to the next. Inputs only update fields; ready.ts derives the output.
  */
-import { assert, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base/internal'
+import { assert, PauseDetector, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base/internal'
 import type { CatchUpPace } from './catch-up-pace.ts'
 import { isVoter } from './config.ts'
 import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
 import { Persistence } from './persistence.ts'
 import type { PeerProgress } from './progress.ts'
+import { syncTimeMs } from './slow-disk.ts'
 import {
   type Config,
   type LogReader,
@@ -140,7 +141,8 @@ export class Core {
 
   /** The latest time passed to any input. Never decreases. */
   nowMs = Number.NEGATIVE_INFINITY
-  lastTickMs = Number.NEGATIVE_INFINITY
+  /** Ticks drive it. */
+  readonly pauses: PauseDetector
   timerStartMs = 0
   timeoutMs = 0
   /** Time of the last message from a leader. Votes are rejected for the minimum election timeout after it. */
@@ -164,6 +166,7 @@ export class Core {
     assert((snapshot.index === 0) === (snapshot.config.voters.length === 0), 'a snapshot point has a configuration')
     this.self = start.self
     this.options = options
+    this.pauses = new PauseDetector(options.electionTimeoutMs)
     this.random = deps.random
     this.log = new LogView(start, deps.log, options.cacheBytesMax ?? defaultRaftOptions.cacheBytesMax)
     // A crash between installing a snapshot and writing the hard state leaves an older term on disk. No vote was cast
@@ -221,9 +224,8 @@ export class Core {
     return this.diskBusySinceMs === null ? 0 : this.nowMs - this.diskBusySinceMs
   }
 
-  /** How long a sync currently takes. */
   get syncMs(): number {
-    return Math.max(this.stalledMs, this.lastSyncMs)
+    return syncTimeMs(this.stalledMs, this.lastSyncMs)
   }
 
   /** Whether a new term or vote is still being written. The election that caused it is then waiting for this disk. */

@@ -89,7 +89,7 @@ export function wakeUp(core: Core, isLocal: boolean): void {
   if (!core.hibernating) return
   core.hibernating = false
   core.out.status = true
-  core.lastTickMs = core.nowMs
+  core.pauses.restart(core.nowMs)
   // The driver last reported the disk before hibernation, so the value is stale.
   core.diskBusySinceMs = null
   core.restartTimer()

@@ -83,9 +83,7 @@ class Raft implements RaftMachine {
     const { core } = this
     core.begin(nowMs)
     if (hasWork) wakeUp(core, true)
-    const { electionTimeoutMs } = core.options
-    const paused = core.nowMs - core.lastTickMs >= electionTimeoutMs && core.lastTickMs !== Number.NEGATIVE_INFINITY
-    core.lastTickMs = core.nowMs
+    const paused = core.pauses.wasPaused(core.nowMs)
     if (core.hibernating) return
     // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
     if (paused) core.diskBusySinceMs = null

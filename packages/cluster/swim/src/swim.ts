@@ -10,7 +10,7 @@
  *
  * Raft safety never depends on this failure detector: a member that is dead here may still lead a range.
  */
-import type { HostId, Random } from '@base-kv/base/internal'
+import { type HostId, PauseDetector, type Random } from '@base-kv/base/internal'
 import { SwimCounts } from './counts.ts'
 import { LocalHealth } from './local-health.ts'
 import type { Member, Update } from './member.ts'
@@ -54,7 +54,7 @@ export class Swim {
   #output = emptyOutput()
   // Protocol time, which stops during process pauses.
   #nowMs = 0
-  #calledMs: number | null = null
+  readonly #pauses = new PauseDetector(PAUSE_MS)
   #probeAtMs = 0
   #gossipAtMs = 0
   #redialAtMs = 0
@@ -117,8 +117,7 @@ export class Swim {
     const { gossip, dueMs } = this.#membership
     const gossipAtMs = gossip.size > 0 ? this.#gossipAtMs : Number.POSITIVE_INFINITY
     const atMs = Math.min(this.#probeAtMs, this.#probing.dueMs, gossipAtMs, dueMs, this.#seeds.dueMs)
-    const sinceCallMs = nowMs - (this.#calledMs ?? nowMs)
-    return Math.max(0, Math.min(atMs - this.#nowMs, TICK_INTERVAL_MAX_MS) - sinceCallMs)
+    return Math.max(0, Math.min(atMs - this.#nowMs, TICK_INTERVAL_MAX_MS) - this.#pauses.sinceCallMs(nowMs))
   }
 
   /** Handles a datagram, already decrypted. The bytes are untrusted. */
@@ -246,9 +245,8 @@ export class Swim {
   // ---- timers -------------------------------------------------------------------------------------------------------
 
   #advance(nowMs: number): void {
-    const elapsed = this.#calledMs === null ? 0 : Math.max(0, nowMs - this.#calledMs)
-    this.#calledMs = nowMs
-    if (elapsed < PAUSE_MS) {
+    const elapsed = this.#pauses.elapsedMs(nowMs)
+    if (elapsed !== null) {
       this.#nowMs += elapsed
       return
     }

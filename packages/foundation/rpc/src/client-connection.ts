@@ -11,6 +11,7 @@ import type { ClientHttp2Session } from 'node:http2'
 import type { ChannelOptions } from './channel-types.ts'
 import { dial, dialError } from './dial.ts'
 import { sessionOf } from './grpc-internals.ts'
+import { SilenceWatch } from './silence-watch.ts'
 
 const STUCK_MS = 2000
 const WINDOW_BYTES = 1024 * 1024
@@ -37,6 +38,7 @@ export class ClientConnection {
   readonly #options: ChannelOptions
   readonly #deps: ClientConnectionDeps
   readonly #stuckMs: number
+  readonly #silence: SilenceWatch
   readonly #abort = new AbortController()
   readonly #calls = new Set<OpenCall>()
   #callCount = 0
@@ -47,8 +49,6 @@ export class ClientConnection {
   #socketError: Error | undefined
   #dialError: KvError | undefined
   #timer: NodeJS.Timeout | undefined
-  #receivedAt = 0
-  #checkedAt = 0
   #bytesRead = 0
   #isPinging = false
 
@@ -58,6 +58,7 @@ export class ClientConnection {
     this.#options = options
     this.#deps = deps
     this.#stuckMs = options.stuckMs ?? STUCK_MS
+    this.#silence = new SilenceWatch(this.#stuckMs)
     this.channel = dial(address, {
       tls: options.tls,
       resolvedFrom: options.resolvedFrom,
@@ -77,7 +78,7 @@ export class ClientConnection {
     this.#calls.add(call)
     if (++this.#callCount >= CALLS_MAX) this.#retire()
     if (this.#timer !== undefined) return
-    this.#receivedAt = this.#checkedAt = performance.now()
+    this.#silence.restart()
     this.#timer = setInterval(() => this.#check(), Math.min(this.#stuckMs, this.#connectTimeoutMs) / 8).unref()
   }
 
@@ -148,14 +149,11 @@ export class ClientConnection {
   }
 
   #check(): void {
-    const now = performance.now()
     const session = this.#session
     const bytesRead = session?.destroyed === false ? (session.socket?.bytesRead ?? 0) : 0
-    const wasPaused = now - this.#checkedAt > this.#stuckMs / 2
-    if (wasPaused || bytesRead !== this.#bytesRead) this.#receivedAt = now
-    this.#checkedAt = now
+    if (bytesRead !== this.#bytesRead) this.#silence.received()
     this.#bytesRead = bytesRead
-    const silentMs = now - this.#receivedAt
+    const silentMs = this.#silence.silentMs()
 
     if (!this.#isConnected) {
       if (silentMs < this.#connectTimeoutMs) return

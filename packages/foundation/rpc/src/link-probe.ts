@@ -13,31 +13,33 @@ const INTERVAL_MS = 5_000
 /** A link is slow once every probe has been late for this many timeouts. The first may have to connect. */
 const SLOW_AFTER_TIMEOUTS = 4
 
+type Listeners = Pick<PeerLinkOptions, 'onClock' | 'onSlowFrom'>
+
 export class LinkProbe {
   readonly #channel: RpcChannel
   readonly #timeoutMs: number
   readonly #slowAfterMs: number
-  readonly #onClock: PeerLinkOptions['onClock']
+  readonly #listeners: Listeners
   #host = ''
   #isEnabled = false
   #nextMs = Number.NEGATIVE_INFINITY
   #running: Promise<void> | null = null
-  /** When the first probe since the last timely answer was sent. It outlasts the link's reconnects. */
-  #failingSinceMs: number | null = null
+  /** When the link becomes slow unless a probe is answered in time. It outlasts the link's reconnects. */
+  #slowFromMs = Infinity
 
-  constructor(channel: RpcChannel, timeoutMs: number, onClock: PeerLinkOptions['onClock']) {
-    this.#onClock = onClock
+  constructor(channel: RpcChannel, timeoutMs: number, listeners: Listeners) {
+    this.#listeners = listeners
     this.#channel = channel
     this.#timeoutMs = timeoutMs
     this.#slowAfterMs = SLOW_AFTER_TIMEOUTS * timeoutMs
   }
 
   get isSlow(): boolean {
-    return this.#failingSinceMs !== null && performance.now() - this.#failingSinceMs >= this.#slowAfterMs
+    return performance.now() >= this.#slowFromMs
   }
 
   connected({ hostId, answersProbes }: v1.HelloReply): void {
-    if (hostId !== this.#host) this.#failingSinceMs = null
+    if (hostId !== this.#host) this.#setSlowFrom(Infinity)
     this.#host = hostId
     this.#isEnabled = answersProbes
     void this.run()
@@ -49,7 +51,7 @@ export class LinkProbe {
 
   /** Call about once a second. */
   beat(): void {
-    if (this.#failingSinceMs !== null || performance.now() >= this.#nextMs) void this.run()
+    if (this.#slowFromMs < Infinity || performance.now() >= this.#nextMs) void this.run()
   }
 
   /** Resolves when a probe has been answered in time, or the link is slow or down. */
@@ -62,11 +64,16 @@ export class LinkProbe {
     this.#channel.close()
   }
 
+  #setSlowFrom(atMs: number): void {
+    this.#slowFromMs = atMs
+    this.#listeners.onSlowFrom?.(atMs)
+  }
+
   async #probeUntilKnown(): Promise<void> {
     while (this.#isEnabled) {
       const [host, sentMs] = [this.#host, performance.now()]
       this.#nextMs = sentMs + INTERVAL_MS
-      this.#failingSinceMs ??= sentMs
+      this.#setSlowFrom(Math.min(this.#slowFromMs, sentMs + this.#slowAfterMs))
       const reply = await this.#channel
         .unary(probePath, REQUEST, { deadlineMs: this.#slowAfterMs })
         .then((bytes) => v1.ProbeReply.decode(bytes))
@@ -74,8 +81,8 @@ export class LinkProbe {
       const roundTripMs = performance.now() - sentMs
       const isTimely = roundTripMs < this.#timeoutMs
       if (reply && host === this.#host) {
-        if (isTimely) this.#failingSinceMs = null
-        this.#onClock?.(reply.nowMs, roundTripMs)
+        if (isTimely) this.#setSlowFrom(Infinity)
+        this.#listeners.onClock?.(reply.nowMs, roundTripMs)
       }
       // A probe that failed at once is repeated on the next beat, so that this loop cannot spin.
       if (isTimely || this.isSlow) return

@@ -20,9 +20,9 @@ import {
   helloPath,
   pullSnapshotPath,
   raftPath,
-  SilenceWatch,
   slowLinkFrame,
 } from './peer-wire.ts'
+import { SilenceWatch } from './silence-watch.ts'
 import { throttledWarn } from './throttled-warn.ts'
 
 const BULK_WINDOW_BYTES = 4 * 1024 * 1024
@@ -62,9 +62,9 @@ class DiallingLink implements PeerLink {
     this.#timing = { ...defaultTiming, ...options.timing }
     this.#redialMs = this.#timing.redialMinMs
     this.#bulk = open(options.address, { ...this.#channelOptions(), windowBytes: BULK_WINDOW_BYTES })
-    const { probeTimeoutMs, onClock } = options
+    const { probeTimeoutMs } = options
     this.#probe = probeTimeoutMs
-      ? new LinkProbe(open(options.address, this.#channelOptions()), probeTimeoutMs, onClock)
+      ? new LinkProbe(open(options.address, this.#channelOptions()), probeTimeoutMs, options)
       : null
     // Deferred, because callbacks must not fire before the owner holds the link.
     this.#redialTimer = setTimeout(() => this.#dial(), 0)

@@ -11,8 +11,8 @@ import {
   pullSnapshotPath,
   raftPath,
   readsPackedFrame,
-  SilenceWatch,
 } from './peer-wire.ts'
+import { SilenceWatch } from './silence-watch.ts'
 import type { BidiStream, CallContext, ServiceTable } from './service-table.ts'
 
 export interface PeerServiceOptions {

@@ -17,6 +17,8 @@ export interface PeerLinkOptions {
   readonly timing?: Partial<PeerTiming>
   /** The round-trip time at which a probe is late. Absent: the link is not probed. */
   readonly probeTimeoutMs?: number
+  /** Probes have begun to be late or lost, which makes the link slow from that time on. Infinity: they pass again. */
+  readonly onSlowFrom?: (monotonicMs: number) => void
   /** A probe was answered with the peer's wall clock, as it was at some time during the round trip. */
   readonly onClock?: (wallMs: number, roundTripMs: number) => void
   /** Bytes queued for the peer, beyond which frames are dropped. Default: `limits.peerQueueBytesMax`. */

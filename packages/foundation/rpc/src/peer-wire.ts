@@ -30,29 +30,3 @@ export const defaultTiming: PeerTiming = {
   redialSoonMs: 250,
   refusedRetryMs: 5000,
 }
-
-/**
- * Detects a silent peer. A process that was itself paused has received nothing either, so a late check restarts the
- * timeout.
- */
-export class SilenceWatch {
-  readonly #silenceMs: number
-  #receivedAt = performance.now()
-  #checkedAt = performance.now()
-
-  constructor(silenceMs: number) {
-    this.#silenceMs = silenceMs
-  }
-
-  received(): void {
-    this.#receivedAt = performance.now()
-  }
-
-  /** Poll this several times per `silenceMs`. */
-  get silent(): boolean {
-    const now = performance.now()
-    if (now - this.#checkedAt > this.#silenceMs / 2) this.#receivedAt = now
-    this.#checkedAt = now
-    return now - this.#receivedAt >= this.#silenceMs
-  }
-}

@@ -1,5 +1,5 @@
 /** The part of kv.store that a node's replicas share: it connects them to the coordinator, the expirer and the janitor. */
-import type { Clock, Log, Timers } from '@base-kv/base/internal'
+import { type Clock, type Log, PauseDetector, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { Gateway, GatewayRequest } from '@base-kv/server/internal'
@@ -101,7 +101,7 @@ export class KvRuntime implements KvReplicaDeps {
   /** Since the last sweep. */
   readonly #closed = new Map<KvReplica, ExpiryScan>()
   #tracked = new WeakMap<HeldRange, Tracked>()
-  #observedMs = Number.NEGATIVE_INFINITY
+  readonly #pauses = new PauseDetector(PAUSED_AFTER_MS)
   #started: Started | null = null
   #sweptMs = Number.NEGATIVE_INFINITY
   #cancelTick = (): void => {}
@@ -279,8 +279,7 @@ export class KvRuntime implements KvReplicaDeps {
     const range = this.#started?.store.rangeOf(keyBytes(key))
     if (!this.#started || !range) return undefined
     const nowMs = this.clock.monotonicMs()
-    if (nowMs - this.#observedMs > PAUSED_AFTER_MS) this.#tracked = new WeakMap()
-    this.#observedMs = nowMs
+    if (this.#pauses.wasPaused(nowMs)) this.#tracked = new WeakMap()
     const tracked = this.#tracked.get(range) ?? {
       grace: new RenewalGrace(),
       clock: this.#clockOf(range, this.#started),

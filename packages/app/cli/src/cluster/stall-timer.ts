@@ -3,6 +3,7 @@
  * progress. Time during which this process was suspended (Ctrl-Z, system sleep) does not count, since it saw no
  * progress then.
  */
+import { PauseDetector } from '@base-kv/base/internal'
 
 export const STALL_TIMEOUT_MS = 30_000
 /** Delay before the first progress message, and between messages. */
@@ -13,8 +14,8 @@ const POLL_GAP_MS_MAX = 15_000
 export class StallTimer {
   readonly #say: (text: string) => void
   readonly #nowMs: () => number
+  readonly #pauses = new PauseDetector(POLL_GAP_MS_MAX)
   #furthest = 0
-  #polledMs: number
   /** Time since the last progress. */
   #waitedMs = 0
   #reportedMs: number
@@ -22,15 +23,14 @@ export class StallTimer {
   constructor(say: (text: string) => void, nowMs = () => performance.now()) {
     this.#say = say
     this.#nowMs = nowMs
-    this.#polledMs = nowMs()
+    this.#pauses.restart(nowMs())
     this.#reportedMs = nowMs()
   }
 
   /** Call it before each poll. */
   isOver(): boolean {
-    const nowMs = this.#nowMs()
-    this.#waitedMs += Math.min(POLL_GAP_MS_MAX, nowMs - this.#polledMs)
-    this.#polledMs = nowMs
+    // A pause still counts in part, so that polls which are always this slow end too.
+    this.#waitedMs += this.#pauses.elapsedMs(this.#nowMs()) ?? POLL_GAP_MS_MAX
     return this.#waitedMs > STALL_TIMEOUT_MS
   }
 

@@ -77,8 +77,8 @@ export const gossipMutants: readonly GossipMutant[] = [
       {
         package: 'swim',
         file: 'swim.ts',
-        find: 'if (elapsed < PAUSE_MS) {',
-        replace: 'if (elapsed < Number.POSITIVE_INFINITY) {',
+        find: 'new PauseDetector(PAUSE_MS)',
+        replace: 'new PauseDetector(Number.POSITIVE_INFINITY)',
       },
     ],
     scenario: 'pauses',

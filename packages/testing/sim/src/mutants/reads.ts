@@ -68,6 +68,7 @@ export const readsMutants: readonly Mutant[] = [
         find: 'nowMs >= sentMs + options.leaseShare',
         replace: 'core.lastTickMs >= sentMs + options.leaseShare',
       },
+      { file: 'raft.ts', find: 'const paused =', replace: 'core.lastTickMs = core.nowMs\n    const paused =' },
     ],
     seed: 664,
   },
