@@ -194,12 +194,12 @@ describe.each(Object.entries(procedures))('%s', (_name, procedure) => {
 test.each(['hangs', 'is cut off'])('a decommission completes although its coordinator %s', async (fault) => {
   const procedure = procedures['node decommission']!
   let hold: Disposable | undefined
-  const prepare = (site: Site) => {
-    // No replica can move before the fault.
-    hold = site.c.named('n4').disk.hold('data')
-    return procedure.prepare(site)
+  const polls: Phase = (site, command) => {
+    // No replica can finish its move before the fault. An earlier hold would make the command refuse.
+    if (learnerAdded(site, command)) hold ??= site.c.named('n4').disk.hold('data')
+    return procedure.phases['it polls']!(site, command)
   }
-  const { site, command, coordinator } = await reach({ ...procedure, prepare }, 'it polls')
+  const { site, command, coordinator } = await reach({ ...procedure, phases: { polls } }, 'polls')
   if (fault === 'hangs') coordinator.pause()
   else site.c.isolate(coordinator)
   hold?.[Symbol.dispose]()
