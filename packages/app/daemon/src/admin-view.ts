@@ -12,6 +12,7 @@ import type { History } from '@base-kv/history/internal'
 import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
 import { impairmentLimits } from '@base-kv/landscape/internal'
+import { usualSyncMs } from '@base-kv/range/internal'
 import type { RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
@@ -191,8 +192,8 @@ export class AdminView implements AdminNode {
   }
 
   #keyTimeoutMs(): number {
-    const [syncMs = 0] = this.#serving.storages.get(KV_STORE)?.log.recentSyncsMs ?? []
-    return syncMs < impairmentLimits.slowSyncMs ? KEYS_WITHIN_MS : SLOW_KEYS_WITHIN_MS
+    const storage = this.#serving.storages.get(KV_STORE)
+    return storage && usualSyncMs(storage) >= impairmentLimits.slowSyncMs ? SLOW_KEYS_WITHIN_MS : KEYS_WITHIN_MS
   }
 
   #openClient(options: Parameters<typeof openClient>[0]): ReturnType<typeof openClient> {

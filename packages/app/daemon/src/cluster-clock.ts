@@ -4,6 +4,7 @@
  */
 import type { Clock, Timers } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import type { PeerStatuses } from '@base-kv/store/internal'
 
 const EXPIRY_CHECK_MS = 60_000
 /** The last sample of an unreachable node still decides between two others for this long. */
@@ -20,12 +21,11 @@ const UNBOUNDED: Bounds = { earliestMs: Number.NEGATIVE_INFINITY, latestMs: Numb
 export interface ClusterClockDeps {
   readonly clock: Clock
   readonly timers: Timers
+  readonly statuses: PeerStatuses
 }
 
 export class ClusterClock implements Clock {
   readonly #deps: ClusterClockDeps
-  /** By node name. */
-  readonly #samples = new Map<string, Bounds & { readonly atMs: number }>()
   #ofMajority = UNBOUNDED
   #ofHalf = UNBOUNDED
   #cancel: () => void
@@ -58,30 +58,22 @@ export class ClusterClock implements Clock {
     return stores.map((store) => ({ ...store, statistics: { ...store.statistics, 'clock.offsetMs': offsetMs } }))
   }
 
-  /** Records a node's wall clock, as it was at some time during a round trip that has just ended. */
-  sampled(node: string, wallMs: number, roundTripMs: number): void {
-    const atMs = this.monotonicMs()
-    this.#samples.set(node, { earliestMs: wallMs - atMs, latestMs: wallMs + 1 + roundTripMs - atMs, atMs })
-    this.#update()
-  }
-
   close(): void {
     this.#cancel()
   }
 
   #schedule(): () => void {
     return this.#deps.timers.after(EXPIRY_CHECK_MS, () => {
-      this.#update()
+      this.update()
       this.#cancel = this.#schedule()
     })
   }
 
-  #update(): void {
-    for (const [node, { atMs }] of this.#samples)
-      if (this.monotonicMs() - atMs > SAMPLE_KEPT_MS) this.#samples.delete(node)
-    const samples = [...this.#samples.values()]
-    const earliest = samples.map(({ earliestMs }) => earliestMs).sort((a, b) => b - a)
-    const latest = samples.map(({ latestMs }) => latestMs).sort((a, b) => a - b)
+  /** Call it when a peer's status has a new clock sample. */
+  update(): void {
+    const samples = this.#deps.statuses.clockSamples().filter(({ atMs }) => this.monotonicMs() - atMs <= SAMPLE_KEPT_MS)
+    const earliest = samples.map(({ wallMs, atMs }) => wallMs - atMs).sort((a, b) => b - a)
+    const latest = samples.map(({ wallMs, roundTripMs, atMs }) => wallMs + 1 + roundTripMs - atMs).sort((a, b) => a - b)
     const supportedBy = (count: number): Bounds => ({
       earliestMs: earliest[count - 1] ?? UNBOUNDED.earliestMs,
       latestMs: latest[count - 1] ?? UNBOUNDED.latestMs,

@@ -219,8 +219,8 @@ describe('a leader that commits nothing', () => {
     const c = await startNodes(3, { settings: noBalancers })
     const leader = await c.leader()
     for (const { store } of c.others(leader)) {
-      const receive = store.receive.bind(store)
-      store.receive = (messages) =>
+      const receive = store.handleFrame.bind(store)
+      store.handleFrame = (messages) =>
         receive(messages.filter((one) => !one.entries?.length || one.from.store !== leader.id))
     }
     await c.client.put('key', 'value', { timeoutMs: 10_000 })

@@ -27,9 +27,12 @@ import {
 import {
   decodeRecreation,
   encodeRecreation,
+  LinkStatus,
   type PackedTransport,
-  type Store,
+  PeerStatuses,
+  Store,
   type StoreTransport,
+  toProtobuf,
   unpackFrame,
 } from '@base-kv/store/internal'
 import { FrameCounts } from './frame-counts.ts'
@@ -69,8 +72,7 @@ interface Peer {
   stores: ReadonlyMap<string, StoreId>
   lastHost: string
   hello: v1.HelloReply | null
-  /** Until then, the peer's report that its link to this node is slow holds. */
-  slowUntilMs: number
+  readonly status: LinkStatus
   /** This node's epochs, as last sent to the peer. */
   readonly announced: { epochs: string }
 }
@@ -86,6 +88,7 @@ export interface KnownStore {
 
 export class NodePeers implements StoreTransport, OperationForwarder {
   readonly frames = new FrameCounts()
+  readonly statuses = new PeerStatuses()
   readonly #options: NodePeersOptions
   readonly #log: Log
   readonly #stores: ReadonlyMap<string, Store>
@@ -199,11 +202,16 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       onPacked: (from, frame) => {
         this.#checkAdmitted(from)
         const { to, messages } = unpackFrame(frame)
-        for (const store of this.#stores.values()) if (store.id === to) return store.receive(messages)
+        for (const store of this.#stores.values()) {
+          if (store.id !== to) continue
+          // A program that overrides `receive` expects every message there.
+          if (store.receive === Store.prototype.receive) store.handleFrame(messages)
+          else store.receive(messages.map(toProtobuf))
+        }
       },
       onSlowLink: ({ hostId }) => {
         for (const peer of this.#peers)
-          if (peer.hello?.hostId === hostId) peer.slowUntilMs = performance.now() + SLOW_NOTICE_MS
+          if (peer.hello?.hostId === hostId) peer.status.reportedSlowUntilMs = performance.now() + SLOW_NOTICE_MS
       },
       snapshot: (request) => this.#snapshot(request),
     }
@@ -255,10 +263,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   }
 
   slowLinks(service: string): readonly StoreId[] {
-    return this.reachable(service).filter((store) => {
-      const peer = this.#byStore.get(store)
-      return peer !== undefined && (peer.link.isSlow || performance.now() < peer.slowUntilMs)
-    })
+    return this.reachable(service).filter((store) => this.statuses.of(store).link?.isSlow(performance.now()))
   }
 
   async probeLinks(): Promise<void> {
@@ -316,6 +321,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   #dial(address: string): Peer {
     const { tls, queueBytesMax } = this.#options
     const announced = { epochs: '' }
+    const status = new LinkStatus()
     // A leader that needs longer for a round trip loses its quorum, and a candidate its election.
     const probeTimeoutMs = this.#stores.values().next().value?.options.range.raft.electionTimeoutMs
     const options: PeerLinkOptions = {
@@ -328,9 +334,12 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         return this.#hello(address)
       },
       ...(queueBytesMax ? { queueBytesMax } : {}),
+      onSlowFrom: (atMs) => (status.slowFromMs = atMs),
       onClock: (wallMs, roundTripMs) => {
         const { hello } = peer
-        if (hello && !this.#identity?.blocks(hello.hostId)) this.#onClock?.(hello.node, wallMs, roundTripMs)
+        if (!hello || this.#identity?.blocks(hello.hostId)) return
+        status.clock = { node: hello.node, wallMs, roundTripMs, atMs: performance.now() }
+        this.#onClock?.(hello.node, wallMs, roundTripMs)
       },
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
@@ -349,7 +358,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       stores: new Map(),
       lastHost: '',
       hello: null,
-      slowUntilMs: Number.NEGATIVE_INFINITY,
+      status,
       announced,
     }
     return peer
@@ -389,8 +398,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       if (!peer.link.hello || this.#identity?.blocks(peer.link.hello.hostId)) continue
       for (const store of peer.stores.values()) {
         const other = this.#byStore.get(store)
-        if (!other) this.#byStore.set(store, peer)
-        else if (other.link.hello?.hostId !== peer.link.hello.hostId) {
+        if (!other) {
+          this.#byStore.set(store, peer)
+          this.statuses.of(store).link = peer.status
+        } else if (other.link.hello?.hostId !== peer.link.hello.hostId) {
           this.#log.error('two nodes hold the same store: one data directory is a copy of the other', {
             store,
             addresses: [other.address, peer.address],

@@ -1,7 +1,8 @@
 /** The released API of this package. The list does not grow. */
 // prettier-ignore
 export {
-  decodeRecreation, encodeRecreation, type HeldEpoch, LevelMessage, type RangeChoice, type RangePlace, type Recreation,
+  decodeRecreation, encodeRecreation, type HeldEpoch, type RangeChoice, type RangePlace, type Recreation,
   type Renewed, sameMembers, snapshotFromChunks, spansFromWire, Store, type StoreBackup, type StoreDeps,
   type StoreOptions, type StoreTransport, type Vacancy, wireRange, wireStore,
 } from './internal.ts'
+export { LevelMessage } from './released.ts'

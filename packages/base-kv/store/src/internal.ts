@@ -1,6 +1,6 @@
 /** The replicas of one service on one node. Start with store.ts. */
 export { unpackFrame } from './transport/packed-frame.ts'
-export { type Incoming, isIncomingRaft, toWire, wireRange, wireStore } from './transport/raft-wire.ts'
+export { type Incoming, isIncomingRaft, toProtobuf, wireRange, wireStore } from './transport/raft-wire.ts'
 export type { RangeChoice, RangePlace } from './describe/choose-ranges.ts'
 export type { Renewed } from './change/recovery-fence.ts'
 export type { Vacancy } from './change/recreate-ranges.ts'
@@ -8,6 +8,7 @@ export { decodeRecreation, encodeRecreation, type Recreation, spansFromWire } fr
 export * from './store.ts'
 export * from './store-deps.ts'
 export { sameMembers } from './change/merge-request.ts'
-export { LevelMessage } from './change/level-gate.ts'
+export { type ClockSample, LinkStatus, PeerStatuses } from './health/peer-status.ts'
+export { peerMessageType } from './transport/peer-messages.ts'
 export { snapshotFromChunks } from './snapshot/snapshot-wire.ts'
 export type { StoreBackup } from './snapshot/store-backup.ts'

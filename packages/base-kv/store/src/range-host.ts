@@ -52,9 +52,7 @@ export class RangeHost implements RangeDeps {
   }
 
   send(range: RangeId, messages: readonly Message[]): void {
-    const { space } = this.#parts
-    const replica = space.hasNotices ? this.#context.ranges.get(range) : undefined
-    this.#context.sendRaft(range, replica ? messages.filter((one) => space.isWorthSending(replica, one)) : messages)
+    this.#context.sendRaft(range, this.#parts.space.worthSending(range, messages))
   }
 
   schedule(range: Range, when?: CycleTime): void {

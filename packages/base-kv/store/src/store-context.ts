@@ -3,13 +3,14 @@ import type { Log, RangeId, StoreId } from '@base-kv/base/internal'
 import type { Message } from '@base-kv/raft/internal'
 import { type Range, ReplicaCounters } from '@base-kv/range/internal'
 import type { Storage } from '@base-kv/storage/internal'
+import { PeerStatuses } from './health/peer-status.ts'
 import { Hibernation } from './scheduler/hibernation.ts'
 import { Scheduler, type SchedulerHost } from './scheduler/scheduler.ts'
 import { StoreClock, type StoreClockHost } from './scheduler/store-clock.ts'
 import { defaultSnapshotPace, SnapshotPace } from './snapshot/snapshot-pace.ts'
 import type { StoreDeps, StoreOptions } from './store-deps.ts'
 import { Outbox } from './transport/outbox.ts'
-import type { WireMessage } from './transport/raft-wire.ts'
+import { encodePeerMessage, type PeerMessage, type PeerMessageName } from './transport/peer-messages.ts'
 
 /** The latency that a request can lose when the voter that the leader relied on stalls. */
 const SPARE_DELAY_MAX_MS = 20
@@ -23,6 +24,7 @@ export class StoreContext implements SchedulerHost {
   readonly electionTimeoutMs: number
   /** The open replicas. Only `ReplicaRegistry` adds and removes them. */
   readonly ranges = new Map<RangeId, Range>()
+  readonly peers: PeerStatuses
   readonly scheduler: Scheduler
   readonly ticker: StoreClock
   readonly hibernation: Hibernation
@@ -41,6 +43,7 @@ export class StoreContext implements SchedulerHost {
     this.deps = deps
     this.storage = deps.storage
     this.logger = deps.log
+    this.peers = deps.transport.statuses ?? new PeerStatuses()
     this.electionTimeoutMs = options.range.raft.electionTimeoutMs
     this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps)
     const spareDelayMs = Math.min(SPARE_DELAY_MAX_MS, options.range.raft.heartbeatIntervalMs / 5)
@@ -67,8 +70,8 @@ export class StoreContext implements SchedulerHost {
   }
 
   /** Sends a message of the store's own protocols, which share the Raft streams. */
-  send(to: StoreId, message: WireMessage): void {
-    this.outbox.addWire(to, message)
+  send<Name extends PeerMessageName>(to: StoreId, name: Name, message: PeerMessage<Name>): void {
+    this.outbox.addWire(to, encodePeerMessage(this.id, to, name, message))
     this.#flushSoon()
   }
 

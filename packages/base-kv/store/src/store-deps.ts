@@ -3,6 +3,7 @@ import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base/
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Coprocessor, RangeOptions } from '@base-kv/range/internal'
 import type { Storage } from '@base-kv/storage/internal'
+import type { PeerStatuses } from './health/peer-status.ts'
 import type { SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 
 export interface StoreOptions {
@@ -30,6 +31,8 @@ export interface StoreTransport {
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   /** Stores of that service on other nodes that are connected now. */
   reachable(service: string): readonly StoreId[]
+  /** The records that the transport shares with the node's stores. Without them, each store keeps its own. */
+  readonly statuses?: PeerStatuses
   /** The connected stores of that service whose link does not carry appends in time. */
   slowLinks?(service: string): readonly StoreId[]
   /** Resolves when `slowLinks` is up to date. */

@@ -13,7 +13,7 @@ import type {
 } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { initialConfig, MessageType } from '@base-kv/raft/internal'
-import { crashOnBug, diskBusySinceMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
+import { crashOnBug, diskStalledMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
@@ -23,7 +23,7 @@ import type { Recreation } from './change/recreation.ts'
 import { fromWire, type Incoming, type IncomingRaft, isIncomingRaft, wireStore } from './transport/raft-wire.ts'
 import { recoverAlone } from './change/recover-replica.ts'
 import { RangeSizes } from './describe/range-sizes.ts'
-import { SyncProbe } from './describe/sync-probe.ts'
+import { SyncProbe } from './health/sync-probe.ts'
 import { LogRetention } from './replicas/log-retention.ts'
 import { requestFromWire, snapshotToChunks } from './snapshot/snapshot-wire.ts'
 import { makeRoomForView } from './snapshot/read-views.ts'
@@ -32,7 +32,8 @@ import { RangeHost } from './range-host.ts'
 import { StoreContext } from './store-context.ts'
 import type { FollowerRead } from './read/follower-reads.ts'
 import { createParts, type StoreParts } from './store-parts.ts'
-import { removalFromWire, RemovalType } from './transport/removal-wire.ts'
+import { createPeerHandlers } from './peer-handlers.ts'
+import { dispatchPeerMessage, type PeerHandlers } from './transport/peer-messages.ts'
 import { StoreBackup } from './snapshot/store-backup.ts'
 
 const PROBE_MS_MAX = 10_000
@@ -42,6 +43,7 @@ export class Store {
   readonly options: StoreOptions
   readonly #context: StoreContext
   readonly #parts: StoreParts
+  readonly #handlers: PeerHandlers
   readonly #wireId: Uint8Array
   readonly #sizes: RangeSizes
   readonly #syncs: SyncProbe
@@ -58,6 +60,7 @@ export class Store {
     this.options = options
     this.#context = context
     this.#parts = createParts(context, () => new RangeHost(context, this.#parts))
+    this.#handlers = createPeerHandlers(this.#parts)
     this.#wireId = wireStore(this.id)
     this.#sizes = new RangeSizes(deps)
     this.#syncs = new SyncProbe(context)
@@ -153,7 +156,7 @@ export class Store {
       'cpu.usage': cpuUsage(),
       'disk.free': space.freeBytes,
       'disk.total': space.totalBytes,
-      'disk.stalledMs': Math.round(nowMs - (diskBusySinceMs(storage, nowMs) ?? nowMs)),
+      'disk.stalledMs': Math.round(diskStalledMs(storage, nowMs)),
       'disk.syncMs': this.#syncs.syncMs,
     }
     const lowSpace = space.low
@@ -277,7 +280,12 @@ export class Store {
   // ---- peers --------------------------------------------------------------------------------------------------------
 
   /** Handles the messages of one frame that are addressed to this store, then runs the resulting Ready cycles. */
-  receive(messages: readonly Incoming[]): void {
+  receive(messages: readonly v1.RaftMessage[]): void {
+    this.handleFrame(messages)
+  }
+
+  /** Like `receive`, but also takes the decoded messages of a packed frame. @internal */
+  handleFrame(messages: readonly Incoming[]): void {
     if (!this.#context.closed) this.#context.scheduler.guard(() => this.#receive(messages))
   }
 
@@ -295,14 +303,8 @@ export class Store {
 
   #receiveProtobuf(wire: v1.RaftMessage): void {
     const message = fromWire(wire)
-    if (message) return this.#receiveRaft(message)
-    const { leaderChecks, followerReads, heartbeats, fence, gc, merges, checks, space, levels } = this.#parts
-    if (leaderChecks.receive(wire) || followerReads.receive(wire) || heartbeats.receive(wire)) return
-    const removal = removalFromWire(wire)
-    if (removal?.type === RemovalType.fenced) fence.receive(removal)
-    else if (removal) gc.receive(removal)
-    else if (!merges.receive(wire) && !checks.receive(wire) && !space.receive(wire) && !levels.receive(wire))
-      this.#context.logger.debug('dropped a malformed message')
+    if (message) this.#receiveRaft(message)
+    else if (!dispatchPeerMessage(wire, this.#handlers)) this.#context.logger.debug('dropped a malformed message')
   }
 
   #receiveRaft(message: IncomingRaft): void {
@@ -345,8 +347,7 @@ export class Store {
   }
 
   #peerDown(store: StoreId): void {
-    this.#parts.space.forget(store)
-    this.#parts.heartbeats.forget(store)
+    this.#context.peers.of(store).forgetReports()
     this.#parts.leaderChecks.peerDown(store)
     this.#parts.followerReads.peerDown(store)
     for (const range of this.#context.ranges.values()) {
@@ -365,8 +366,7 @@ export class Store {
   }
 
   #peerUp(store: StoreId): void {
-    this.#parts.space.forget(store)
-    this.#parts.heartbeats.forget(store)
+    this.#context.peers.of(store).forgetReports()
     for (const range of this.#context.ranges.values()) {
       if (range.members.some((member) => member.store === store)) range.driver.peerRestarted(store)
     }

@@ -8,7 +8,7 @@ import { encodeState, firstState, type SnapshotPart } from '@base-kv/range/inter
 import { changeReplicas, fill, Simulation, startStores } from '@base-kv/sim/stores'
 import { fuzz, seededRandom, until } from '@base-kv/test-kit/internal'
 import { requestFromWire, requestToWire, snapshotFromChunks, snapshotToChunks } from '../src/snapshot/snapshot-wire.ts'
-import { removalFromWire } from '../src/transport/removal-wire.ts'
+import { dispatchPeerMessage } from '../src/transport/peer-messages.ts'
 import { unpackFrame } from '../src/transport/packed-frame.ts'
 import { fromWire, type IncomingRaft, isIncomingRaft } from '../src/transport/raft-wire.ts'
 import { appendOf, frameOf, pack, randomMessage, STORE_MESSAGE, throughProtobuf } from './frames.ts'
@@ -40,9 +40,12 @@ test('frames of messages between replicas', async () => {
     await until('the right half has a leader', () => leader.store.range(right)?.isLeader)
   })
   expect(corpus.size).toBeGreaterThan(10)
+  const handlers = new Proxy({}, { get: () => () => {} }) as never
   const take = (bytes: Uint8Array): true | null => {
     const { messages } = decoded(() => v1.RaftFrame.decode(bytes))
-    const known = (messages as v1.RaftMessage[]).filter((message) => fromWire(message) ?? removalFromWire(message))
+    const known = (messages as v1.RaftMessage[]).filter(
+      (message) => fromWire(message) ?? dispatchPeerMessage(message, handlers),
+    )
     return known.length > 0 ? true : null
   }
   const { inputs, refused } = await fuzz({ name: 'frames between replicas', corpus: [...corpus.values()], take })

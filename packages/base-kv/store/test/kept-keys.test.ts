@@ -24,7 +24,7 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { RemovalType } from '../src/transport/removal-wire.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { carries, isAbout, putLetters } from './reshaping.ts'
 
 /** Longer than replica GC takes to ask and to retry. */
@@ -191,7 +191,7 @@ describe('a follower that missed a split', () => {
 
   describe('with leaders of an earlier release, whose notices have no body', () => {
     const withoutBody = ({ message }: Delivery): boolean => {
-      if (message.type === RemovalType.absorbed) message.body = new Uint8Array(0)
+      if (message.type === peerMessageType('absorbedNotice')) message.body = new Uint8Array(0)
       return true
     }
 

@@ -14,9 +14,10 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { LeaderCheckType } from '../src/read/leader-check-wire.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 
-const isCheck = ({ type }: v1.RaftMessage) => type === LeaderCheckType.request || type === LeaderCheckType.reply
+const isCheck = ({ type }: v1.RaftMessage) =>
+  type === peerMessageType('leaderCheck') || type === peerMessageType('leaderCheckReply')
 
 /** A cluster whose leader has found out that its peers reply to checks. */
 async function startChecking(count = 3) {
@@ -25,7 +26,7 @@ async function startChecking(count = 3) {
   const leader = await c.leader()
   const replied = new Set<StoreNode>()
   c.filter = ({ from, message }) => {
-    if (message.type === LeaderCheckType.reply) replied.add(from)
+    if (message.type === peerMessageType('leaderCheckReply')) replied.add(from)
     return true
   }
   await until('every follower replies', async () => (await getAt(leader, 'k')) === 'old' && replied.size === count - 1)
@@ -63,7 +64,7 @@ test('concurrent reads of many ranges share requests, and need no Ready cycles',
   const before = cycles()
   let requests = 0
   c.filter = ({ message }) => {
-    if (message.type === LeaderCheckType.request) requests++
+    if (message.type === peerMessageType('leaderCheck')) requests++
     return true
   }
   for (let round = 0; round < 40; round++) await readAll()
@@ -86,13 +87,13 @@ test('a deposed leader does not answer, although its followers reply', async () 
 test('replies to earlier requests confirm nothing', async () => {
   const { c, leader } = await startChecking()
   const replies: v1.RaftMessage[] = []
-  c.filter = ({ message }) => message.type !== LeaderCheckType.reply || replies.push(message) > 0
+  c.filter = ({ message }) => message.type !== peerMessageType('leaderCheckReply') || replies.push(message) > 0
   await until('a reply to a claim', async () => (await getAt(leader, 'k')) && replies.some(({ body }) => body.length))
   const earlier = [...replies]
   await depose(c, leader, () => false)
   const { filter } = c
   c.filter = (delivery) => {
-    if (delivery.message.type === LeaderCheckType.request) for (const reply of earlier) leader.inject(reply)
+    if (delivery.message.type === peerMessageType('leaderCheck')) for (const reply of earlier) leader.inject(reply)
     return filter(delivery)
   }
   await expect(getAt(leader, 'k')).rejects.toMatchObject({ code: 'TryLater' })
@@ -115,7 +116,7 @@ test('reads are served beside peers that ignore checks, which are asked rarely',
   await put(c, 'k', 'v')
   const leader = await c.leader()
   let requests = 0
-  c.filter = ({ message }) => message.type !== LeaderCheckType.request || ++requests < 0
+  c.filter = ({ message }) => message.type !== peerMessageType('leaderCheck') || ++requests < 0
   const beganMs = performance.now()
   for (let i = 0; i < 200; i++) expect(await getAt(leader, 'k')).toBe('v')
   expect(requests).toBeLessThanOrEqual(2 * (1 + (performance.now() - beganMs) / 300))

@@ -15,7 +15,7 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { SPACE_NOTICE_TYPE } from '../src/replicas/space-guard.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 const LARGE = 'v'.repeat(500_000)
 
@@ -100,7 +100,7 @@ test.each([
   let sentBytes = 0
   c.filter = ({ to, message }) => {
     if (to === first) for (const { data } of message.entries) sentBytes += data!.length
-    return hears || message.type !== SPACE_NOTICE_TYPE
+    return hears || message.type !== peerMessageType('spaceNotice')
   }
   first.disk.fill('critical')
   const before = first.range.describe().lastIndex

@@ -13,7 +13,7 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { RemovalType } from '../src/transport/removal-wire.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { letters, putLetters, starve } from './reshaping.ts'
 
 test('an empty replica learns of its removal although its store knows no member of any range', async () => {
@@ -53,7 +53,7 @@ test('the replica of an absorbed range is deleted if its own store leads the ran
     return left.describe().snapshotIndex > lastIndex
   })
   // Other stores get no query, so only the store itself can answer.
-  c.filter = ({ message }) => message.type !== RemovalType.ask
+  c.filter = ({ message }) => message.type !== peerMessageType('removalQuery')
   await until('it has both halves', () => late.rangeAt('m')?.id === left.id && startKeys(late).includes('t'))
   expect(startKeys(late)).toEqual(['', 'm', 't'])
 

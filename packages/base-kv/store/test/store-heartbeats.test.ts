@@ -3,7 +3,7 @@ import { expect } from '@jest/globals'
 import { MessageType } from '@base-kv/raft/internal'
 import { getAt, put, putAt, sleep, splitAt, startStores, type StoreCluster, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { StoreHeartbeatType } from '../src/scheduler/store-heartbeat-wire.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 import { wireStore } from '../src/transport/raft-wire.ts'
 
 const KEYS = 'abcdefgh'.split('')
@@ -42,13 +42,13 @@ test('awake ranges keep their leaders without heartbeats or Ready cycles of thei
   await sleep(40 * HEARTBEAT_MS)
   expect([cycles(c), elections(c)]).toEqual(before)
   expect(count(MessageType.heartbeat)).toBe(0)
-  expect(count(StoreHeartbeatType.request)).toBeLessThanOrEqual(2 * 41)
+  expect(count(peerMessageType('heartbeats'))).toBeLessThanOrEqual(2 * 41)
 })
 
 test('a peer that ignores store heartbeats gets those of each range, and learns of commits', async () => {
   const { c, leader } = await startRanges()
   const old = c.follower(leader)
-  c.filter = ({ to, message }) => to !== old || message.type !== StoreHeartbeatType.request
+  c.filter = ({ to, message }) => to !== old || message.type !== peerMessageType('heartbeats')
   old.crash()
   await old.start()
   await sleep(2 * ELECTION_TIMEOUT_MS)
@@ -84,7 +84,8 @@ test('the followers of a leader that receives nothing replace it, although its h
 
 test('followers in a later term depose a leader that only exchanges store heartbeats with them', async () => {
   const { c, leader } = await startRanges()
-  const isStoreHeartbeat = (type: number) => type === StoreHeartbeatType.request || type === StoreHeartbeatType.reply
+  const isStoreHeartbeat = (type: number) =>
+    type === peerMessageType('heartbeats') || type === peerMessageType('heartbeatsReply')
   leader.pause()
   c.filter = ({ from, to }) => from !== leader && to !== leader
   await until('another node leads', () => c.others(leader).some((node) => node.rangeAt('a').isLeader))
@@ -121,7 +122,7 @@ test('a store heartbeat with corrupt bytes changes nothing', async () => {
   const follower = c.follower(leader)
   const bodies: Uint8Array[] = []
   c.filter = ({ to, message }) => {
-    if (to === follower && message.type === StoreHeartbeatType.request) bodies.push(Uint8Array.from(message.body))
+    if (to === follower && message.type === peerMessageType('heartbeats')) bodies.push(Uint8Array.from(message.body))
     return true
   }
   await until('a heartbeat arrives', () => bodies.length > 0)
@@ -129,8 +130,8 @@ test('a store heartbeat with corrupt bytes changes nothing', async () => {
   const stores = { fromStore: wireStore(leader.id), toStore: wireStore(follower.id) }
   for (let at = 0; at < bodies[0]!.length; at++) {
     const body = Uint8Array.from(bodies[0]!).fill(at % 2 === 0 ? 0xff : 0x43, at, at + 3)
-    follower.inject({ ...stores, type: StoreHeartbeatType.request, body })
-    follower.inject({ ...stores, type: StoreHeartbeatType.reply, body: body.subarray(0, at) })
+    follower.inject({ ...stores, type: peerMessageType('heartbeats'), body })
+    follower.inject({ ...stores, type: peerMessageType('heartbeatsReply'), body: body.subarray(0, at) })
   }
   await sleep(HEARTBEAT_MS)
   expect(follower.range.applied).toBe(applied)

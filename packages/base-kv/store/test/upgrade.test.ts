@@ -12,13 +12,13 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { LevelMessage } from '../src/internal.ts'
+import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 /** Makes a node ignore level messages, as an old release does. Resolves once it has ignored several. */
 async function actOld(c: StoreCluster, node: StoreNode): Promise<void> {
   let ignored = 0
   c.filter = ({ to, message }) => {
-    if (to !== node || message.type !== LevelMessage.request) return true
+    if (to !== node || message.type !== peerMessageType('levelRequest')) return true
     ignored++
     return false
   }

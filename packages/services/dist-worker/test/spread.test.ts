@@ -69,8 +69,8 @@ test('matches are spread again after a failover and a restart', async () => {
 
 test('followers forward matches to a leader of an earlier release, without waiting for it', async () => {
   const { cluster, leader, run } = await start(3)
-  const receive = leader.store.receive.bind(leader.store)
-  leader.store.receive = (messages) => receive(messages.filter(({ type }) => type < 140))
+  const receive = leader.store.handleFrame.bind(leader.store)
+  leader.store.handleFrame = (messages) => receive(messages.filter(({ type }) => type < 140))
   await run(20)
   const { shares, latenciesMs } = await run(150)
   expect(shares[cluster.nodes.indexOf(leader)]).toBeGreaterThanOrEqual(1)

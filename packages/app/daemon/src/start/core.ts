@@ -52,8 +52,6 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
       onEvicted: eviction.resolve,
     },
   )
-  const clusterClock = new ClusterClock({ clock: realClock, timers: realTimers })
-  stopSteps.add('clock samples', () => clusterClock.close())
   const peers = new NodePeers(
     {
       cluster: config.cluster.name,
@@ -73,9 +71,11 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
         changed()
         view.serving?.monitor.noteLinks()
       },
-      onClock: (...sample) => clusterClock.sampled(...sample),
+      onClock: (): void => clusterClock.update(),
     },
   )
+  const clusterClock = new ClusterClock({ clock: realClock, timers: realTimers, statuses: peers.statuses })
+  stopSteps.add('clock samples', () => clusterClock.close())
   stopSteps.add('links to peers', () => peers.close())
   const kv = new KvRuntime(
     plan ? { timersPerClassMax: plan.expiryTimersPerClass, snapshotMemoryBytesMax: plan.snapshotBytes } : {},

@@ -2,23 +2,20 @@
  * Raises the ranges of a store to the store's feature level, without ever sending a command to a store that cannot
  * apply it. Three rules ensure that:
  *
- * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it. 2. A
- * leader proposes an upgrade only after all members, learners included, have announced the level. 3. A leader adds only
- * members that have announced its own store's level. Comparing with the store's level instead    of the range's also
- * covers an upgrade that is in the log but not yet applied.
+ * 1. A store announces a level only after recording it durably. From then on, older releases refuse to open it.
+ * 2. A leader proposes an upgrade only after all members, learners included, have announced the level.
+ * 3. A leader adds only members that have announced its own store's level. Comparing with the store's level instead of
+ *    the range's also covers an upgrade that is in the log but not yet applied.
  *
  * A store that learns of a higher level enables it too, so an upgrade that has begun completes by itself. Stores at
  * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
-import { KvError, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
+import { KvError, type StoreId } from '@base-kv/base/internal'
 import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
-import type { v1 } from '@base-kv/protocol/internal'
 import { type Range, revisionFloorAt } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
-import { wireStore } from '../transport/raft-wire.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 
-/** Message types on the Raft streams. Both carry the sender's level in `index`. */
-export const LevelMessage = { request: 130, reply: 131 } as const
 const RESEND_MS = 100
 const CONCURRENT_UPGRADES_MAX = 64
 /** If a voter stays silent this long, a new cluster starts serving at level 1 and is upgraded when it returns. */
@@ -26,7 +23,7 @@ const BOOTSTRAP_DELAY_MAX_MS = 3_000
 
 export class LevelGate {
   readonly #context: StoreContext
-  readonly #peers = new Map<StoreId, { level: number; askedMs: number }>()
+  readonly #askedMs = new Map<StoreId, number>()
   /** Ranges led by this store that are below its level. */
   readonly #pending = new Set<Range>()
   readonly #upgrading = new Set<Range>()
@@ -64,14 +61,14 @@ export class LevelGate {
 
   /** Whether `store` has announced this store's level. If not, asks it to enable that level. */
   admits(store: StoreId): boolean {
-    const { id, storage, deps } = this.#context
+    const { id, storage, deps, peers } = this.#context
     if (store === id || storage.level === FIRST_LEVEL) return true
-    const peer = this.#peer(store)
+    const peer = peers.of(store)
     if (peer.level >= storage.level) return true
     const nowMs = deps.clock.monotonicMs()
-    if (nowMs - peer.askedMs >= RESEND_MS) {
-      peer.askedMs = nowMs
-      this.#announce(store, LevelMessage.request)
+    if (nowMs - (this.#askedMs.get(store) ?? Number.NEGATIVE_INFINITY) >= RESEND_MS) {
+      this.#askedMs.set(store, nowMs)
+      this.#announce(store, 'levelRequest')
     }
     return false
   }
@@ -93,16 +90,14 @@ export class LevelGate {
     this.#advance()
   }
 
-  /** @returns false if the message is of another protocol */
-  receive({ type, fromStore, index: level }: v1.RaftMessage): boolean {
-    if (type !== LevelMessage.request && type !== LevelMessage.reply) return false
-    if (fromStore.length !== 16 || !Number.isSafeInteger(level)) return true
-    const from = storeIdFromBytes(fromStore)
-    const peer = this.#peer(from)
-    peer.level = Math.max(peer.level, level)
-    if (type === LevelMessage.reply) this.#advance()
-    else this.enable(level).then(() => this.#announce(from, LevelMessage.reply), ignoreKvError)
-    return true
+  onRequest(from: StoreId, { level }: PeerMessage<'levelRequest'>): void {
+    this.#record(from, level)
+    this.enable(level).then(() => this.#announce(from, 'levelReply'), ignoreKvError)
+  }
+
+  onReply(from: StoreId, { level }: PeerMessage<'levelReply'>): void {
+    this.#record(from, level)
+    this.#advance()
   }
 
   #track(ranges: Iterable<Range>): void {
@@ -137,21 +132,13 @@ export class LevelGate {
     range.driver.confirmBootstrap()
   }
 
-  #peer(store: StoreId) {
-    const peer = this.#peers.get(store) ?? { level: FIRST_LEVEL, askedMs: Number.NEGATIVE_INFINITY }
-    this.#peers.set(store, peer)
-    return peer
+  #record(store: StoreId, level: number): void {
+    const peer = this.#context.peers.of(store)
+    peer.level = Math.max(peer.level, level)
   }
 
-  #announce(to: StoreId, type: number): void {
-    const { id, storage } = this.#context
-    this.#context.send(to, {
-      type,
-      range: new Uint8Array(16),
-      fromStore: wireStore(id),
-      toStore: wireStore(to),
-      index: storage.level,
-    })
+  #announce(to: StoreId, name: 'levelRequest' | 'levelReply'): void {
+    this.#context.send(to, name, { level: this.#context.storage.level })
   }
 }
 

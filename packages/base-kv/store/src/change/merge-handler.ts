@@ -2,8 +2,7 @@
  * The store's part in a merge: routes messages between the two ranges, blocks the merger until the local mergee has
  * applied its freeze, and then closes the mergee. See docs/internals/merge.md.
  */
-import { KvError, type RangeId, rangeIdFromBytes, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
   decodeMergeMessage,
   encodeMergeMessage,
@@ -13,12 +12,9 @@ import {
   type MergePlan,
   type Range,
 } from '@base-kv/range/internal'
-import { wireRange, wireStore } from '../transport/raft-wire.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
-
-/** Message type on the Raft streams, outside the range that the Raft core uses. */
-const MERGE_MESSAGE = 110
 
 export class MergeHandler {
   readonly #replicas: ReplicaRegistry
@@ -37,17 +33,13 @@ export class MergeHandler {
     const all = message.kind === MergeMessageKind.thaw ? new Set([...stores, ...this.#context.reachable()]) : stores
     for (const one of all) {
       if (one === store) this.#context.soon(() => this.#deliver(to, message, store))
-      else this.#context.send(one, toWire(to, store, one, message))
+      else this.#context.send(one, 'merge', { range: to, payload: encodeMergeMessage(message) })
     }
   }
 
-  /** @returns false if the message is of another protocol */
-  receive(wire: v1.RaftMessage): boolean {
-    if (wire.type !== MERGE_MESSAGE) return false
-    const hasValidIds = wire.range.length === 16 && wire.fromStore.length === 16
-    const message = hasValidIds ? decodeMergeMessage(wire.body) : undefined
-    if (message) this.#deliver(rangeIdFromBytes(wire.range), message, storeIdFromBytes(wire.fromStore))
-    return true
+  onMessage(from: StoreId, { range, payload }: PeerMessage<'merge'>): void {
+    const message = decodeMergeMessage(payload)
+    if (message) this.#deliver(range, message, from)
   }
 
   #deliver(to: RangeId, message: MergeMessage, sender: StoreId): void {
@@ -100,11 +92,3 @@ export class MergeHandler {
     this.#replicas.index.merged(left, right)
   }
 }
-
-const toWire = (range: RangeId, from: StoreId, to: StoreId, message: MergeMessage): v1.RaftMessage.$Properties => ({
-  range: wireRange(range),
-  type: MERGE_MESSAGE,
-  fromStore: wireStore(from),
-  toStore: wireStore(to),
-  body: encodeMergeMessage(message),
-})

@@ -12,7 +12,7 @@
  */
 import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
 import { generationOf, type Member, type Message } from '@base-kv/raft/internal'
-import { type RemovalMessage, removalToWire, RemovalType } from '../transport/removal-wire.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
 
@@ -47,8 +47,8 @@ export class RecoveryFence {
     for (const { range, generation } of renewed) this.#fence(range, generation, by)
   }
 
-  receive({ range, from }: RemovalMessage): void {
-    this.#fence(range, generationOf(from.replica), from.store)
+  onNotice(from: StoreId, { range, fromReplica }: PeerMessage<'fencingNotice'>): void {
+    this.#fence(range, generationOf(fromReplica), from)
   }
 
   /** Whether `message` is addressed to an earlier generation than `self`. If so, fences its sender. */
@@ -61,7 +61,7 @@ export class RecoveryFence {
   /** Sends `member` a fencing notice if it is of an earlier generation than `self`. */
   notify(range: RangeId, self: Member, member: Member): void {
     if (member.store === self.store || generationOf(member.replica) >= generationOf(self.replica)) return
-    this.#context.send(member.store, removalToWire({ range, type: RemovalType.fenced, from: self, to: member }))
+    this.#context.send(member.store, 'fencingNotice', { range, fromReplica: self.replica, toReplica: member.replica })
   }
 
   /** The store that fenced the local replica, if that happened since this process started. */

@@ -9,15 +9,11 @@
  * Each range has at most one request in flight. After a failed or late one, reads go to the leader until a request without reads
  * succeeds in time. That includes leaders of earlier releases, which never reply. Timers affect only which path a read takes.
  */
-import { type LogIndex, sameBytes, type StoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { type LogIndex, logIndex, sameBytes, type StoreId } from '@base-kv/base/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
-import { storeOf, wireStore } from '../transport/raft-wire.ts'
-import { encodeClaims, firstClaim } from './leader-check-wire.ts'
-
-/** The body is a claim and the follower's process ID. A reply adds the read index, or 0 if it has none. */
-const ReadIndexType = { request: 142, reply: 143 } as const
+import { encodeClaims, firstClaim } from '../transport/claim-records.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 
 /** With true, the local replica may answer now. With false, the read must go to the leader. */
 export type FollowerRead = (isFresh: boolean) => void
@@ -71,13 +67,25 @@ export class FollowerReads {
     return true
   }
 
-  /** @returns false if the message is of another protocol */
-  receive({ type, fromStore, round: id, index, body }: v1.RaftMessage): boolean {
-    if (type !== ReadIndexType.request && type !== ReadIndexType.reply) return false
-    if (fromStore.length !== 16) return true
-    if (type === ReadIndexType.request) this.#answer(storeOf(fromStore), id, body)
-    else this.#onReply(id, index as LogIndex, body)
-    return true
+  onRequest(from: StoreId, { requestId, claim: request }: PeerMessage<'readIndexRequest'>): void {
+    const claim = firstClaim(request)
+    if (claim === null) return
+    const body = Uint8Array.from(request)
+    const reply = (index: LogIndex | null): void =>
+      this.#context.send(from, 'readIndexReply', { requestId, readIndex: index ?? logIndex(0), claim: body })
+    const range = this.#context.ranges.get(claim.range)
+    if (range?.self.replica !== claim.leader) reply(null)
+    else range.driver.readIndexFor({ store: from, replica: claim.follower }, claim.term, reply)
+  }
+
+  onReply({ requestId, readIndex: index, claim }: PeerMessage<'readIndexReply'>): void {
+    const follower = this.#asking.get(requestId)
+    const request = follower?.inFlight
+    if (!follower || !request || !sameBytes(request.body, claim)) return
+    if (index === 0) return this.#finish(follower, false)
+    follower.range.driver.whenApplied(index, (error) => {
+      if (follower.inFlight === request) this.#finish(follower, error === null)
+    })
   }
 
   /** The connection to `store` broke, so its replies will not come. */
@@ -118,28 +126,7 @@ export class FollowerReads {
     follower.queued = []
     follower.askedMs = deps.clock.monotonicMs()
     this.#asking.set(id, follower)
-    this.#send(leader.store, { type: ReadIndexType.request, round: id, body })
-  }
-
-  #answer(from: StoreId, id: number, request: Uint8Array): void {
-    const claim = firstClaim(request)
-    if (claim === null) return
-    const body = Uint8Array.from(request)
-    const reply = (index: LogIndex | null): void =>
-      this.#send(from, { type: ReadIndexType.reply, round: id, index: index ?? 0, body })
-    const range = this.#context.ranges.get(claim.range)
-    if (range?.self.replica !== claim.leader) reply(null)
-    else range.driver.readIndexFor({ store: from, replica: claim.follower }, claim.term, reply)
-  }
-
-  #onReply(id: number, index: LogIndex, body: Uint8Array): void {
-    const follower = this.#asking.get(id)
-    const request = follower?.inFlight
-    if (!follower || !request || !sameBytes(request.body, body)) return
-    if (index === 0) return this.#finish(follower, false)
-    follower.range.driver.whenApplied(index, (error) => {
-      if (follower.inFlight === request) this.#finish(follower, error === null)
-    })
+    this.#context.send(leader.store, 'readIndexRequest', { requestId: id, claim: body })
   }
 
   /** Settles the reads in flight. After a failure, the queued ones go to the leader too. */
@@ -152,9 +139,5 @@ export class FollowerReads {
     follower.isUsable = isFresh
     this.#askForQueued(follower)
     for (const read of reads) read(isFresh)
-  }
-
-  #send(to: StoreId, message: v1.RaftMessage.$Properties): void {
-    this.#context.send(to, { ...message, fromStore: wireStore(this.#context.id), toStore: wireStore(to) })
   }
 }

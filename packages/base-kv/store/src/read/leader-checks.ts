@@ -10,12 +10,12 @@
  * peers of earlier releases, which never reply.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
 import type { Member } from '@base-kv/raft/internal'
 import type { Range, ReadBatch } from '@base-kv/range/internal'
+import type { PeerStatus } from '../health/peer-status.ts'
 import type { StoreContext } from '../store-context.ts'
-import { storeOf, wireStore } from '../transport/raft-wire.ts'
-import { answerClaims, encodeClaims, isConfirmed, LeaderCheckType } from './leader-check-wire.ts'
+import { answerClaims, encodeClaims, isConfirmed } from '../transport/claim-records.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 
 /** After this many consecutive flushes of a single read, the next read does not wait for others. */
 const LONE_FLUSHES = 4
@@ -48,8 +48,8 @@ interface Request {
 
 interface Peer {
   readonly store: StoreId
-  /** Infinity until it replies, and while a reply is late. Reads do not rely on the peer then. */
-  roundTripMs: number
+  /** Reads do not rely on a peer whose round trip is infinite. */
+  readonly status: PeerStatus
   askedMs: number
   queued: Question[]
   inFlight: Request | null
@@ -83,13 +83,30 @@ export class LeaderChecks {
     else this.#context.soon(this.#flush)
   }
 
-  /** @returns false if the message is of another protocol */
-  receive({ type, fromStore, round: id, body }: v1.RaftMessage): boolean {
-    if (type !== LeaderCheckType.request && type !== LeaderCheckType.reply) return false
-    if (fromStore.length !== 16) return true
-    if (type === LeaderCheckType.request) this.#answer(storeOf(fromStore), id, body)
-    else this.#onReply(storeOf(fromStore), id, body)
-    return true
+  onRequest(from: StoreId, { requestId, claims }: PeerMessage<'leaderCheck'>): void {
+    const reply = answerClaims(claims, ({ range: rangeId, term, leader, follower }) => {
+      const range = this.#context.ranges.get(rangeId)
+      return range?.self.replica === follower && range.driver.follows({ store: from, replica: leader }, term)
+    })
+    this.#context.send(from, 'leaderCheckReply', { requestId, claims: reply })
+  }
+
+  onReply(from: StoreId, { requestId, claims: reply }: PeerMessage<'leaderCheckReply'>): void {
+    const peer = this.#peers.get(from)
+    const request = peer?.inFlight
+    if (!peer || request?.id !== requestId) return
+    request.cancelTimeout()
+    peer.inFlight = null
+    const nowMs = this.#context.deps.clock.monotonicMs()
+    const tookMs = nowMs - peer.askedMs
+    const { roundTripMs } = peer.status
+    peer.status.roundTripMs = roundTripMs === Infinity ? tookMs : roundTripMs + SMOOTHING * (tookMs - roundTripMs)
+    if (peer.queued.length > 0) this.#send(peer, nowMs)
+    for (const [index, { check, follower }] of request.questions.entries()) {
+      if (isConfirmed(request.body, reply, index)) check.confirmedBy.push(follower)
+      check.outstanding--
+      this.#settle(check)
+    }
   }
 
   /** The connection to `store` broke, so its reply will not come. */
@@ -129,14 +146,14 @@ export class LeaderChecks {
     const check: Check = { batch, confirmedBy: [], outstanding: 0, isSettled: false }
     const others = batch.voters.filter(({ store }) => store !== this.#context.id)
     const needed = batch.voters.length >> 1
-    const roundTripMs = ({ store }: Member): number => this.#peer(store).roundTripMs
+    const roundTripMs = ({ store }: Member): number => this.#peer(store).status.roundTripMs
     others.sort((a, b) => (roundTripMs(a) < roundTripMs(b) ? -1 : Number(roundTripMs(a) > roundTripMs(b))))
     const slowestNeeded = others[needed - 1]
     const isPossible = slowestNeeded !== undefined && roundTripMs(slowestNeeded) < Infinity
     for (const follower of others) {
       const peer = this.#peer(follower.store)
       const sinceMs = nowMs - peer.askedMs
-      if (peer.roundTripMs === Infinity) {
+      if (peer.status.roundTripMs === Infinity) {
         // An empty request finds out whether the peer replies.
         if (sinceMs >= this.#context.electionTimeoutMs) this.#send(peer, nowMs)
       } else if (isPossible && (check.outstanding < needed || sinceMs >= this.#refreshMs)) {
@@ -158,7 +175,7 @@ export class LeaderChecks {
       })),
     )
     const lateMs = Math.min(
-      Math.max(this.#lateMsMin, LATE_ROUND_TRIPS * peer.roundTripMs),
+      Math.max(this.#lateMsMin, LATE_ROUND_TRIPS * peer.status.roundTripMs),
       this.#context.electionTimeoutMs,
     )
     const id = ++this.#lastId
@@ -170,39 +187,13 @@ export class LeaderChecks {
       cancelTimeout: this.#context.deps.timers.after(lateMs, () => this.#giveUp(peer)),
     }
     peer.askedMs = nowMs
-    this.#sendMessage(peer.store, LeaderCheckType.request, id, body)
-  }
-
-  #answer(from: StoreId, id: number, request: Uint8Array): void {
-    const reply = answerClaims(request, ({ range: rangeId, term, leader, follower }) => {
-      const range = this.#context.ranges.get(rangeId)
-      return range?.self.replica === follower && range.driver.follows({ store: from, replica: leader }, term)
-    })
-    this.#sendMessage(from, LeaderCheckType.reply, id, reply)
-  }
-
-  #onReply(from: StoreId, id: number, reply: Uint8Array): void {
-    const peer = this.#peers.get(from)
-    const request = peer?.inFlight
-    if (!peer || request?.id !== id) return
-    request.cancelTimeout()
-    peer.inFlight = null
-    const nowMs = this.#context.deps.clock.monotonicMs()
-    const tookMs = nowMs - peer.askedMs
-    peer.roundTripMs =
-      peer.roundTripMs === Infinity ? tookMs : peer.roundTripMs + SMOOTHING * (tookMs - peer.roundTripMs)
-    if (peer.queued.length > 0) this.#send(peer, nowMs)
-    for (const [index, { check, follower }] of request.questions.entries()) {
-      if (isConfirmed(request.body, reply, index)) check.confirmedBy.push(follower)
-      check.outstanding--
-      this.#settle(check)
-    }
+    this.#context.send(peer.store, 'leaderCheck', { requestId: id, claims: body })
   }
 
   /** Stops relying on a peer. Its request stays in flight, so that a late reply makes the peer usable again. */
   #giveUp(peer: Peer): void {
     const questions = [...(peer.inFlight?.questions ?? []), ...peer.queued]
-    peer.roundTripMs = Infinity
+    peer.status.roundTripMs = Infinity
     peer.queued = []
     if (peer.inFlight) peer.inFlight.questions = []
     peer.inFlight?.cancelTimeout()
@@ -223,13 +214,9 @@ export class LeaderChecks {
   #peer(store: StoreId): Peer {
     let peer = this.#peers.get(store)
     if (!peer) {
-      peer = { store, roundTripMs: Infinity, askedMs: -Infinity, queued: [], inFlight: null }
+      peer = { store, status: this.#context.peers.of(store), askedMs: -Infinity, queued: [], inFlight: null }
       this.#peers.set(store, peer)
     }
     return peer
-  }
-
-  #sendMessage(to: StoreId, type: number, id: number, body: Uint8Array): void {
-    this.#context.send(to, { type, fromStore: wireStore(this.#context.id), toStore: wireStore(to), round: id, body })
   }
 }

@@ -22,7 +22,6 @@ import {
 } from '@base-kv/base/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
-import { removalToWire, RemovalType } from '../transport/removal-wire.ts'
 import type { KeyOwner } from './key-owner.ts'
 import type { RangeIndex } from './range-index.ts'
 
@@ -159,9 +158,8 @@ export class KeptKeys {
     if (nowMs - hold.query.sentMs < electionTimeoutMs / 2) return
     if (hold.query.sentMs > Number.NEGATIVE_INFINITY) this.#logOnce(range, hold, null)
     hold.query.sentMs = nowMs
-    const query = { range: hold.query.id, type: RemovalType.ask, from: range.self, start: key }
-    for (const store of this.#context.reachable())
-      this.#context.send(store, removalToWire({ ...query, to: { store, replica: replicaId(0) } }))
+    const query = { range: hold.query.id, fromReplica: range.self.replica, toReplica: replicaId(0), startKey: key }
+    for (const store of this.#context.reachable()) this.#context.send(store, 'removalQuery', query)
   }
 
   #unusedId({ id }: Range): RangeId {

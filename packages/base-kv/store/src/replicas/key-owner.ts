@@ -1,5 +1,5 @@
 /**
- * The body of an `absorbed` notice, which describes the range that owns the queried key. Releases up to 0.2.0 send none
+ * The `owner` of an `absorbedNotice`, which describes the range that owns the queried key. Releases up to 0.2.0 send none
  * and ignore it.
  *
  *   range ID (16 bytes), flags u8 (1: the receiver's store is a voter), end key (what is left; empty if unbounded)
@@ -20,8 +20,8 @@ export const encodeOwner = ({ id, isVoter, end }: KeyOwner): Uint8Array =>
   Buffer.concat([rangeIdToBytes(id), Uint8Array.of(isVoter ? 1 : 0), end ?? new Uint8Array(0)])
 
 /** Null if the notice has no body. */
-export function decodeOwner(body: Uint8Array | undefined): KeyOwner | null {
-  if (!body || body.length < END_AT) return null
+export function decodeOwner(body: Uint8Array): KeyOwner | null {
+  if (body.length < END_AT) return null
   return {
     id: rangeIdFromBytes(body.subarray(0, ID_BYTES)),
     isVoter: ((body[ID_BYTES] ?? 0) & 1) !== 0,

@@ -2,14 +2,11 @@
  * Schedules the consistency checks (range/src/check/replica-check.ts) of the ranges that this store leads, one at a
  * time. Also throttles the checks' scans and carries their reports.
  */
-import { limits, logIndex, rangeIdFromBytes, replicaId, type StoreId, storeIdFromBytes } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { limits, type StoreId } from '@base-kv/base/internal'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range/internal'
-import { wireRange, wireStore } from '../transport/raft-wire.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { StoreContext } from '../store-context.ts'
 
-/** Message type on the Raft streams, outside the range that the Raft core uses. */
-const REPLICA_REPORT = 120
 const POLL_MS = 1_000
 const DIGEST_BYTES = 32
 
@@ -64,32 +61,14 @@ export class ReplicaChecks implements BackgroundReading {
 
   // ---- reports -------------------------------------------------------------------------------------------------------------
 
-  report(range: Range, to: StoreId, { store, replica, index, digest, log }: ReplicaReport): void {
-    this.#context.send(to, {
-      range: wireRange(range.id),
-      type: REPLICA_REPORT,
-      fromStore: wireStore(store),
-      fromReplica: replica,
-      toStore: wireStore(to),
-      index,
-      // An empty body reports that the replica has started its scan.
-      body: Buffer.from(digest === '' ? '' : digest + log, 'hex'),
-    })
+  report(range: Range, to: StoreId, { replica, index, digest, log }: ReplicaReport): void {
+    const digests = Buffer.from(digest === '' ? '' : digest + log, 'hex')
+    this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests })
   }
 
-  /** @returns false if the message is of another protocol */
-  receive({ type, range, fromStore, fromReplica, index, body }: v1.RaftMessage): boolean {
-    if (type !== REPLICA_REPORT) return false
-    const hasValidIds = range.length === 16 && fromStore.length === 16
-    if (!hasValidIds || !Number.isSafeInteger(fromReplica) || !Number.isSafeInteger(index)) return true
-    const text = (from: number): string => Buffer.from(body.subarray(from, from + DIGEST_BYTES)).toString('hex')
-    this.#context.ranges.get(rangeIdFromBytes(range))?.driver.check.hear({
-      store: storeIdFromBytes(fromStore),
-      replica: replicaId(fromReplica),
-      index: logIndex(index),
-      digest: text(0),
-      log: text(DIGEST_BYTES),
-    })
-    return true
+  onReport(store: StoreId, { range, fromReplica: replica, index, digests }: PeerMessage<'checkReport'>): void {
+    const text = (from: number): string => Buffer.from(digests.subarray(from, from + DIGEST_BYTES)).toString('hex')
+    const report = { store, replica, index, digest: text(0), log: text(DIGEST_BYTES) }
+    this.#context.ranges.get(range)?.driver.check.hear(report)
   }
 }

@@ -25,7 +25,7 @@ import type { Member } from '@base-kv/raft/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { FoundRange } from '@base-kv/storage/internal'
 import type { StoreContext } from '../store-context.ts'
-import { type RemovalMessage, removalToWire, RemovalType } from '../transport/removal-wire.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { RecoveryFence } from '../change/recovery-fence.ts'
 import { decodeOwner, encodeOwner } from './key-owner.ts'
 import type { ReplicaRegistry } from './replica-registry.ts'
@@ -144,28 +144,32 @@ export class ReplicaGc {
   /** Notifies `member` of its removal, if this replica leads and a quorum confirms that. */
   notifyRemoved(range: Range, member: Member): void {
     range.driver.confirmRemoved(member, () => {
-      this.send({ range: range.id, type: RemovalType.removed, from: range.self, to: member })
+      const notice = { range: range.id, fromReplica: range.self.replica, toReplica: member.replica }
+      this.#context.send(member.store, 'removalNotice', notice)
     })
   }
 
-  receive({ range: id, type, from, to, start }: RemovalMessage): void {
-    if (type === RemovalType.removed) {
-      this.#destroyRemoved(id, to.replica)
-      return
-    }
-    if (type === RemovalType.absorbed) {
-      const released = this.#replicas.kept.receive(id, decodeOwner(start))
-      if (!released) this.#destroyAbsorbed(id, to.replica)
-      else if (this.#removed.has(released)) this.#destroyOrKeep(released)
-      return
-    }
+  onRemoved({ range, toReplica }: PeerMessage<'removalNotice'>): void {
+    this.#destroyRemoved(range, toReplica)
+  }
+
+  onAbsorbed({ range: id, toReplica, owner }: PeerMessage<'absorbedNotice'>): void {
+    const released = this.#replicas.kept.receive(id, decodeOwner(owner))
+    if (!released) this.#destroyAbsorbed(id, toReplica)
+    else if (this.#removed.has(released)) this.#destroyOrKeep(released)
+  }
+
+  onQuery(store: StoreId, { range: id, fromReplica, toReplica, startKey }: PeerMessage<'removalQuery'>): void {
+    const from = { store, replica: fromReplica }
     const range = this.#context.ranges.get(id)
     // A leader never sends this query. If the recorded leader did, it no longer leads, so end hibernation.
-    if (range?.leader === from.store) range.driver.wake()
+    if (range?.leader === store) range.driver.wake()
     if (range) this.notifyRemoved(range, from)
-    else if (start && start.length > 0) this.#notifyIfMerged(id, from, start)
-    else if (this.#context.storage.log.wasAbsorbed(id))
-      this.send({ range: id, type: RemovalType.absorbed, from: to, to: from })
+    else if (startKey.length > 0) this.#notifyIfMerged(id, from, startKey)
+    else if (this.#context.storage.log.wasAbsorbed(id)) {
+      const notice = { range: id, fromReplica: toReplica, toReplica: fromReplica, owner: new Uint8Array(0) }
+      this.#context.send(store, 'absorbedNotice', notice)
+    }
   }
 
   /**
@@ -181,7 +185,8 @@ export class ReplicaGc {
       const { voters, nextVoters } = owner.describe().config
       const isVoter = [...voters, ...nextVoters].includes(member.store)
       const body = encodeOwner({ id: owner.id, isVoter, end: owner.boundary.end })
-      this.send({ range: id, type: RemovalType.absorbed, from: owner.self, to: member, start: body })
+      const notice = { range: id, fromReplica: owner.self.replica, toReplica: member.replica, owner: body }
+      this.#context.send(member.store, 'absorbedNotice', notice)
     })
   }
 
@@ -192,17 +197,14 @@ export class ReplicaGc {
     for (const to of members) asked.set(to.store, to)
     asked.delete(from.store)
     const start = boundary?.start ?? new Uint8Array(0)
-    for (const to of asked.values()) this.send({ range, type: RemovalType.ask, from, to, start })
+    for (const { store, replica: toReplica } of asked.values())
+      this.#context.send(store, 'removalQuery', { range, fromReplica: from.replica, toReplica, startKey: start })
     // This store may itself lead the range that now owns the key.
     if (start.length > 0) this.#notifyIfMerged(range, from, start)
   }
 
   #knownMembers({ range, snapshot }: FoundRange): readonly Member[] {
     return withFencer(snapshot.config.voters, this.#fence.fencedBy(range))
-  }
-
-  send(message: RemovalMessage): void {
-    this.#context.send(message.to.store, removalToWire(message))
   }
 }
 

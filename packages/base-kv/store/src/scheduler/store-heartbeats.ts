@@ -7,17 +7,15 @@
  * is empty and each range sends its own heartbeats.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
-import { diskBusySinceMs, usualSyncMs } from '@base-kv/range/internal'
+import { currentSyncMs } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
-import { storeOf, wireStore } from '../transport/raft-wire.ts'
 import {
   answerHeartbeats,
   encodeHeartbeats,
-  forEachAnswer,
-  type RangeHeartbeat,
-  StoreHeartbeatType,
-} from './store-heartbeat-wire.ts'
+  forEachHeartbeatAnswer,
+  type HeartbeatRecord,
+} from '../transport/claim-records.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
 
 /** Ranges return to their own heartbeats after this many election timeouts without a reply. */
 const SILENT_TIMEOUTS = 4
@@ -25,7 +23,6 @@ const MESSAGE_RANGES_MAX = 4096
 
 export class StoreHeartbeats {
   readonly #context: StoreContext
-  readonly #repliedMs = new Map<StoreId, number>()
   #dueMs = Number.NEGATIVE_INFINITY
 
   constructor(context: StoreContext) {
@@ -35,64 +32,47 @@ export class StoreHeartbeats {
   /** Call it before ticking the replicas, so that they know which followers it covers. */
   tick(nowMs: number): void {
     if (nowMs < this.#dueMs) return
-    const { hibernation, options, electionTimeoutMs } = this.#context
+    const { hibernation, options, electionTimeoutMs, peers } = this.#context
     this.#dueMs = nowMs + options.range.raft.heartbeatIntervalMs
-    for (const [store, repliedMs] of this.#repliedMs) {
-      if (nowMs - repliedMs >= SILENT_TIMEOUTS * electionTimeoutMs) this.#repliedMs.delete(store)
-    }
-    const lists = new Map<StoreId, RangeHeartbeat[]>()
+    const lists = new Map<StoreId, HeartbeatRecord[]>()
     const canShare = (store: StoreId): boolean => {
       if (!lists.has(store)) lists.set(store, [])
-      return this.#repliedMs.has(store)
+      return nowMs - peers.of(store).repliedMs < SILENT_TIMEOUTS * electionTimeoutMs
     }
     for (const { id: range, isLeader, driver } of hibernation.awake) {
       if (!isLeader) continue
-      for (const heartbeat of driver.heartbeats.take(nowMs, canShare)) {
-        lists.get(heartbeat.follower.store)?.push({ range, heartbeat })
+      for (const { term, leader, follower, commit, logStart } of driver.heartbeats.take(nowMs, canShare)) {
+        const record = { range, term, leader: leader.replica, follower: follower.replica, commit, logStart }
+        lists.get(follower.store)?.push(record)
       }
     }
     for (const [store, list] of lists) {
-      do this.#send(store, StoreHeartbeatType.request, encodeHeartbeats(list.splice(0, MESSAGE_RANGES_MAX)))
+      do this.#context.send(store, 'heartbeats', { records: encodeHeartbeats(list.splice(0, MESSAGE_RANGES_MAX)) })
       while (list.length > 0)
     }
   }
 
-  /** @returns false if the message is of another protocol */
-  receive({ type, fromStore, hintIndex: syncMs, body }: v1.RaftMessage): boolean {
-    if (type !== StoreHeartbeatType.request && type !== StoreHeartbeatType.reply) return false
-    if (fromStore.length !== 16) return true
-    if (type === StoreHeartbeatType.request) this.#answer(storeOf(fromStore), body)
-    else this.#onReply(storeOf(fromStore), syncMs, body)
-    return true
-  }
-
-  /** The peer may have restarted as an earlier release. */
-  forget(store: StoreId): void {
-    this.#repliedMs.delete(store)
-  }
-
-  #answer(from: StoreId, request: Uint8Array): void {
+  onRequest(from: StoreId, { records }: PeerMessage<'heartbeats'>): void {
     const { id, ranges, storage, deps } = this.#context
     const nowMs = deps.clock.monotonicMs()
-    const reply = answerHeartbeats(
-      request,
-      { leader: from, follower: id },
-      (range, heartbeat) => ranges.get(range)?.driver.heartbeats.receive(nowMs, heartbeat) ?? false,
-    )
-    const syncMs = Math.max(nowMs - (diskBusySinceMs(storage, nowMs) ?? nowMs), usualSyncMs(storage))
-    this.#send(from, StoreHeartbeatType.reply, reply, Math.floor(syncMs))
-  }
-
-  #onReply(from: StoreId, syncMs: number, reply: Uint8Array): void {
-    const nowMs = this.#context.deps.clock.monotonicMs()
-    this.#repliedMs.set(from, nowMs)
-    forEachAnswer(reply, from, (range, follower, term, isAccepted) => {
-      this.#context.ranges.get(range)?.driver.heartbeats.answered(nowMs, follower, term, isAccepted ? syncMs : null)
+    const reply = answerHeartbeats(records, (claim, commit, logStart) => {
+      const leader = { store: from, replica: claim.leader }
+      const follower = { store: id, replica: claim.follower }
+      const heartbeat = { leader, follower, term: claim.term, commit, logStart }
+      return ranges.get(claim.range)?.driver.heartbeats.receive(nowMs, heartbeat) ?? false
     })
+    this.#context.send(from, 'heartbeatsReply', { records: reply, syncMs: Math.floor(currentSyncMs(storage, nowMs)) })
   }
 
-  #send(to: StoreId, type: number, body: Uint8Array, syncMs = 0): void {
-    const fromStore = wireStore(this.#context.id)
-    this.#context.send(to, { type, fromStore, toStore: wireStore(to), hintIndex: syncMs, body })
+  onReply(from: StoreId, { records, syncMs }: PeerMessage<'heartbeatsReply'>): void {
+    const { ranges, peers, deps } = this.#context
+    const nowMs = deps.clock.monotonicMs()
+    const peer = peers.of(from)
+    peer.repliedMs = nowMs
+    peer.syncMs = syncMs
+    forEachHeartbeatAnswer(records, ({ range, term, follower: replica }, isAccepted) => {
+      const follower = { store: from, replica }
+      ranges.get(range)?.driver.heartbeats.answered(nowMs, follower, term, isAccepted ? peer.syncMs : null)
+    })
   }
 }

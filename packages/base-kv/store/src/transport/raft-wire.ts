@@ -1,6 +1,6 @@
 /** Converts Raft messages to and from protobuf. Incoming messages are untrusted; an invalid one is dropped. */
 import { logIndex, type RangeId, replicaId, term } from '@base-kv/base/internal'
-import type { v1 } from '@base-kv/protocol/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import {
   decodeConfig,
   encodeConfig,
@@ -36,6 +36,12 @@ export const isOutgoingRaft = (one: Outgoing): one is OutgoingRaft => typeof one
 export const isIncomingRaft = (one: Incoming): one is IncomingRaft => typeof one.range === 'string'
 
 export const toWire = (one: Outgoing): WireMessage => (isOutgoingRaft(one) ? raftToWire(one) : one)
+
+/** The message as it would have arrived without packed frames. */
+export const toProtobuf = (one: Incoming): v1.RaftMessage =>
+  isIncomingRaft(one)
+    ? v1.RaftMessage.decode(v1.RaftMessage.encode(raftToWire({ range: one.range, message: one })).finish())
+    : one
 
 function raftToWire({ range, message }: OutgoingRaft): WireMessage {
   return {

@@ -29,7 +29,7 @@ export class Acknowledgements {
   }
 
   watchMessages(store: Store): void {
-    observe(store, 'receive', (_none, messages) => {
+    observe(store, 'handleFrame', (_none, messages) => {
       for (const one of messages) {
         if (!isIncomingRaft(one) || one.type !== MessageType.appendResponse || one.reject) continue
         // The log of a new range begins after index 1.
@@ -40,7 +40,7 @@ export class Acknowledgements {
     })
   }
 
-  /** After each event, because the RPC layer would catch an exception in `receive`. */
+  /** After each event, because the RPC layer would catch an exception in `handleFrame`. */
   check(): void {
     must('acknowledged is written', this.#violation === null, () => String(this.#violation))
   }

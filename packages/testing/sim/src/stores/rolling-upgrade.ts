@@ -6,7 +6,7 @@
 import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { EntryType } from '@base-kv/raft/internal'
 import { decodeCommands, decodeState, decodeUpgrade, firstKind, RangeCommand } from '@base-kv/range/internal'
-import { LevelMessage } from '@base-kv/store/internal'
+import { peerMessageType } from '@base-kv/store/internal'
 import { must } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
 import type { Machine, Process, Served } from './machine.ts'
@@ -34,10 +34,12 @@ export class RollingUpgrade {
         !process.isAlive || machine.level >= level,
         () => `machine ${machine.number} is at level ${machine.level} and received ${what} at level ${level}`,
       )
-    const receive = store.receive.bind(store)
-    store.receive = (messages) =>
+    const receive = store.handleFrame.bind(store)
+    store.handleFrame = (messages) =>
       receive(
-        messages.filter(({ type, index }) => type !== LevelMessage.request || index <= this.#supportedBy(machine)),
+        messages.filter(
+          ({ type, index }) => type !== peerMessageType('levelRequest') || index <= this.#supportedBy(machine),
+        ),
       )
     const append = storage.log.append.bind(storage.log)
     storage.log.append = (range, change, onDurable) => {

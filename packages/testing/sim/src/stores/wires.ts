@@ -6,10 +6,9 @@ import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
   type Incoming,
-  isIncomingRaft,
   type PackedTransport,
   type StoreTransport,
-  toWire,
+  toProtobuf,
   unpackFrame,
 } from '@base-kv/store/internal'
 import type { Prng } from '../prng.ts'
@@ -33,9 +32,9 @@ export function transportOf(
     world.network.send(machine.number, target, (there) => {
       if (there.id !== to || !there.store) return
       world.trace.add('receive', machine.number, target, frame.length)
-      const accepted = accepts ? decode().filter((message) => accepts(there, asProtobuf(message))) : decode()
+      const accepted = accepts ? decode().filter((message) => accepts(there, toProtobuf(message))) : decode()
       // The filter may have ended the process.
-      if (there.isAlive) there.store.receive(accepted)
+      if (there.isAlive) there.store.handleFrame(accepted)
     })
     return true
   }
@@ -55,12 +54,6 @@ export function transportOf(
       return new SnapshotPull(process, world, from, v1.PullSnapshotRequest.encode(request).finish())
     },
   }
-}
-
-/** Filters see one form, whichever encoding the link uses. */
-function asProtobuf(message: Incoming): v1.RaftMessage {
-  if (!isIncomingRaft(message)) return message
-  return v1.RaftMessage.decode(v1.RaftMessage.encode(toWire({ range: message.range, message })).finish())
 }
 
 /**

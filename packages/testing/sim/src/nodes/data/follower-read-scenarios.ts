@@ -1,7 +1,7 @@
 /** Linearizable reads on followers. Only dist.worker uses them, so these scenarios enable them for kv.store's gets. */
 import { KvQuery } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { Incoming } from '@base-kv/store/internal'
+import { type Incoming, peerMessageType } from '@base-kv/store/internal'
 import { until } from '@base-kv/test-kit/internal'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { changeReplicas } from '../../scripted/range-changes.ts'
@@ -9,8 +9,8 @@ import { bytes, putAt, text } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'
 import { expectEqual, outcomeOf, type Scenario } from './scenario-steps.ts'
 
-/** `ReadIndexType` in the store. */
-const [REQUEST, REPLY] = [142, 143]
+const REQUEST = peerMessageType('readIndexRequest')
+const REPLY = peerMessageType('readIndexReply')
 
 function getThrough(node: ClusterNode): Promise<string | undefined> {
   const key = bytes('key')
@@ -39,9 +39,9 @@ function filterMessages(
   isReceived: (message: Incoming) => boolean,
 ): (messages: readonly Incoming[]) => void {
   const { store } = node
-  Reflect.deleteProperty(store, 'receive')
-  const receive = store.receive.bind(store)
-  store.receive = (messages) => receive(messages.filter(isReceived))
+  Reflect.deleteProperty(store, 'handleFrame')
+  const receive = store.handleFrame.bind(store)
+  store.handleFrame = (messages) => receive(messages.filter(isReceived))
   return (messages) => node.machine.process?.enter(() => receive(messages))
 }
 
@@ -52,7 +52,7 @@ async function begin(cluster: NodeCluster): Promise<{ leader: ClusterNode; follo
 }
 
 async function reconnect({ nodes }: NodeCluster): Promise<void> {
-  for (const { store } of nodes) Reflect.deleteProperty(store, 'receive')
+  for (const { store } of nodes) Reflect.deleteProperty(store, 'handleFrame')
   await sleep(2_000)
 }
 

@@ -1,14 +1,13 @@
 /** A deposed leader that does not know it yet. Random faults rarely produce one, because CheckQuorum removes it first. */
 import type { v1 } from '@base-kv/protocol/internal'
-import type { Incoming } from '@base-kv/store/internal'
+import { type Incoming, peerMessageType } from '@base-kv/store/internal'
 import { until } from '@base-kv/test-kit/internal'
 import type { ClusterNode, NodeCluster } from '../../scripted/node-cluster.ts'
 import { getAt, putAt } from '../../scripted/requests.ts'
 import { sleep } from '../../scripted/simulation.ts'
 import { expectEqual, outcomeOf, type Scenario } from './scenario-steps.ts'
 
-/** `LeaderCheckType.reply` in the store. */
-const CHECK_REPLY = 141
+const CHECK_REPLY = peerMessageType('leaderCheckReply')
 
 interface Deposed {
   readonly leader: ClusterNode
@@ -24,17 +23,17 @@ async function depose(
   await cluster.client.put('key', 'old')
   const leader = await cluster.leader()
   const { store } = leader
-  const receive = store.receive.bind(store)
+  const receive = store.handleFrame.bind(store)
   const replies = (messages: readonly Incoming[]) =>
     messages.filter((one): one is v1.RaftMessage => one.type === CHECK_REPLY)
   const confirmations: v1.RaftMessage[] = []
-  store.receive = (messages) => {
+  store.handleFrame = (messages) => {
     confirmations.push(...replies(messages).filter(({ body }) => body.length > 0))
     receive(messages)
   }
   await until('followers confirm reads', async () => (await getAt(leader, 'key')) && confirmations.length >= 4)
   await sleep(10)
-  store.receive = (messages) => receive(receivesReplies ? replies(messages) : [])
+  store.handleFrame = (messages) => receive(receivesReplies ? replies(messages) : [])
   leader.pause()
   const successor = await cluster.leader(cluster.others(leader))
   await until('the new leader overwrites the key', async () => (await putAt(successor, 'key', 'new')) === null)

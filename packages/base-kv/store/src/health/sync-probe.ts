@@ -1,6 +1,6 @@
 /** Measures how long the store's disk takes to sync. If no range writes, it syncs a record of its own now and then. */
 import { impairmentLimits } from '@base-kv/landscape/internal'
-import { diskBusySinceMs } from '@base-kv/range/internal'
+import { isSlowSyncUnconfirmed, sustainedSyncMs } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 
 /** A disk that has been idle for this long is probed at the next tick. An idle store ticks every ten seconds. */
@@ -18,18 +18,10 @@ export class SyncProbe {
     this.#idleSinceMs = context.deps.clock.monotonicMs()
   }
 
-  /** How long a sync takes now, or 0 if the disk is not slow. One slow sync counts only if it is very slow. */
+  /** The sync time that the store publishes. */
   get syncMs(): number {
-    const { storage, deps } = this.#context
-    const [lastSyncMs = 0, previousSyncMs = 0] = storage.log.recentSyncsMs ?? []
-    const nowMs = deps.clock.monotonicMs()
-    const busySinceMs = diskBusySinceMs(storage, nowMs)
-    const probedMs = nowMs - (this.#pendingSinceMs[0] ?? nowMs)
-    // A probe may wait for two syncs, so its age shows only that the disk is stalled.
-    const waitedMs = Math.max(nowMs - (busySinceMs ?? nowMs), probedMs >= impairmentLimits.stalledMs ? probedMs : 0)
-    const worstMs = Math.max(waitedMs, lastSyncMs)
-    const syncMs = worstMs >= impairmentLimits.lagMs ? worstMs : Math.min(lastSyncMs, previousSyncMs)
-    return syncMs < impairmentLimits.slowSyncMs ? 0 : Math.round(syncMs)
+    const nowMs = this.#context.deps.clock.monotonicMs()
+    return sustainedSyncMs(this.#context.storage, nowMs, nowMs - (this.#pendingSinceMs[0] ?? nowMs))
   }
 
   tick(nowMs: number): void {
@@ -37,7 +29,7 @@ export class SyncProbe {
     if (log.busySinceMs !== null || this.#pendingSinceMs.length > 0) return
     const syncs = log.stats.flushes
     if (syncs !== this.#syncs) [this.#syncs, this.#idleSinceMs] = [syncs, nowMs]
-    if (nowMs - this.#idleSinceMs >= IDLE_MS || this.#isUnconfirmed) void this.run()
+    if (nowMs - this.#idleSinceMs >= IDLE_MS || isSlowSyncUnconfirmed(this.#context.storage)) void this.run()
   }
 
   /** Resolves when `syncMs` reflects a sync that began after this call, or at once if the disk is known to be stalled. */
@@ -45,7 +37,7 @@ export class SyncProbe {
     const [oldestMs = Number.POSITIVE_INFINITY] = this.#pendingSinceMs
     if (this.#context.deps.clock.monotonicMs() - oldestMs >= impairmentLimits.stalledMs) return
     await this.#sync()
-    if (this.#isUnconfirmed) await this.#sync()
+    if (isSlowSyncUnconfirmed(this.#context.storage)) await this.#sync()
   }
 
   /**
@@ -57,12 +49,6 @@ export class SyncProbe {
     const busyMs = deps.clock.monotonicMs() - (storage.data.busySinceMs ?? Number.POSITIVE_INFINITY)
     if (!closed && !storage.space.low && busyMs < impairmentLimits.stalledMs)
       await storage.data.probe?.().catch(() => {})
-  }
-
-  /** The last sync was slow and the one before it was not, so it may have been an exception. */
-  get #isUnconfirmed(): boolean {
-    const [lastSyncMs = 0, previousSyncMs = 0] = this.#context.storage.log.recentSyncsMs ?? []
-    return lastSyncMs >= impairmentLimits.slowSyncMs && previousSyncMs < impairmentLimits.slowSyncMs
   }
 
   async #sync(): Promise<void> {

@@ -1,0 +1,67 @@
+/**
+ * What this node has observed of each store on another node. Each field has one writer, and everything that judges a peer
+ * reads it here. Times are monotonic. docs/internals/health.md lists the decisions that rest on them.
+ */
+import type { StoreId } from '@base-kv/base/internal'
+import { FIRST_LEVEL } from '@base-kv/landscape/internal'
+
+export const SpaceState = { enough: 0, low: 1, critical: 2 } as const
+
+/** A node's wall clock, as it was at some time during a round trip that ended at `atMs`. */
+export interface ClockSample {
+  readonly node: string
+  readonly wallMs: number
+  readonly roundTripMs: number
+  readonly atMs: number
+}
+
+/** The link to a node, which all its stores share. Link probes write it. */
+export class LinkStatus {
+  /** From then on, this node's probes have been late for too long. Infinity while they pass. */
+  slowFromMs = Number.POSITIVE_INFINITY
+  /** Until then, the peer's report that its own probes are late holds. */
+  reportedSlowUntilMs = Number.NEGATIVE_INFINITY
+  clock: ClockSample | null = null
+
+  isSlow(nowMs: number): boolean {
+    return nowMs >= this.slowFromMs || nowMs < this.reportedSlowUntilMs
+  }
+}
+
+export class PeerStatus {
+  /** Null until the store has been connected, and with a transport that does not probe. */
+  link: LinkStatus | null = null
+  /** When it last replied to store heartbeats. */
+  repliedMs = Number.NEGATIVE_INFINITY
+  /** How long a sync took there, according to that reply. */
+  syncMs = 0
+  /** The smoothed round trip of leader checks. Infinity until it replies to one, and while a reply is late. */
+  roundTripMs = Number.POSITIVE_INFINITY
+  /** The `SpaceState` in its last space notice. */
+  space: number = SpaceState.enough
+  spaceReportedMs = Number.NEGATIVE_INFINITY
+  /** The highest feature level that it has announced. That is durable, so it outlasts a restart. */
+  level: number = FIRST_LEVEL
+
+  /** The connection broke or the peer restarted, perhaps as an earlier release or with more space. It reports again. */
+  forgetReports(): void {
+    this.repliedMs = Number.NEGATIVE_INFINITY
+    this.space = SpaceState.enough
+  }
+}
+
+export class PeerStatuses {
+  readonly #byStore = new Map<StoreId, PeerStatus>()
+
+  of(store: StoreId): PeerStatus {
+    let status = this.#byStore.get(store)
+    if (!status) this.#byStore.set(store, (status = new PeerStatus()))
+    return status
+  }
+
+  /** The newest sample of each node. */
+  clockSamples(): ClockSample[] {
+    const samples = [...this.#byStore.values()].flatMap(({ link }) => link?.clock ?? [])
+    return [...new Map(samples.sort((a, b) => a.atMs - b.atMs).map((sample) => [sample.node, sample])).values()]
+  }
+}
