@@ -21,6 +21,7 @@ export function allowsTxn(user: User, store: string, txn: v1.TxnRequest.$Propert
   )
 }
 
+/** By the name of the RPC, with a lower-case initial. That is also the name of its field in a pipeline operation. */
 export const keyChecks = {
   get: (user, store, request) => user.hasKey('read', store, v1.GetRequest.decode(request).key),
   scan: (user, store, request) => user.hasSpan('read', store, v1.ScanRequest.decode(request)),
@@ -47,11 +48,13 @@ export const keyChecks = {
     return user.hasSpan('write', store, span.all ? {} : span)
   },
   txn: (user, store, request) => allowsTxn(user, store, v1.TxnRequest.decode(request)),
-  // The body is opaque and may name any key of the store.
-  call: (user, store, request) => user.has(v1.CallRequest.decode(request).write ? 'write' : 'read', store),
 } as const satisfies Record<string, KeyCheck>
 
-const checksByField: ReadonlyMap<string, KeyCheck> = new Map(Object.entries(keyChecks))
+/** Only a pipeline has this operation. Its body is opaque and may name any key of the store. */
+const call: KeyCheck = (user, store, request) =>
+  user.has(v1.CallRequest.decode(request).write ? 'write' : 'read', store)
+
+const checksByField: ReadonlyMap<string, KeyCheck> = new Map(Object.entries({ ...keyChecks, call }))
 
 /** Checks every request in a pipeline operation. A kind of request without a check is denied. */
 export function allowsOperation(user: User, store: string, op: v1.RawPipelineOp.$Properties): boolean {

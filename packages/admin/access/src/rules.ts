@@ -34,6 +34,7 @@ const ADMIN: Rule = { needs: 'admin' }
 const NODE: Rule = { needs: 'node' }
 
 const keys = (check: KeyCheck | 'operations'): Rule => ({ needs: 'grant', keys: check })
+const methodName = (request: string): string => request.charAt(0).toUpperCase() + request.slice(1)
 const audited = (audit: RequestType): Rule => ({ needs: 'admin', audit })
 const each = (rule: Rule, ...names: string[]): Record<string, Rule> =>
   Object.fromEntries(names.map((name) => [name, rule]))
@@ -43,24 +44,9 @@ const services: Record<string, Record<string, Rule>> = {
   'grpc.reflection.v1.ServerReflection': { ServerReflectionInfo: USER },
   'grpc.reflection.v1alpha.ServerReflection': { ServerReflectionInfo: USER },
   'basekv.v1.KV': {
-    Get: keys(keyChecks.get),
-    Scan: keys(keyChecks.scan),
-    OpenSnapshot: keys(keyChecks.openSnapshot),
-    ReadSnapshot: keys(keyChecks.readSnapshot),
+    ...Object.fromEntries(Object.entries(keyChecks).map(([name, check]) => [methodName(name), keys(check)])),
     // They reveal nothing, and need the snapshot's random ID.
     ...each({ needs: 'grant' }, 'RenewSnapshot', 'CloseSnapshot'),
-    Count: keys(keyChecks.count),
-    Watch: keys(keyChecks.watch),
-    Put: keys(keyChecks.put),
-    Delete: keys(keyChecks.delete),
-    CompareAndSet: keys(keyChecks.compareAndSet),
-    Batch: keys(keyChecks.batch),
-    Txn: keys(keyChecks.txn),
-    Increment: keys(keyChecks.increment),
-    AwaitLock: keys(keyChecks.awaitLock),
-    Renew: keys(keyChecks.renew),
-    Remove: keys(keyChecks.remove),
-    DeleteRange: keys(keyChecks.deleteRange),
     Pipeline: keys('operations'),
   },
   'basekv.v1.DistWorker': {
@@ -112,7 +98,7 @@ const services: Record<string, Record<string, Rule>> = {
 const routes: Record<string, Rule> = {
   ...each(PUBLIC, 'GET /healthz', 'GET /readyz', 'GET /openapi.json'),
   // The dashboard's static files.
-  ...each(PUBLIC, 'GET /', 'GET /ui', 'GET /ui/', 'GET /ui/*'),
+  ...each(PUBLIC, 'GET /', 'GET /ui', 'GET /ui/*'),
   ...each(USER, 'GET /metrics', 'GET /cluster', 'GET /stores'),
   ...each(READ_ALL, 'GET /cluster/health', 'GET /cluster/upgrade', 'GET /node/can-stop', 'GET /node/progress'),
   ...each(READ_ALL, 'GET /mqtt/brokers', 'GET /mqtt/tenants'),

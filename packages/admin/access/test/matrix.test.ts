@@ -1,11 +1,21 @@
 /** Every gRPC method in proto/ and every HTTP route, against every role, over real connections. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { KvError, type LogFields, silentLog } from '@base-kv/base/internal'
-import { ADMIN_PATH, type AdminNode, type AdminServer, adminService, startAdminServer } from '@base-kv/http/internal'
+import {
+  ADMIN_PATH,
+  type AdminNode,
+  type AdminServer,
+  adminService,
+  startAdminServer,
+  startLocalAdminServer,
+} from '@base-kv/http/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type UnaryHandler } from '@base-kv/rpc/internal'
 import { endpoints } from '../../http/src/endpoints.ts'
+import { keyRoutes } from '../../http/src/keys/add-key-routes.ts'
+import { rules } from '../src/rules.ts'
 import { AccessControl, hashToken, parsePolicy } from '../src/internal.ts'
 
 const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
@@ -24,11 +34,32 @@ const methods = readdirSync(protos).flatMap((file) =>
       [...body!.matchAll(/^\s*rpc (\w+)/gm)].map(([, method]) => `/basekv.v1.${service}/${method}`),
   ),
 )
-const routes = [...endpoints.map(({ method, path }) => `${method} ${path}`), 'GET /openapi.json']
+
+const unavailable = () => {
+  throw new KvError('TryLater', 'the handler ran')
+}
+const node = new Proxy({}, { get: () => unavailable }) as AdminNode
+const clock = { monotonicMs: () => 0, wallMs: () => 0 }
+
+/** Whatever is registered with the router, by any code. */
+async function routesOfRouter(): Promise<string[]> {
+  const found = new Set<string>()
+  const onRoute = ({ method, url }) =>
+    [method].flat().forEach((one) => found.add(`${one === 'HEAD' ? 'GET' : one} ${url}`))
+  const onCreated = ({ fastify }) => void fastify.addHook('onRoute', onRoute)
+  subscribe('fastify.initialization', onCreated)
+  await (await startLocalAdminServer({ log: silentLog, clock, node })).close()
+  unsubscribe('fastify.initialization', onCreated)
+  return [...found]
+}
+
+const routes = await routesOfRouter()
+const isKeyRoute = (route: string) => keyRoutes.some(({ method, path }) => route === `${method} ${path}`)
 
 /** Stated independently of the rule table. */
 function weakestCaller(action: string): string {
-  if (/^GET \/(healthz|readyz|openapi.json)$|\.Health\//.test(action)) return 'anonymous'
+  if (isKeyRoute(action)) return /^GET |snapshot/.test(action) ? 'read' : 'write'
+  if (/^GET \/(healthz|readyz|openapi.json|ui.*|)$|\.Health\//.test(action)) return 'anonymous'
   if (/^GET \/(metrics|cluster|stores)$|Cluster\/Members|Admin\/Call|ServerReflection/.test(action)) return 'user'
   if (/^(GET|POST) |BaseKVStore\/Describe|Cluster\/Landscape/.test(action)) return 'read'
   if (/\.(Peer|Gossip)\/|ExchangeBrokers/.test(action)) return 'node'
@@ -50,6 +81,19 @@ const requests: Record<string, Uint8Array> = {
   [ADMIN_PATH]: v1.AdminRequest.encode({ method: 'GET', path: '/healthz' }).finish(),
 }
 
+/** A key route checks its keys only in a valid request. One that is not listed gets `{"key":"k"}` if it takes a body. */
+const keyRequests: Record<string, { query?: string; body?: object }> = {
+  'POST /txn': { body: { writes: [{ delete: { key: 'k' } }] } },
+  'POST /snapshot': { query: '?prefix=k' },
+  'DELETE /snapshot': { query: '?snapshot=s' },
+  'DELETE /kv': { query: '?prefix=k' },
+  'GET /watch': { query: '?prefix=k' },
+}
+
+function requestOf(route: string): { query?: string; body?: object } {
+  return keyRequests[route] ?? (isKeyRoute(route) && route.startsWith('POST') ? { body: { key: 'k' } } : {})
+}
+
 const audit: LogFields[] = []
 const channels = new Map<string, RpcChannel>()
 let admin: AdminServer
@@ -62,14 +106,7 @@ beforeAll(async () => {
     { policy: parsePolicy(JSON.stringify({ users: Object.fromEntries(users) }), 'f') },
     { log },
   )
-  const unavailable = () => {
-    throw new KvError('TryLater', 'the handler ran')
-  }
-  const node = new Proxy({}, { get: () => unavailable }) as AdminNode
-  admin = await startAdminServer(
-    { bind: '127.0.0.1:0' },
-    { log, clock: { monotonicMs: () => 0, wallMs: () => 0 }, node, access },
-  )
+  admin = await startAdminServer({ bind: '127.0.0.1:0' }, { log, clock, node, access })
   const echo: UnaryHandler = (request, _call, reply) => reply(null, request)
   const stubs = [...methods, '/basekv.v1.KV/Unlisted'].filter((path) => path !== ADMIN_PATH).map((path) => [path, echo])
   const services = [{ unary: Object.fromEntries(stubs) }, adminService(admin)]
@@ -98,7 +135,13 @@ const verdict = (status: number) => ({ 401: 'Unauthenticated', 403: 'PermissionD
 async function overHttp(caller: string, route: string, headers: Record<string, string> = {}): Promise<string> {
   const [method = '', path] = route.split(' ')
   const authorization = caller === 'anonymous' ? {} : { authorization: `Bearer ${caller}` }
-  const response = await fetch(`http://${admin.address}${path}`, { method, headers: { ...headers, ...authorization } })
+  const { query = '', body } = requestOf(route)
+  const response = await fetch(`http://${admin.address}${path}${query}`, {
+    method,
+    headers: { ...headers, ...authorization },
+    redirect: 'manual',
+    ...(body && { body: JSON.stringify(body) }),
+  })
   await response.arrayBuffer()
   return verdict(response.status)
 }
@@ -118,8 +161,25 @@ test.each([
   expect(await Promise.all(CALLERS.map((caller) => overGrpc(caller, path)))).toEqual(expected(path))
 })
 
-test.each(routes)('%s has its rule in src/rules.ts, also through the tunnel', async (route) => {
+test('the router and src/rules.ts have the same routes', () => {
+  expect(routes.toSorted()).toEqual([...rules.keys()].filter((action) => action.includes(' ')).sort())
+})
+
+test.each(routes)('%s admits exactly the callers that it should', async (route) => {
   expect(await Promise.all(CALLERS.map((caller) => overHttp(caller, route)))).toEqual(expected(route))
+})
+
+test.each(routes.filter(isKeyRoute))(
+  '%s is refused to a user of another service, and through the tunnel',
+  async (route) => {
+    expect(await overHttp('retain', route)).toBe('PermissionDenied')
+    const [method, path] = route.split(' ')
+    const reply = await channels.get('node')!.unary(ADMIN_PATH, v1.AdminRequest.encode({ method, path }).finish())
+    expect(v1.AdminReply.decode(reply).status).toBe(400)
+  },
+)
+
+test.each(routes.filter((route) => !isKeyRoute(route)))('%s has the same rule through the tunnel', async (route) => {
   expect(await Promise.all(CALLERS.slice(2).map((caller) => throughTunnel(caller, route)))).toEqual(
     expected(route).slice(2),
   )

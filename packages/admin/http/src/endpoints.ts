@@ -28,7 +28,7 @@ const declared = [
   metricsEndpoint,
 ]
 
-/** Every route except GET /openapi.json, which the server adds. */
+/** The administrative routes. The server adds GET /openapi.json, the dashboard's routes and those in keys/. */
 export const endpoints: readonly Endpoint[] = declared
 
 /** The response of each route, such as `GET /stores`, by its schema. A node of an earlier release omits later fields. */
