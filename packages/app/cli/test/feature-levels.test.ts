@@ -1,13 +1,14 @@
 /** Which feature level a cluster has, as nodes of two releases bootstrap it, join it and are upgraded. */
 import { describe, expect } from '@jest/globals'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { ClientLoad, noBalancers, NodeCluster, sleep, startNodes, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
 describe('without `cluster upgrade`', () => {
-  test('a cluster of new nodes serves at level 3 from the start', async () => {
+  test('a cluster of new nodes serves at the latest level from the start', async () => {
     const c = await startNodes(3)
-    expect((await c.leader()).range.level).toBe(3)
+    expect((await c.leader()).range.level).toBe(LATEST_LEVEL)
   })
 
   test.each([0, 2, 4])('a new cluster of five starts at level 2 if node %i supports no more', async (old) => {
@@ -28,7 +29,7 @@ describe('without `cluster upgrade`', () => {
     expect([empty.store.level, levelsOf(c)]).toEqual([2, [2]])
   })
 
-  test.each([1, 2, 3])('a service that is added to a level %i cluster gets that level', async (level) => {
+  test.each([1, 2, LATEST_LEVEL])('a service that is added to a level %i cluster gets that level', async (level) => {
     // The checkers would take the new node's store for one of kv.store.
     const c = await startAtLevel(level, 3, { mayDiverge: true })
     const added = c.add()
@@ -39,18 +40,18 @@ describe('without `cluster upgrade`', () => {
     expect(levelsOf(c)).toEqual([level])
   })
 
-  test('an old node in a level 3 cluster gets no replicas, delays no repair, and is reported', async () => {
+  test('an old node in a cluster of the latest level gets no replicas, delays no repair, and is reported', async () => {
     const c = await startNodes(3)
     const old = c.add()
     old.supportedLevel = 2
     await old.start()
     await sleep(5_000)
     expect(await ok(c, 'status')).toContain(
-      'node n4 receives no replicas: its release does not support feature level 3',
+      `node n4 receives no replicas: its release does not support feature level ${LATEST_LEVEL}`,
     )
     expect(await run(c, `cluster upgrade --endpoints ${old.address}`)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('is at feature level 3'),
+      stdout: expect.stringContaining(`is at feature level ${LATEST_LEVEL}`),
       stderr: expect.stringContaining('node n4 runs an older release'),
     })
     for (const key of ['g', 'm', 't']) await c.client.split({ key })
@@ -61,7 +62,7 @@ describe('without `cluster upgrade`', () => {
     expect(c.nodes.filter((node) => node.logged('its release is too old'))).toHaveLength(0)
   })
 
-  test.each([2, 3])('recovery keeps level %i', async (level) => {
+  test.each([2, LATEST_LEVEL])('recovery keeps level %i', async (level) => {
     const c = await startAtLevel(level, 3)
     for (const name of ['n2', 'n3']) c.named(name).crash()
     await sleep(10_000)
@@ -69,23 +70,26 @@ describe('without `cluster upgrade`', () => {
     expect(levelsOf(c)).toEqual([level])
   })
 
-  test.each([2, 3])('when every range is lost, a new node re-creates the keys at level %i', async (level) => {
-    const c = await startAtLevel(level, 3, { settings: noBalancers })
-    await c.client.changeReplicas({ rangeId: (await c.leader()).range.id, voters: ['n3'] })
-    await until('only n3 has a replica', () => c.nodes.filter((node) => node.hasRange).length === 1)
-    await c.named('n3').stop()
-    c.giveUp('a')
-    await sleep(10_000)
-    await c.add().start()
-    await sleep(5_000)
-    expect(levelsOf(c)).toEqual([level])
-    await ok(c, 'cluster recover --lost n3 --recreate kv.store --accept-data-loss')
-    await c.client.put('a', 'new')
-    expect(levelsOf(c)).toEqual([level])
-  })
+  test.each([2, LATEST_LEVEL])(
+    'when every range is lost, a new node re-creates the keys at level %i',
+    async (level) => {
+      const c = await startAtLevel(level, 3, { settings: noBalancers })
+      await c.client.changeReplicas({ rangeId: (await c.leader()).range.id, voters: ['n3'] })
+      await until('only n3 has a replica', () => c.nodes.filter((node) => node.hasRange).length === 1)
+      await c.named('n3').stop()
+      c.giveUp('a')
+      await sleep(10_000)
+      await c.add().start()
+      await sleep(5_000)
+      expect(levelsOf(c)).toEqual([level])
+      await ok(c, 'cluster recover --lost n3 --recreate kv.store --accept-data-loss')
+      await c.client.put('a', 'new')
+      expect(levelsOf(c)).toEqual([level])
+    },
+  )
 })
 
-describe('a node that has reached level 3 elsewhere', () => {
+describe('a node that has reached the latest level elsewhere', () => {
   const ALONE = { 'bootstrap.expect': 1, 'cluster.seeds': [] }
   const levelsIn = (c: NodeCluster, service: string): number[] => [
     ...new Set(c.running.flatMap(({ daemon }) => daemon.stores.get(service)?.level ?? [])),
@@ -96,18 +100,18 @@ describe('a node that has reached level 3 elsewhere', () => {
     const c = await startAtLevel(level, 3, { mayDiverge: true })
     const n4 = c.add()
     n4.settings = { stores: ['inbox.store'], ...ALONE }
-    n4.supportedLevel = wasUpgraded ? 2 : 3
+    n4.supportedLevel = wasUpgraded ? 2 : LATEST_LEVEL
     await n4.start()
     await until('inbox.store serves', () => n4.store.epoch?.confirmed)
     if (wasUpgraded) {
-      await replaceRelease(c, [n4], 3)
+      await replaceRelease(c, [n4], LATEST_LEVEL)
       await ok(c, `cluster upgrade --endpoints ${n4.address}`)
     }
     await n4.stop()
     n4.settings = { stores, 'bootstrap.expect': 0 }
     await n4.start()
     await sleep(15_000)
-    expect(levelsIn(c, 'inbox.store')).toEqual([3])
+    expect(levelsIn(c, 'inbox.store')).toEqual([LATEST_LEVEL])
     return { c, n4 }
   }
 
@@ -119,9 +123,9 @@ describe('a node that has reached level 3 elsewhere', () => {
   ])('raises no other service until `cluster upgrade`: %j', async ({ level, stores, wasUpgraded }) => {
     const { c } = await joinAfterBootstrap(level, stores, wasUpgraded)
     expect(levelsIn(c, 'kv.store')).toEqual([level])
-    expect(await ok(c, 'cluster upgrade --dry-run')).toContain('ready to upgrade to feature level 3')
+    expect(await ok(c, 'cluster upgrade --dry-run')).toContain(`ready to upgrade to feature level ${LATEST_LEVEL}`)
     await ok(c, 'cluster upgrade')
-    await reaches(c, 3)
+    await reaches(c, LATEST_LEVEL)
   })
 
   test('leaves the other nodes their rollback', async () => {
@@ -161,7 +165,7 @@ describe('a node that has reached level 3 elsewhere', () => {
   test('joins at the level of the cluster if it crashed before it created its first range', async () => {
     const c = await startAtLevel(2, 3)
     const n4 = c.add()
-    n4.machine.level = 3
+    n4.machine.level = LATEST_LEVEL
     await n4.start()
     await sleep(15_000)
     expect(levelsOf(c)).toEqual([2])
@@ -177,7 +181,10 @@ describe('a node that has reached level 3 elsewhere', () => {
     await n1.start()
     // The bootstrap of inbox.store ends between the feature level and the first range.
     n1.daemon.stores.get('inbox.store')!.bootstrap = () => new Promise(() => {})
-    await until('the second cluster serves', () => n1.store.epoch?.confirmed && levelsIn(c, 'inbox.store').includes(3))
+    await until(
+      'the second cluster serves',
+      () => n1.store.epoch?.confirmed && levelsIn(c, 'inbox.store').includes(LATEST_LEVEL),
+    )
     c.heal()
     await sleep(30_000)
     expect([n1.up, levelsOf(c)]).toEqual([true, [2]])
@@ -191,13 +198,13 @@ describe('`cluster upgrade`', () => {
     expect(await run(c, 'cluster upgrade')).toMatchObject({
       code: 0,
       stdout: expect.stringContaining('is at feature level 2'),
-      stderr: expect.stringContaining('node n3 runs an older release, which lacks feature level 3'),
+      stderr: expect.stringContaining(`node n3 runs an older release, which lacks feature level ${LATEST_LEVEL}`),
     })
-    const refused = await run(c, 'cluster upgrade --level 3')
+    const refused = await run(c, `cluster upgrade --level ${LATEST_LEVEL}`)
     expect([refused.code === 0, refused.stderr]).toEqual([false, expect.stringContaining('n3 runs an older release')])
     await reaches(c, 2)
-    await replaceRelease(c, [c.named('n3')], 3)
-    expect(await ok(c, 'cluster upgrade')).toContain('is at feature level 3')
+    await replaceRelease(c, [c.named('n3')], LATEST_LEVEL)
+    expect(await ok(c, 'cluster upgrade')).toContain(`is at feature level ${LATEST_LEVEL}`)
   })
 
   test('works through a node that holds no replica', async () => {
@@ -205,21 +212,23 @@ describe('`cluster upgrade`', () => {
     const empty = await c.add().start()
     await sleep(3_000)
     await ok(c, `cluster upgrade --timeout 20s --endpoints ${empty.address}`)
-    await reaches(c, 3)
+    await reaches(c, LATEST_LEVEL)
   })
 
   test('stops at --level, never goes back, and rejects other levels', async () => {
     const c = await startAtLevel(1, 3)
-    for (const level of ['1', '4', '2.5', 'x']) {
-      expect((await run(c, `cluster upgrade --level ${level}`)).stderr).toContain('give a level from 2 to 3')
+    for (const level of ['1', LATEST_LEVEL + 1, '2.5', 'x']) {
+      expect((await run(c, `cluster upgrade --level ${level}`)).stderr).toContain(
+        `give a level from 2 to ${LATEST_LEVEL}`,
+      )
     }
-    expect(await ok(c, 'cluster upgrade --dry-run')).toContain('ready to upgrade to feature level 3')
+    expect(await ok(c, 'cluster upgrade --dry-run')).toContain(`ready to upgrade to feature level ${LATEST_LEVEL}`)
     expect(levelsOf(c)).toEqual([1])
     await ok(c, 'cluster upgrade --level 2')
     await sleep(5_000)
     expect(levelsOf(c)).toEqual([2])
     await ok(c, 'cluster upgrade')
-    expect(await ok(c, 'cluster upgrade --level 2')).toContain('is at feature level 3')
+    expect(await ok(c, 'cluster upgrade --level 2')).toContain(`is at feature level ${LATEST_LEVEL}`)
   })
 
   test('completes an upgrade that left ranges at levels 1 and 2', async () => {
@@ -233,12 +242,12 @@ describe('`cluster upgrade`', () => {
     await sleep(5_000)
     expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([2, 1])
     await n3.stop()
-    await n1.run(() => n1.store.enableLevel(3))
+    await n1.run(() => n1.store.enableLevel(LATEST_LEVEL))
     await sleep(5_000)
-    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([3, 1])
-    await replaceRelease(c, [n3], 3)
+    expect(['a', 'x'].map((key) => n1.rangeAt(key)?.level)).toEqual([LATEST_LEVEL, 1])
+    await replaceRelease(c, [n3], LATEST_LEVEL)
     await ok(c, 'cluster upgrade')
-    await reaches(c, 3)
+    await reaches(c, LATEST_LEVEL)
     expect((await c.client.getEntry('x'))?.revision).toBe(1)
     expect((await c.client.txn({ writes: [{ put: { key: 'x', value: 'new' } }] })).revision).toBeGreaterThan(2 ** 40)
   })
@@ -250,6 +259,7 @@ describe('`cluster upgrade`', () => {
     const reshape = async (): Promise<void> => {
       while (!isUpgraded) {
         await c.client.split({ key: 'writers/4' }).catch(() => {})
+        await sleep(20)
         const [left, right] = await c.ranges()
         if (left && right) await c.client.merge({ leftId: left.id, rightId: right.id }).catch(() => {})
       }
@@ -260,7 +270,7 @@ describe('`cluster upgrade`', () => {
     isUpgraded = true
     await Promise.all([reshaping, load.progress()])
     await load.stop()
-    await reaches(c, 3)
+    await reaches(c, LATEST_LEVEL)
   })
 
   test('from level 2, keeps watches, locks, TTLs and transactions across ranges', async () => {
@@ -279,6 +289,7 @@ describe('`cluster upgrade`', () => {
         const writes = keys.map((key) => ({ put: { key, value: String(round) } }))
         expect((await client.txn({ checks: round % 2 ? [lock.guard] : [], writes })).succeeded).toBe(true)
         committed.push(...keys.map((key) => `${key}=${round}`))
+        await sleep(20)
       }
     })
     await until('transactions commit', () => committed.length > 8)

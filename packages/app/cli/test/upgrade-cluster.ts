@@ -1,4 +1,5 @@
 /** Scripted clusters that an earlier release created. */
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { type ClusterNode, NodeCluster, type NodeClusterOptions, sleep } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import * as cli from './simulated-cli.ts'
@@ -38,6 +39,6 @@ export async function startAtLevel(
   await Promise.all(c.nodes.map((node) => node.start()))
   await c.client.put('a', 'old')
   await sleep(1_500)
-  await replaceRelease(c, c.nodes, 3)
+  await replaceRelease(c, c.nodes, LATEST_LEVEL)
   return c
 }
