@@ -103,7 +103,7 @@ export class BackupService {
     stream: ReplyStream,
   ): Promise<void> {
     const store = this.#touch(id).stores.get(service)
-    if (!store) throw new KvError('NotFound', `this node hosts no store ${service}`)
+    if (!store) throw new KvError('NotFound', `this node hosts no store ${service}`, { reason: 'serviceNotHosted' })
     // A view can be read only once, so the backup cannot succeed after a cancelled read.
     call.onCancel(() => void this.#release(id))
     try {

@@ -6,7 +6,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Boundary, compareKeys, KvError } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { BackupNodes } from './backup-nodes.ts'
 import { backupPath, HOLD_MS_MAX } from './backup-service.ts'
@@ -18,10 +18,6 @@ const RETRY_PAUSE_MS = 200
 const PARTIAL_ATTEMPTS_MAX = 10
 const CALL_TIMEOUT_MS = 20_000
 const RELEASE_TIMEOUT_MS = 2_000
-const TRANSIENT_CODES: ReadonlySet<string> = new Set(['TryLater', 'Unreachable', 'DeadlineExceeded', 'OutcomeUnknown'])
-
-export const isTransient = (thrown: unknown): thrown is KvError =>
-  thrown instanceof KvError && TRANSIENT_CODES.has(thrown.code)
 
 export interface CutOptions {
   readonly timeoutMs: number
@@ -69,10 +65,10 @@ export async function takeCut(nodes: BackupNodes, options: CutOptions, signal: A
     } catch (cause) {
       const heldMs = Math.min(holdMs, performance.now() - heldSinceMs)
       await release(nodes, session, plan.leaders)
-      if (!isTransient(cause)) throw cause
+      if (!isRetryableIfIdempotent(cause)) throw cause
       if (performance.now() >= deadlineMs && (!options.allowPartial || ++partialAttempts > PARTIAL_ATTEMPTS_MAX)) {
         const wayOut = options.allowPartial ? '' : '; to save the rest, use --allow-partial or --service'
-        throw new KvError('TryLater', `cannot take a consistent backup: ${cause.message}`, {
+        throw new KvError('TryLater', `cannot take a consistent backup: ${toKvError(cause).message}`, {
           hint: `every range needs a leader that this machine can reach; see \`base-kv status\`${wayOut}`,
           cause,
         })

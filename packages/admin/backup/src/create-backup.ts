@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs'
 import { open, readdir, rm, rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { KvError, type RangeId } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, type RangeId, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { makeDirectoryDurably, syncDirectory } from '@base-kv/storage/internal'
 import { BackupNodes } from './backup-nodes.ts'
-import { type Cut, type CutOptions, isTransient, release, takeCut } from './consistent-cut.ts'
+import { type Cut, type CutOptions, release, takeCut } from './consistent-cut.ts'
 import { type Manifest, type RangeEntry, rangeFileName, writeManifest } from './manifest.ts'
 import { type Progress, writeRangeFile } from './range-file.ts'
 
@@ -105,8 +105,8 @@ async function download(
       } catch (cause) {
         const hint = 'no backup was written; run the command again'
         failure.abort(
-          isTransient(cause)
-            ? new KvError('TryLater', `the transfer from ${node} failed: ${cause.message}`, { hint, cause })
+          isRetryableIfIdempotent(cause)
+            ? new KvError('TryLater', `the transfer from ${node} failed: ${toKvError(cause).message}`, { hint, cause })
             : cause,
         )
       }

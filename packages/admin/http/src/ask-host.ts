@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode, toKvError } from '@base-kv/base/internal'
+import { KvError, type KvErrorCode, receivedReason, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { WHAT_IF_MAX_MS } from '@base-kv/steering/internal'
@@ -38,6 +38,7 @@ export async function askHost(
     if (reply.status === 200) return json
     throw new HttpError(reply.status, json.code, json.detail, {
       ...(json.hint && { hint: json.hint }),
+      reason: receivedReason(json.reason, json.detail),
       ...(json.errors && { errors: json.errors }),
     })
   }

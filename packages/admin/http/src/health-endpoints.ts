@@ -44,6 +44,7 @@ export const healthEndpoints = [
       }
       if (node.isDecommissioned()) {
         throw new KvError('TryLater', 'this node is decommissioned', {
+          reason: 'decommissioned',
           hint: 'stop it, or return it to service with `base-kv node undrain`',
         })
       }
@@ -86,6 +87,7 @@ function requireServing(node: AdminNode, leaderless: readonly string[]): void {
   const missing = node.missingReplicas()
   if (missing.length === 0) return
   throw new KvError('TryLater', `waiting for ${missing.length} replicas; ${missing[0]}`, {
+    reason: 'replicasMissing',
     hint:
       problems.find(({ code }) => code === 'LinkDown' || code === 'NodeDegraded')?.hint ??
       'the replica-count balancer restores them; see `base-kv balancer plan`',

@@ -20,6 +20,7 @@ export const problemSchema = named(
     },
     {
       applied: text('On key routes: `no` if nothing was written, `unknown` if the write may have been applied'),
+      reason: text("Tells apart some errors that share a code, for base-kv's own tools. Its values may change."),
       errors: listOf(record({ field: text('Name of an invalid rule'), detail: text('Why it is invalid') })),
     },
   ),
@@ -50,6 +51,7 @@ export function problemOf(thrown: unknown, reqId: string): Problem {
     detail: error.message,
     hint: error.hint,
     reqId,
+    ...(error.reason && { reason: error.reason }),
     ...(error instanceof HttpError && error.errors && { errors: error.errors }),
   }
 }

@@ -1,5 +1,5 @@
 /** Calls the admin API over gRPC, so that `--endpoints` and certificates apply. */
-import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
+import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base/internal'
 import type { AdminResponses } from '@base-kv/http/internal'
 import { askEndpoint, withLiveEndpoint } from './ask-endpoint.ts'
 import type { ClientFlags } from './client-options.ts'
@@ -58,7 +58,10 @@ async function decode<Json>(bytes: Uint8Array): Promise<Json> {
   const reply = v1.AdminReply.decode(bytes)
   const json = JSON.parse(Buffer.from(reply.body).toString()) as Json
   if (reply.status < 400) return json
-  const { code, detail, hint } = json as { code: string; detail: string; hint: string | null }
+  const { code, detail, hint, reason } = json as { code: string; detail: string; hint: string | null; reason?: string }
   const isKnown = (text: string): text is KvErrorCode => Object.hasOwn(errorCodes, text)
-  throw new KvError(isKnown(code) ? code : 'InternalError', detail, hint ? { hint } : {})
+  throw new KvError(isKnown(code) ? code : 'InternalError', detail, {
+    ...(hint && { hint }),
+    reason: receivedReason(reason, detail),
+  })
 }

@@ -2,12 +2,9 @@
 import { createHash } from 'node:crypto'
 import { type HostId, KvError, limits, type StoreId, type Timers, toKvError, withTimeout } from '@base-kv/base/internal'
 import type { CursorBases } from '@base-kv/http/internal'
-import { KV_STORE } from '@base-kv/kv-store/internal'
+import { KV_STORE, KvQuery } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Gateway } from '@base-kv/server/internal'
-
-/** Kinds of kv.store queries. `find` takes a hash, and answers with the cursor or with nothing. */
-const BaseQuery = { keep: 20, find: 21 } as const
 
 const COPIES = 3
 const HASH_BYTES = 16
@@ -31,7 +28,7 @@ export function serveCursorBases(gateway: Pick<Gateway, 'addStoreQuery'>, bytesM
     into.set(name, cursor)
     bytes += cursor.length
   }
-  gateway.addStoreQuery(KV_STORE, BaseQuery.keep, (body) => {
+  gateway.addStoreQuery(KV_STORE, KvQuery.keepCursorBase, (body) => {
     const { cursor, replaces } = v1.KeepCursorBase.decode(body)
     const previous = take(nameOf(replaces))
     if (previous) put(replaced, nameOf(replaces), previous)
@@ -45,7 +42,7 @@ export function serveCursorBases(gateway: Pick<Gateway, 'addStoreQuery'>, bytesM
     }
     return NOTHING
   })
-  gateway.addStoreQuery(KV_STORE, BaseQuery.find, (hash) => {
+  gateway.addStoreQuery(KV_STORE, KvQuery.findCursorBase, (hash) => {
     const name = nameOf(hash)
     return current.get(name) ?? replaced.get(name) ?? NOTHING
   })
@@ -79,7 +76,7 @@ export class ClusterCursorBases implements CursorBases {
     const stores = this.#stores()
     // A client may resume on any node, and an earlier release would refuse the ID.
     const unknown = stores.filter(({ host }) => !this.#capable.has(host))
-    const probes = await Promise.all(unknown.map((store) => this.#ask(store, BaseQuery.find, NOTHING)))
+    const probes = await Promise.all(unknown.map((store) => this.#ask(store, KvQuery.findCursorBase, NOTHING)))
     if (probes.some((answer) => answer instanceof KvError && answer.code !== 'Unreachable')) return null
     const body = v1.KeepCursorBase.encode({ cursor, replaces }).finish()
     const holders = stores.filter(({ host }) => this.#capable.has(host)).slice(0, COPIES)
@@ -88,7 +85,7 @@ export class ClusterCursorBases implements CursorBases {
     return new Promise((resolve) => {
       let kept = 0
       const asked = holders.map(async (store) => {
-        const answer = await this.#ask(store, BaseQuery.keep, body)
+        const answer = await this.#ask(store, KvQuery.keepCursorBase, body)
         if (!(answer instanceof KvError) && ++kept === needed) resolve(hashOf(cursor))
       })
       void Promise.all(asked).then(() => resolve(null))
@@ -100,7 +97,7 @@ export class ClusterCursorBases implements CursorBases {
     return new Promise((resolve, reject) => {
       let isCertain = stores.length > 0
       const asked = stores.map(async (store) => {
-        const answer = await this.#ask(store, BaseQuery.find, hash)
+        const answer = await this.#ask(store, KvQuery.findCursorBase, hash)
         if (answer instanceof KvError) isCertain &&= answer.reason === 'unknownKind'
         else if (answer.length > 0) resolve(answer)
       })

@@ -1,6 +1,6 @@
 /** Whether the cluster can serve a broker. A linearizable read succeeds only while its range has a leader with a quorum. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, type Log, toKvError } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, type Log, retry, toKvError } from '@base-kv/base/internal'
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { throttledWarn } from '@base-kv/rpc/internal'
 
@@ -8,7 +8,6 @@ const PROBE_MS = 2_000
 const RETRY_MS = 500
 /** No client may publish to it. */
 const UNUSED_TOPIC = '$SYS/probe'
-const TRANSIENT = ['Unreachable', 'TryLater', 'DeadlineExceeded', 'OutcomeUnknown']
 
 export class ClusterProbe {
   readonly #tenant: string
@@ -70,23 +69,23 @@ export class ClusterProbe {
 /** Repeats a step while the cluster is starting or has no quorum. @throws KvError BadConfig if waiting cannot help */
 export async function untilClusterAnswers(step: () => Promise<void>, log: Log, usesTls: boolean): Promise<void> {
   const warn = throttledWarn(log)
-  for (; ; await sleep(RETRY_MS)) {
-    try {
-      return await step()
-    } catch (cause) {
-      const { code, message, hint, reason } = toKvError(cause)
-      // A node that requires TLS only closes the connection.
-      const mayNeedTls = !usesTls && reason === 'connectionClosed'
-      const advice = mayNeedTls ? 'if the cluster uses TLS, set tls.ca; endpoints must be gRPC ports' : hint
-      if (TRANSIENT.includes(code)) warn('waiting for the cluster', { error: message, hint: advice })
-      else if (code === 'InternalError' || code === 'BadConfig') throw cause
-      else {
-        const isAccess = code === 'Unauthenticated' || code === 'PermissionDenied'
-        throw new KvError('BadConfig', `endpoints: the cluster refuses this broker: ${message}`, {
-          hint: isAccess ? 'set tokenFile or tls.cert to a user with write access to the MQTT services' : hint,
-          cause,
-        })
-      }
-    }
+  const pause = (thrown: unknown): Promise<void> => {
+    const { message, hint, reason } = toKvError(thrown)
+    // A node that requires TLS only closes the connection.
+    const mayNeedTls = !usesTls && reason === 'connectionClosed'
+    const advice = mayNeedTls ? 'if the cluster uses TLS, set tls.ca; endpoints must be gRPC ports' : hint
+    warn('waiting for the cluster', { error: message, hint: advice })
+    return sleep(RETRY_MS)
+  }
+  try {
+    await retry(step, { shouldRetry: isRetryableIfIdempotent, pause })
+  } catch (cause) {
+    const { code, message, hint } = toKvError(cause)
+    if (code === 'InternalError' || code === 'BadConfig') throw cause
+    const isAccess = code === 'Unauthenticated' || code === 'PermissionDenied'
+    throw new KvError('BadConfig', `endpoints: the cluster refuses this broker: ${message}`, {
+      hint: isAccess ? 'set tokenFile or tls.cert to a user with write access to the MQTT services' : hint,
+      cause,
+    })
   }
 }

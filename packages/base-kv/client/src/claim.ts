@@ -5,10 +5,10 @@
  * therefore resolved by sending its request ID again, with a transaction that always fails. If the claim was applied, the
  * range returns the claim's result. Otherwise it records the failure, and a delayed copy of the claim has no effect.
  */
-import { type Clock, type Timers, toKvError } from '@base-kv/base/internal'
+import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base/internal'
 import { delay } from './abort.ts'
 import type { KeyAt } from './entry.ts'
-import { isTransient, type Operation } from './operation.ts'
+import type { Operation } from './operation.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import type { Router } from './router.ts'
 import { encodeTxn, type Transaction, type TxnEncoding, type TxnResult } from './txn.ts'
@@ -60,23 +60,17 @@ export class Claim {
   /** Call it once. While it may own the key, it waits through outages until `resolveUntil` aborts. @throws KvError */
   async acquire(signal: AbortSignal | undefined, resolveUntil: AbortSignal | undefined): Promise<ClaimOutcome> {
     const { key, value, ttlMs, yieldToWaiters, timeoutMs } = this.#options
-    try {
-      const create = { checks: [{ key, revision: 0 }], writes: [{ put: { key, value, ttlMs } }] }
-      await this.#send(create, { yieldToWaiters }, timeoutMs, signal)
-      return await this.#confirm(signal)
-    } catch (thrown) {
-      let error = toKvError(thrown)
-      while (resolveUntil && this.mayOwnKey && isTransient(error)) {
-        await delay(this.#deps.timers, RETRY_PAUSE_MS, resolveUntil)
-        try {
-          await this.#resolve(resolveUntil)
-          return await this.#confirm(resolveUntil)
-        } catch (again) {
-          error = toKvError(again)
-        }
-      }
-      throw error
+    const create = { checks: [{ key, revision: 0 }], writes: [{ put: { key, value, ttlMs } }] }
+    let attempts = 0
+    const attempt = async (): Promise<ClaimOutcome> => {
+      const isFirst = attempts++ === 0
+      await (isFirst ? this.#send(create, { yieldToWaiters }, timeoutMs, signal) : this.#resolve(resolveUntil))
+      return this.#confirm(isFirst ? signal : resolveUntil)
     }
+    return retry(attempt, {
+      shouldRetry: (thrown) => resolveUntil !== undefined && this.mayOwnKey && isRetryableIfIdempotent(thrown),
+      pause: () => delay(this.#deps.timers, RETRY_PAUSE_MS, resolveUntil),
+    })
   }
 
   /** Deletes the key if this claim created it. It can be repeated after a failure. @throws KvError */

@@ -2,7 +2,7 @@
  * Writes whose request ID is given, so that any process can repeat them. Such a process does not know the `seen` of the
  * first attempt, so it first searches the range's whole table. docs/internals/exactly-once.md explains the protocol.
  */
-import { KvError, limits, sleep, toKvError } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, limits, sleep, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { backOffMs, operationBackoff } from './back-off.ts'
@@ -38,8 +38,6 @@ export interface IdempotentWriterDeps extends Pick<ClientDeps, 'clock' | 'timers
   channel(): RpcChannel
 }
 
-/** Only the text tells this `OutcomeUnknown` from that for a response too large to keep. Every release begins it so. */
-const BELOW_HORIZON = /^the write is older than /
 const REPEAT_HINT = 'repeat the request with the same idempotency key'
 
 /** Executes one write. Its methods throw as those of `Client` do, but `applied` says nothing about other repeats. */
@@ -95,14 +93,13 @@ export class IdempotentWriter implements KeyWriter {
       const position = result instanceof KvError ? null : result.position
       if (error.code === 'OutcomeUnknown' && position != null) {
         // With a `seen` that was valid, the table may have evicted this very write.
-        if (BELOW_HORIZON.test(error.message) && !(mayBeApplied && seen > 0)) return position
+        if (error.reason === 'belowHorizon' && !(mayBeApplied && seen > 0)) return position
         throw error
       }
       mayBeApplied ||= error.applied === 'unknown'
       this.#isTainted ||= mayBeApplied
       const delayMs = backOffMs(clock.monotonicMs() - this.#sinceMs, random)
-      const isTransient = error.retry || error.code === 'OutcomeUnknown'
-      if (!isTransient || this.#leftMs() < delayMs + operationBackoff.lastAttemptMs) {
+      if (!isRetryableIfIdempotent(error) || this.#leftMs() < delayMs + operationBackoff.lastAttemptMs) {
         if (!this.#isTainted) throw error
         throw new KvError('OutcomeUnknown', `the write may have been applied: ${error.message}`, {
           hint: REPEAT_HINT,

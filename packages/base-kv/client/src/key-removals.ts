@@ -1,7 +1,6 @@
 /** Removes, in the background, the keys of leases and locks that no caller holds. Otherwise they would last a whole TTL. */
-import { type Clock, type Timers, toKvError } from '@base-kv/base/internal'
+import { type Clock, isRetryableIfIdempotent, retry, type Timers } from '@base-kv/base/internal'
 import { delay } from './abort.ts'
-import { isTransient } from './operation.ts'
 
 export interface RemovalDeps {
   readonly clock: Clock
@@ -49,12 +48,10 @@ async function repeat(
   forMs: number,
   { clock, timers, closed }: RemovalDeps,
 ): Promise<void> {
-  for (const untilMs = clock.monotonicMs() + forMs; !closed.aborted && clock.monotonicMs() < untilMs;) {
-    try {
-      return await remove(closed)
-    } catch (thrown) {
-      if (!isTransient(toKvError(thrown))) return
-      await delay(timers, RETRY_PAUSE_MS, closed).catch(() => {})
-    }
-  }
+  if (closed.aborted) return
+  const untilMs = clock.monotonicMs() + forMs
+  await retry(() => remove(closed), {
+    shouldRetry: (thrown) => isRetryableIfIdempotent(thrown) && clock.monotonicMs() < untilMs,
+    pause: () => delay(timers, RETRY_PAUSE_MS, closed),
+  }).catch(() => {})
 }

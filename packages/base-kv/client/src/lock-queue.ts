@@ -1,11 +1,10 @@
 /** Waiting for a lock in the queue that its range's leader keeps. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { abortable, cancelled, onAbort } from './abort.ts'
 import { checkCallOptions } from './check-arguments.ts'
 import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
 import { reserveStream } from './long-streams.ts'
-import { isTransient } from './operation.ts'
 import type { Bytes } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
@@ -72,7 +71,7 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDep
 }
 
 function ignoreTransient(thrown: unknown): undefined {
-  if (!isTransient(toKvError(thrown))) throw thrown
+  if (!isRetryableIfIdempotent(thrown)) throw thrown
   return undefined
 }
 

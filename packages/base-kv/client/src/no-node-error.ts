@@ -1,4 +1,4 @@
-import { KvError } from '@base-kv/base/internal'
+import { dialReasons, KvError } from '@base-kv/base/internal'
 import { clusterHint } from './hints.ts'
 
 interface Failure {
@@ -30,5 +30,8 @@ export function noNodeError(failures: readonly Failure[]): KvError {
       reason,
     })
   }
-  return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, { hint: clusterHint })
+  return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, {
+    hint: clusterHint,
+    reason: dialReasons.find((one) => failures.some(({ error }) => error?.reason === one)),
+  })
 }

@@ -5,7 +5,7 @@
  * unknown outcome, a write is marked as a retry and keeps its sequence number so that the range can deduplicate it. It
  * can then no longer be reported as not applied.
  */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { readBackHint } from './hints.ts'
 import type { Request } from './request.ts'
@@ -29,10 +29,6 @@ export interface OperationOptions {
 
 /** Upper bound on how long a node waits for a leader. Only shorter timeouts need to be sent. */
 const NODE_TIMEOUT_MS = 4_000
-
-/** Whether an idempotent call that failed with this error may succeed if it is repeated. */
-export const isTransient = ({ retry, code }: KvError): boolean =>
-  retry || code === 'OutcomeUnknown' || code === 'DeadlineExceeded'
 
 /** Extends `Alarm` so that attempt timeouts and the deadline need no separate timer object. */
 export class Operation extends Alarm {
@@ -144,9 +140,8 @@ export class Operation extends Alarm {
   /** Handles a failed attempt. Returns true to retry; otherwise the operation is settled. */
   retriesAfter(error: KvError): boolean {
     if (this.isSettled) return false
-    const isUnknown = error.applied === 'unknown'
-    if (isUnknown && this.request.isWrite) this.#taint()
-    if (isUnknown ? error.code !== 'OutcomeUnknown' : !error.retry) {
+    if (error.applied === 'unknown' && this.request.isWrite) this.#taint()
+    if (!isRetryableIfIdempotent(error)) {
       this.fail(error)
       return false
     }
@@ -159,7 +154,8 @@ export class Operation extends Alarm {
   fail(error: KvError): void {
     const mayBeApplied = this.request.isWrite && (this.#isTainted || this.pipeline !== undefined)
     if (!this.#settle()) return
-    this.isInDoubt = mayBeApplied && !this.isOutsideWindow && (isTransient(error) || error.code === 'Cancelled')
+    this.isInDoubt =
+      mayBeApplied && !this.isOutsideWindow && (isRetryableIfIdempotent(error) || error.code === 'Cancelled')
     if (this.#isTainted && error.applied === 'no') {
       const message = `an earlier attempt may have been applied; the last one failed: ${error.message}`
       this.#reject(new KvError('OutcomeUnknown', message, { hint: readBackHint, cause: error }))

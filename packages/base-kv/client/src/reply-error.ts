@@ -1,4 +1,4 @@
-import { KvError, type KvErrorCode, needsUpgrade, reasonOfText } from '@base-kv/base/internal'
+import { KvError, type KvErrorCode, needsUpgrade, receivedReason } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 
 const codes: Readonly<Record<number, KvErrorCode>> = {
@@ -15,12 +15,13 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
 }
 
 /** The error in a reply. An unknown code from a newer node proves nothing, so the outcome is unknown. */
-export function errorOf({ code, message, hint }: v1.PipelineResult.$Properties): KvError {
-  const reason = reasonOfText(message ?? '')
+export function errorOf({ code, message, hint, reason: sent }: v1.PipelineResult.$Properties): KvError {
+  const reason = receivedReason(sent, message ?? '')
   if (reason === 'unknownOperation') return needsUpgrade('transactions, TTLs and locks')
   // Only the node checks these limits, and its hint for them is the generic one.
   if (reason === 'transactionTooLarge') hint = 'split the transaction'
   return new KvError(codes[code ?? 0] ?? 'OutcomeUnknown', message || `the node returned code ${code}`, {
     ...(hint && { hint }),
+    reason,
   })
 }

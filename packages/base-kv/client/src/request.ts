@@ -9,8 +9,12 @@ import { checkObject, wrongType } from './check-arguments.ts'
 import { coerceKey, coerceValue, reportUnknownFields } from './coerce-arguments.ts'
 import type { Bytes, Consistency, Lifetime } from './options.ts'
 
-export type RequestKind =
-  'put' | 'get' | 'delete' | 'compareAndSet' | 'batch' | 'call' | 'txn' | 'renew' | 'remove' | 'increment' | 'scan'
+type PipelineOp = Required<v1.RawPipelineOp.$Properties>
+
+/** The fields of a pipeline operation that hold a request. */
+export type RequestKind = {
+  [Field in keyof PipelineOp]: Uint8Array extends PipelineOp[Field] ? Field : never
+}[keyof PipelineOp]
 
 export interface Request {
   readonly kind: RequestKind

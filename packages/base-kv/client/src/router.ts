@@ -5,7 +5,7 @@
  * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
  * wheel. Its deadline applies in all three states.
  */
-import { KvError, limits, type Random } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { cancelled, onAbort } from './abort.ts'
 import { AddressBook, type Introduction } from './address-book.ts'
@@ -203,10 +203,10 @@ export class Router implements NodeOwner, OperationOwner {
    * little time would be left.
    */
   async pauseAfter(error: KvError, sinceMs: number, timeoutMs: number, backoff = operationBackoff): Promise<void> {
-    const isTransient = error.retry || error.code === 'OutcomeUnknown'
     const waitedMs = this.nowMs - sinceMs
     const delayMs = backOffMs(waitedMs, this.#deps.random, backoff)
-    if (!isTransient || this.#isClosed || waitedMs + delayMs + backoff.lastAttemptMs >= timeoutMs) throw error
+    const isLate = waitedMs + delayMs + backoff.lastAttemptMs >= timeoutMs
+    if (!isRetryableIfIdempotent(error) || this.#isClosed || isLate) throw error
     if (!backoff.asksNodes) this.refresh()
     await this.#wheel.wait(delayMs)
     if (this.#isClosed) throw closedError()

@@ -8,8 +8,8 @@
 import {
   type Boundary,
   type Clock,
+  isRetryable,
   KvError,
-  type KvErrorCode,
   limits,
   type StoreId,
   type Timers,
@@ -302,6 +302,7 @@ export class Gateway {
     if (!store) {
       reply(
         new KvError('NotFound', `this node hosts no store ${request.store}`, {
+          reason: 'serviceNotHosted',
           hint: `stores here: ${[...this.#stores.keys()].join(', ')}`,
         }),
       )
@@ -348,7 +349,7 @@ export class Gateway {
       wait = { maxWaitMs, waitedMs: Math.round(nowMs - sinceMs) }
     }
     const onReply: GatewayReply = (error, response, position) => {
-      if (!error || position !== undefined || !mayTryAgain(error.code)) reply(error, response, position)
+      if (!error || position !== undefined || !isRetryable(error)) reply(error, response, position)
       else this.#park({ ...request, sinceMs }, hops, until, reply, error)
     }
     if (!this.#forwarder.forward(to, request, hops + 1, onReply, wait)) onReply(noLeader())
@@ -380,7 +381,7 @@ export class Gateway {
       }
       const hasMoved = error.code === 'BadVersion' && this.#stores.get(request.store)?.rangeOf(request.key) !== range
       if (hasMoved) this.#attempt(request, hops, untilMs, reply)
-      else if (mayTryAgain(error.code) && (error.code === 'BadVersion' || !serves(range))) {
+      else if (isRetryable(error) && (error.code === 'BadVersion' || !serves(range))) {
         this.#park(request, hops, untilMs, reply, error)
       } else reply(error)
     }
@@ -479,10 +480,6 @@ const NOTHING = new Uint8Array(0)
 const TOO_MANY_WRITES = new KvError('TryLater', 'this node has as many writes in progress as its memory limit allows', {
   hint: 'reduce concurrency, or raise the limit',
 })
-
-/** Errors that guarantee the operation was not applied and that rerouting may resolve. */
-const mayTryAgain = (code: KvErrorCode): boolean =>
-  code === 'TryLater' || code === 'Unreachable' || code === 'BadVersion'
 
 /** A rejection by an active leader is final. In other states, parking the operation may help. */
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen

@@ -2,7 +2,7 @@
  * Forwards client operations over one bidirectional stream per peer, batched into frames and matched to replies by ID.
  * If the stream breaks, reads are retryable and writes already sent have an unknown outcome.
  */
-import { KvError, type KvErrorCode, errorCodes, limits, PendingMap } from '@base-kv/base/internal'
+import { errorCodes, KvError, type KvErrorCode, limits, PendingMap, receivedReason } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { BidiHandler, ClientBidi, RpcChannel, ServiceTable } from '@base-kv/rpc/internal'
 import { clientIdFromBytes, clientIdToBytes, type RequestId } from '@base-kv/range/internal'
@@ -115,7 +115,9 @@ export class OperationStream {
 
 function errorFromWire(result: v1.ForwardResult.$Properties): KvError {
   const code = result.code && result.code in errorCodes ? (result.code as KvErrorCode) : 'InternalError'
-  return new KvError(code, result.message ?? '', result.hint ? { hint: result.hint } : {})
+  const message = result.message ?? ''
+  const reason = receivedReason(result.reason, message)
+  return new KvError(code, message, { ...(result.hint && { hint: result.hint }), reason })
 }
 
 /**
@@ -147,8 +149,8 @@ function forwardHandler(gateway: Gateway, frames: FrameCounts): BidiHandler {
           const position = at ?? null
           const error = failure ?? (op.write ? null : answers.refusal())
           if (error) {
-            const { code, message, hint } = error
-            answers.answer({ id, code, message, hint, position }, message.length + hint.length)
+            const { code, message, hint, reason = null } = error
+            answers.answer({ id, code, message, hint, reason, position }, message.length + hint.length)
           } else answers.answer({ id, reply: reply ?? null, position }, reply?.length ?? 0)
         })
       }

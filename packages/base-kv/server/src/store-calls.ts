@@ -57,6 +57,7 @@ export function storeOf(deps: StoreServiceDeps, call: CallContext): Store {
   const store = deps.stores.get(call.storeName())
   if (store) return store
   throw new KvError('NotFound', `this node hosts no store ${call.storeName()}`, {
+    reason: 'serviceNotHosted',
     hint: `stores here: ${[...deps.stores.keys()].join(', ')}`,
   })
 }

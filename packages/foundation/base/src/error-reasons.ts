@@ -1,35 +1,51 @@
 /**
- * Reasons tell apart errors that share a code. They are not sent between processes, so a node's error is recognised by its
- * text. Nodes of every release send these texts: extend a pattern, but never narrow it.
+ * Reasons tell apart errors that share a code. The code that creates an error names its reason, and every transport sends
+ * it with the error. Releases up to 0.3.0 send none, so their errors are recognised by their text.
  */
 
-/** The first match counts. Unanchored patterns also match a message that lists the errors of several nodes. */
-const patterns = {
+/** The texts are those of released nodes, and so never change. The first match counts. */
+const releasedTexts = {
   /** The service has no such command or query, because the node runs an earlier release. */
   unknownKind: /^\S+ has no (?:command|query) /,
-  /** Release 0.1.0 decodes a pipeline operation that it does not know as an empty one. */
+  /** A pipeline operation is empty, which is how a node decodes one that it does not know. */
   unknownOperation: /^an operation of the pipeline is empty$/,
   /** A batch spans ranges before `cluster upgrade`. */
   spansRanges: /^keys .* are in different ranges$/s,
   transactionTooLarge: /^the (?:reply to the )?transaction has \d+ [a-z ]+, the limit is/,
+  /** The write is too old for the range to know whether it was applied. */
+  belowHorizon: /^the write is older than /,
   decommissioned: /^this node is decommissioned$/,
   replicasMissing: /^waiting for \d+ replicas/,
   tooManyFeeds: /the range has too many open watches/,
   serviceNotHosted: /hosts no store/,
   /** Older nodes do not know this field of a what-if request. */
   timeLimitRejected: /timeLimitMs/,
-  // The texts of grpc-js and Node.js for a failed dial.
-  connectionClosed: /Failed to connect/,
-  notGrpc: /Protocol error/,
-  connectionRefused: /ECONNREFUSED/,
 }
 
-type TextReason = keyof typeof patterns
+type SentReason = keyof typeof releasedTexts
 
-/** `batchTooLarge` arises only in the client, so it needs no pattern. */
-export type ErrorReason = TextReason | 'batchTooLarge'
+/** Why a connection could not be made, the most telling first. grpc-js and Node.js report these only as text. */
+const dialTexts = {
+  connectionClosed: 'Failed to connect',
+  notGrpc: 'Protocol error',
+  connectionRefused: 'ECONNREFUSED',
+}
 
-const textReasons = Object.keys(patterns) as TextReason[]
+type DialReason = keyof typeof dialTexts
 
-export const reasonOfText = (message: string): ErrorReason | undefined =>
-  textReasons.find((reason) => patterns[reason].test(message))
+export const dialReasons = Object.keys(dialTexts) as DialReason[]
+
+export const dialReason = (text: string): DialReason | undefined =>
+  dialReasons.find((reason) => text.includes(dialTexts[reason]))
+
+/** The last two arise only in the client library. */
+export type ErrorReason = SentReason | DialReason | 'batchTooLarge' | 'foreignCluster'
+
+const sentReasons = Object.keys(releasedTexts) as SentReason[]
+
+/**
+ * The reason of an error from another process. A reason of a later release matches no comparison, so it is passed on as it is.
+ * @param sent the reason that came with the error, if any
+ */
+export const receivedReason = (sent: string | null | undefined, message: string): ErrorReason | undefined =>
+  (sent as ErrorReason | '') || sentReasons.find((reason) => releasedTexts[reason].test(message))

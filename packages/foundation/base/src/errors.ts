@@ -2,7 +2,7 @@
  * `KvError` and the mapping from its codes to gRPC status, HTTP status and exit code. Every error that crosses a
  * process boundary or reaches a user is a `KvError`. A broken invariant is an `AssertionError`.
  */
-import { type ErrorReason, reasonOfText } from './error-reasons.ts'
+import type { ErrorReason } from './error-reasons.ts'
 
 /** Outcome of a failed request: `no` means it was not applied; `unknown` means it may have been. */
 export type Applied = 'no' | 'unknown'
@@ -89,7 +89,7 @@ export interface KvErrorOptions {
   /** Suggested next step, shown after the message. Defaults to the code's hint. */
   readonly hint?: string
   readonly cause?: unknown
-  /** Defaults to the reason that the message shows. */
+  /** Defaults to the reason of the cause. */
   readonly reason?: ErrorReason | undefined
 }
 
@@ -104,18 +104,6 @@ export class KvError extends Error {
   /** Tells apart errors that share a code. Its values are for base-kv's own packages, and any release may change them. */
   declare readonly reason?: ErrorReason | undefined
 
-  // Not a class getter: that would be a required member of this released type, and programs could not assign to it.
-  static {
-    Object.defineProperty(this.prototype, 'reason', {
-      get(this: KvError) {
-        return reasonOfText(this.message)
-      },
-      set(this: KvError, value: unknown) {
-        Object.defineProperty(this, 'reason', { value, writable: true, enumerable: true, configurable: true })
-      },
-    })
-  }
-
   constructor(code: KvErrorCode, message: string, options: KvErrorOptions = {}) {
     const { stackTraceLimit } = traced
     // Skip the stack trace for retryable errors: an overloaded node creates thousands, and the trace dominates their
@@ -125,7 +113,9 @@ export class KvError extends Error {
     traced.stackTraceLimit = stackTraceLimit
     this.code = code
     this.hint = options.hint ?? nextSteps[code]
-    if (options.reason) Object.defineProperty(this, 'reason', { value: options.reason, writable: true })
+    const reason = options.reason ?? (options.cause instanceof KvError ? options.cause.reason : undefined)
+    // Not enumerable, so that it does not show in comparisons and JSON.
+    if (reason) Object.defineProperty(this, 'reason', { value: reason, writable: true })
   }
 
   get applied(): Applied {

@@ -1,9 +1,8 @@
-/** Errors from real nodes get their reasons, so rewording one of these messages fails here. */
+/** An error's reason reaches its caller, from a node that sends it and from one that does not. */
 import { inspect } from 'node:util'
 import { expect } from '@jest/globals'
 import { v1 } from '@base-kv/protocol/internal'
 import {
-  type AdminRequest,
   type ClusterNode,
   noBalancers,
   NodeCluster,
@@ -15,7 +14,7 @@ import {
   test,
 } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
-import { KvError, limits, reasonOfText, toKvError } from '../src/internal.ts'
+import { KvError, limits, receivedReason, toKvError } from '../src/internal.ts'
 
 const reasonOf = (call: Promise<unknown>) =>
   call.then(
@@ -23,9 +22,9 @@ const reasonOf = (call: Promise<unknown>) =>
     (thrown: unknown) => toKvError(thrown).reason,
   )
 
-async function adminReason(node: ClusterNode, path: string, request?: AdminRequest) {
-  const { json } = await node.admin.request<{ detail?: string }>(path, request)
-  return reasonOfText(json.detail ?? '')
+async function adminReason(node: ClusterNode, path: string) {
+  const { json } = await node.admin.request<{ reason?: string }>(path)
+  return json.reason
 }
 
 const put = (key: string, value = 'v') => ({ put: { key, value } })
@@ -74,7 +73,7 @@ test('unknownOperation', async () => {
   const stream = c.channel(c.nodes[0]!).bidi('/basekv.v1.KV/Pipeline', { onMessage: reply.resolve, onEnd() {} })
   stream.write(v1.PipelineRequest.encode({ ops: [{ id: 1 }] }).finish())
   const [result] = v1.PipelineReply.decode(await reply.promise).results
-  expect(reasonOfText(result?.message ?? '')).toBe('unknownOperation')
+  expect(result?.reason).toBe('unknownOperation')
 })
 
 test('batchTooLarge and transactionTooLarge', async () => {
@@ -104,10 +103,36 @@ test('tooManyFeeds', async () => {
   expect(await reasonOf(watch(32))).toBe('tooManyFeeds')
 })
 
-test('timeLimitRejected', async () => {
-  const c = await startNodes(1)
-  const request = { method: 'POST', body: JSON.stringify({ timeLimitMs: -1 }) }
-  expect(await adminReason(c.nodes[0]!, '/store/balancer/what-if', request)).toBe('timeLimitRejected')
+test.each([
+  ['unknownKind', 'kv.store has no query 90'],
+  ['unknownOperation', 'an operation of the pipeline is empty'],
+  ['spansRanges', 'keys "a" and "z" are in different ranges'],
+  ['transactionTooLarge', 'the transaction has 2000 checks and gets, the limit is 1000'],
+  ['belowHorizon', "the write is older than the range's deduplication window"],
+  ['decommissioned', 'this node is decommissioned'],
+  ['replicasMissing', 'waiting for 2 replicas; kv.store'],
+  ['tooManyFeeds', 'the range has too many open watches: the limit is 1024 distinct spans'],
+  ['serviceNotHosted', 'this node hosts no store inbox.store'],
+  ['timeLimitRejected', 'unknown field "timeLimitMs"'],
+])('%s is recognised in the text of an earlier release', async (reason, text) => {
+  expect(receivedReason('', text)).toBe(reason)
+})
+
+test('a reason needs no text to cross a call, a forwarding node and a pipeline', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  const leader = await c.leader()
+  const refusal = new KvError('BadRequest', 'any text', { reason: 'spansRanges' })
+  leader.range.propose = (...args) => args.find((one) => typeof one === 'function')(refusal)
+  const request = v1.PutRequest.encode({ key: Buffer.from('k') }).finish()
+  for (const node of c.nodes)
+    expect(await reasonOf(c.channel(node).unary('/basekv.v1.KV/Put', request))).toBe('spansRanges')
+  expect(await reasonOf(c.client.put('k', 'v'))).toBe('spansRanges')
+})
+
+test('an error has the reason of its cause, and none that its text suggests', async () => {
+  const cause = new KvError('NotFound', 'no', { reason: 'serviceNotHosted' })
+  expect(new KvError('TryLater', 'timed out', { cause }).reason).toBe('serviceNotHosted')
+  expect(new KvError('NotFound', 'the key "hosts no store" is absent').reason).toBeUndefined()
 })
 
 test('replicasMissing', async () => {

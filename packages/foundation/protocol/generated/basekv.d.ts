@@ -1918,6 +1918,9 @@ export namespace basekv {
             /** ForwardResult position. */
             position?: (number|null);
 
+            /** ForwardResult reason. */
+            reason: string;
+
             /**
              * Encodes the specified ForwardResult message. Does not implicitly {@link basekv.v1.ForwardResult.verify|verify} messages.
              * @param message ForwardResult message or plain object to encode
@@ -1959,6 +1962,9 @@ export namespace basekv {
 
                 /** ForwardResult position */
                 position?: (number|null);
+
+                /** ForwardResult reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6009,6 +6015,9 @@ export namespace basekv {
             /** PipelineResult position. */
             position?: (number|null);
 
+            /** PipelineResult reason. */
+            reason: string;
+
             /**
              * Encodes the specified PipelineResult message. Does not implicitly {@link basekv.v1.PipelineResult.verify|verify} messages.
              * @param message PipelineResult message or plain object to encode
@@ -6053,6 +6062,9 @@ export namespace basekv {
 
                 /** PipelineResult position */
                 position?: (number|null);
+
+                /** PipelineResult reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

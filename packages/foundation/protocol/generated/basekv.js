@@ -3064,6 +3064,7 @@ export const basekv = $root.basekv = (() => {
             ForwardResult.prototype.hint = "";
             ForwardResult.prototype.reply = $util.newBuffer([]);
             ForwardResult.prototype.position = null;
+            ForwardResult.prototype.reason = "";
 
             let $oneOfFields;
 
@@ -3092,6 +3093,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(42).bytes(message.reply);
                 if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
                     writer.uint32(48).uint64(message.position);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(58).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3175,6 +3178,15 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.position = toNumber(reader.uint64());
                             message._position = "position";
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }
@@ -9247,6 +9259,7 @@ export const basekv = $root.basekv = (() => {
             PipelineResult.prototype.reply = $util.newBuffer([]);
             PipelineResult.prototype.leader = "";
             PipelineResult.prototype.position = null;
+            PipelineResult.prototype.reason = "";
 
             let $oneOfFields;
 
@@ -9277,6 +9290,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(50).string(message.leader);
                 if (message.position != null && $Object.hasOwnProperty.call(message, "position"))
                     writer.uint32(56).uint64(message.position);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(66).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9369,6 +9384,15 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.position = toNumber(reader.uint64());
                             message._position = "position";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }

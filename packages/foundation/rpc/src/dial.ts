@@ -1,5 +1,5 @@
 /** Creates a grpc-js channel whose socket can be destroyed at any stage, and explains why a connection attempt failed. */
-import { KvError } from '@base-kv/base/internal'
+import { dialReason, KvError } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 import { once } from 'node:events'
 import { isIP, type Socket } from 'node:net'
@@ -135,7 +135,7 @@ export function dialError(address: string, tls: ClientTlsOptions | undefined, de
   const reason =
     cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]
   const unreachable = (hint: string, why = reason ?? details): KvError =>
-    new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, { hint, cause })
+    new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, { hint, cause, reason: dialReason(why) })
   const rejected = (message: string): KvError =>
     new KvError('Unauthenticated', message, { hint: CERTIFICATE_HINT, cause })
 

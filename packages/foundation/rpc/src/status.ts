@@ -1,13 +1,14 @@
 /**
  * Converts between KvError and gRPC status. The status number is ambiguous (UNAVAILABLE is both TryLater and
- * Unreachable), so the trailers `base-kv-code` and `base-kv-hint` carry the rest. A status without them does not come
- * from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
+ * Unreachable), so the trailers `base-kv-code`, `base-kv-hint` and `base-kv-reason` carry the rest. A status without them
+ * does not come from base-kv but, say, from a proxy, and proves nothing about whether the request was applied.
  */
-import { errorCodes, KvError, type KvErrorCode } from '@base-kv/base/internal'
+import { errorCodes, KvError, type KvErrorCode, receivedReason } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 
 const codeTrailer = 'base-kv-code'
 const hintTrailer = 'base-kv-hint'
+const reasonTrailer = 'base-kv-reason'
 
 type Headers = Readonly<Record<string, string | string[] | number | undefined>>
 
@@ -21,6 +22,7 @@ export function statusTrailers(error: KvError): Record<string, string> {
     'grpc-message': encodeText(error.message),
     [codeTrailer]: error.code,
     [hintTrailer]: encodeText(error.hint),
+    ...(error.reason && { [reasonTrailer]: encodeText(error.reason) }),
   }
 }
 
@@ -31,17 +33,17 @@ export function kvErrorFromStatus(trailers: Headers): KvError | undefined {
   const message = decodeText(text(trailers['grpc-message']) ?? '') || `gRPC status ${status}`
   const hint = text(trailers[hintTrailer])
   const code = text(trailers[codeTrailer])
-  return new KvError(
-    isCode(code) ? code : foreignCode(status),
-    message,
-    hint === undefined ? {} : { hint: decodeText(hint) },
-  )
+  return new KvError(isCode(code) ? code : foreignCode(status), message, {
+    ...(hint !== undefined && { hint: decodeText(hint) }),
+    reason: receivedReason(text(trailers[reasonTrailer]), message),
+  })
 }
 
 export function toGrpcStatus(error: KvError): grpc.StatusObject {
   const metadata = new grpc.Metadata()
   metadata.set(codeTrailer, error.code)
   metadata.set(hintTrailer, encodeText(error.hint))
+  if (error.reason) metadata.set(reasonTrailer, encodeText(error.reason))
   // grpc-js throws on a lone surrogate.
   return { code: errorCodes[error.code].grpc, details: truncate(error.message).toWellFormed(), metadata }
 }

@@ -1,5 +1,5 @@
 /** dist.worker: stores routes from topic filters to receivers, and finds those that match a topic. */
-import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, type Clock, contains, keyAfter, KvError, prefixEnd, unknownKind } from '@base-kv/base/internal'
 import { DistCommand, DistQuery, SWEEP } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
@@ -98,7 +98,7 @@ export class DistCoprocessor implements Coprocessor {
         return request instanceof KvError ? request : null
       }
       default:
-        return new KvError('BadRequest', `dist.worker has no command ${kind}`)
+        return unknownKind('dist.worker', 'command', kind)
     }
   }
 
@@ -149,7 +149,7 @@ export class DistCoprocessor implements Coprocessor {
         return findExpiredTombstones(request, state, this.#shapes.step(request.from, state.boundary))
       }
       default:
-        throw new KvError('BadRequest', `dist.worker has no query ${kind}`)
+        throw unknownKind('dist.worker', 'query', kind)
     }
   }
 

@@ -1,5 +1,5 @@
 /** inbox.store: MQTT sessions with their subscriptions and queues. Every command except an insert concerns one client. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade } from '@base-kv/base/internal'
+import { type Boundary, type Clock, contains, KvError, needsUpgrade, unknownKind } from '@base-kv/base/internal'
 import {
   type Codec,
   type Decoder,
@@ -187,7 +187,7 @@ export class InboxCoprocessor implements Coprocessor {
     }
     if (kind === InboxCommand.insert) return this.#checkInsert(body)
     const found = commands.get(kind)
-    return found ? found.check(body, this.#limits) : new KvError('BadRequest', `inbox.store has no command ${kind}`)
+    return found ? found.check(body, this.#limits) : unknownKind('inbox.store', 'command', kind)
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {
@@ -219,7 +219,7 @@ export class InboxCoprocessor implements Coprocessor {
 
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
     const found = queries.get(kind)
-    if (!found) throw new KvError('BadRequest', `inbox.store has no query ${kind}`)
+    if (!found) throw unknownKind('inbox.store', 'query', kind)
     return found(body, state, this.#clock)
   }
 

@@ -2,7 +2,7 @@
  * The kinds of kv.store's commands and queries. A body is the client's protobuf request, logged without re-encoding, so the
  * field numbers of proto/basekv/v1/kv.proto are part of the log format.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { type ErrorReason, KvError, limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { Blocked } from '@base-kv/server/internal'
 import { refuseOtherService } from './refuse-other-service.ts'
@@ -31,7 +31,7 @@ export const KvCommand = {
   increment: 16,
 } as const
 
-/** Clients send only `get` and `scan`. */
+/** Those for a range are defined in kv-queries.ts. Clients send only `get` and `scan`. */
 export const KvQuery = {
   get: 1,
   scan: 2,
@@ -48,6 +48,9 @@ export const KvQuery = {
   readSnapshot: 12,
   renewSnapshot: 13,
   closeSnapshot: 14,
+  keepCursorBase: 20,
+  /** Takes a hash, and answers with the cursor or with nothing. */
+  findCursorBase: 21,
 } as const
 
 export const EMPTY: Uint8Array = new Uint8Array(0)
@@ -105,8 +108,14 @@ export function requireKvStore(store: string): void {
   if (refusal) throw refusal
 }
 
-export const overLimit = (what: string, count: number, unit: string, limit: number): KvError | null =>
-  count <= limit ? null : new KvError('BadRequest', `${what} has ${count} ${unit}, the limit is ${limit}`)
+export const overLimit = (
+  what: string,
+  count: number,
+  unit: string,
+  limit: number,
+  reason?: ErrorReason,
+): KvError | null =>
+  count <= limit ? null : new KvError('BadRequest', `${what} has ${count} ${unit}, the limit is ${limit}`, { reason })
 
 export const checkRevision = (revision: number): KvError | null =>
   Number.isSafeInteger(revision) ? null : new KvError('BadRequest', 'a revision must be less than 2^53')

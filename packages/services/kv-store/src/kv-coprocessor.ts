@@ -1,47 +1,25 @@
 /** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
-import { assert, type Boundary, KvError, needsUpgrade } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
+import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '@base-kv/base/internal'
 import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range/internal'
 import { applyLevel1 } from './commands/apply-level1.ts'
 import { commands } from './commands/table.ts'
-import { decodeRequest, EMPTY, type KvLimits, KvQuery, tryDecode } from './kv-commands.ts'
-import { get, scan } from './kv-reads.ts'
-import { KvReplica, type KvReplicaDeps } from './kv-replica.ts'
-import { wholeScanOf } from './scan-page.ts'
+import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'
+import { type KvQueryDeps, queries } from './kv-queries.ts'
+import { KvReplica } from './kv-replica.ts'
 import { toKey } from './spans.ts'
 import { KvState } from './state/kv-state.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
-/** A scan has an RPC stream of its own, whereas other requests share one. See docs/internals/performance.md. */
-const SCAN_STREAM_COST = 12
-const NODE_QUERIES = new Set<number>([
-  KvQuery.poll,
-  KvQuery.leases,
-  KvQuery.time,
-  KvQuery.lockQueue,
-  KvQuery.counterAges,
-  KvQuery.locateSnapshot,
-  KvQuery.decision,
-])
-
-const decode = <T>(type: { decode(bytes: Uint8Array): T }, body: Uint8Array): T =>
-  decodeRequest(() => type.decode(body))
-
-interface KvCoprocessorDeps extends KvReplicaDeps {
-  readonly snapshots?: {
-    query(kind: number, body: Uint8Array, reader: RangeReader, replica: KvReplica | null): Uint8Array
-  }
-}
 
 export class KvCoprocessor implements Coprocessor {
   readonly #limits: KvLimits
-  readonly #deps: KvCoprocessorDeps
+  readonly #deps: KvQueryDeps
   /** null at level 1. */
   #replica: KvReplica | null = null
 
   /** @param deps the node's `KvRuntime` */
-  constructor(kvLimits: KvLimits, deps: KvCoprocessorDeps) {
+  constructor(kvLimits: KvLimits, deps: KvQueryDeps) {
     this.#limits = kvLimits
     this.#deps = deps
   }
@@ -61,7 +39,7 @@ export class KvCoprocessor implements Coprocessor {
 
   check(kind: number, body: Uint8Array, level = 1): KvError | null {
     const command = commands.get(kind)
-    if (!command) return new KvError('BadRequest', `kv.store has no command ${kind}`)
+    if (!command) return unknownKind(KV_STORE, 'command', kind)
     if (level < command.level) return needsUpgrade(command.feature)
     return tryDecode(() => command.check(body, this.#limits)) ?? this.#replica?.admit(kind, body) ?? null
   }
@@ -80,20 +58,9 @@ export class KvCoprocessor implements Coprocessor {
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {
-    const replica = this.#replica
-    if (kind === KvQuery.get) return get(decode(v1.GetRequest, body), state, replica)
-    if (kind === KvQuery.scan) return scan(decode(v1.ScanRequest, body), state, replica, wholeScanOf(body))
-    if (!this.isBackground(kind)) throw new KvError('BadRequest', `kv.store has no query ${kind}`)
-    if (kind === KvQuery.locateSnapshot || kind === KvQuery.decision) {
-      if (!this.#deps.snapshots) throw new KvError('BadRequest', 'this store has no snapshots')
-      return this.#deps.snapshots.query(kind, body, state, replica)
-    }
-    if (!replica) throw needsUpgrade(kind === KvQuery.poll ? 'watch' : 'leases')
-    if (kind === KvQuery.poll) return replica.polls.poll(decode(v1.WatchPoll, body), state)
-    if (kind === KvQuery.leases) return replica.leaseStates(decode(v1.LeasePoll, body))
-    if (kind === KvQuery.counterAges) return this.#deps.counterAges(replica) ?? EMPTY
-    if (kind === KvQuery.lockQueue) return this.#deps.lockQueues.poll(replica, decode(v1.LockPoll, body))
-    return v1.LeaderTime.encode({ nowMs: replica.wallMs }).finish()
+    const query = queries.get(kind)
+    if (!query) throw unknownKind(KV_STORE, 'query', kind)
+    return query.answer(body, state, this.#replica, this.#deps)
   }
 
   /** Keys are independent, so any split key is valid. */
@@ -115,7 +82,7 @@ export class KvCoprocessor implements Coprocessor {
   }
 
   isBackground(kind: number): boolean {
-    return NODE_QUERIES.has(kind)
+    return queries.get(kind)?.isBackground ?? false
   }
 
   isBackgroundCommand(kind: number): boolean {
@@ -123,7 +90,7 @@ export class KvCoprocessor implements Coprocessor {
   }
 
   extraCost(kind: number): number {
-    return kind === KvQuery.scan ? SCAN_STREAM_COST : 0
+    return queries.get(kind)?.extraCost ?? 0
   }
 
   freesSpace(kind: number, body: Uint8Array): boolean {

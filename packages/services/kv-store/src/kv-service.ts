@@ -93,8 +93,8 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
   const consumer = answers.consumer(call)
   call.onCancel(() => answers.gone())
   const fail = (id: number, error: KvError, position: number | null = null) => {
-    const { message, hint } = error
-    answers.answer({ id, code: replyCode(error), message, hint, position }, message.length + hint.length)
+    const { message, hint, reason = null } = error
+    answers.answer({ id, code: replyCode(error), message, hint, reason, position }, message.length + hint.length)
   }
   stream.onMessage = (bytes) => {
     const request = tryDecode(() => refuseLongFrame(bytes) ?? readPipelineFrame(bytes))
@@ -186,7 +186,7 @@ function gatewayRequest(context: OperationContext, op: v1.RawPipelineOp.$Propert
     const key = firstOfScan({ start: request.start ?? null, end: request.end ?? null }, request.reverse)
     return { store, key, write: false, kind: KvQuery.scan, consistency: request.consistency, body, deadline }
   }
-  return new KvError('BadRequest', 'an operation of the pipeline is empty')
+  return new KvError('BadRequest', 'an operation of the pipeline is empty', { reason: 'unknownOperation' })
 }
 
 /** Wraps a service-specific call. The service's coprocessor validates the body. */

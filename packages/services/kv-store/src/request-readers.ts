@@ -86,8 +86,9 @@ function hasWholeRequests(frame: Uint8Array): boolean {
     for (at = varintEnd(frame, at + 1); at < end;) {
       const tag = frame[at] as number
       if ((tag & 7) === LENGTH_DELIMITED) requests++
-      // Field 16 has a two-byte tag.
-      at = tag === 0x82 && frame[at + 1] === 0x01 ? valueEnd(frame, LENGTH_DELIMITED, at + 1) : fieldEnd(frame, at)
+      // Fields from 16 on have two-byte tags. A second byte of 0 would be another spelling of a lower field.
+      const second = frame[at + 1] ?? 0
+      at = tag >= 0x80 && second > 0 && second < 0x80 ? valueEnd(frame, tag & 7, at + 1) : fieldEnd(frame, at)
     }
     if (at !== end || requests > 1) return false
   }

@@ -14,7 +14,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { Route } from './enqueue.ts'
 import { MESSAGE_BYTES_MAX } from './message-limits.ts'
 import type { Client } from './packet.ts'
-import { retry } from './retry.ts'
+import { retryUnlessRejected } from './retry.ts'
 
 /** How long a message may take to arrive from a publisher that looked up the group before the member left. */
 export const DRAIN_MS = 20_000
@@ -133,6 +133,6 @@ export class GroupMembers {
       this.#deps.failed(thrown)
       return !this.#deps.isClosed()
     }
-    await retry(remove, shouldRetry).catch(() => {})
+    await retryUnlessRejected(remove, shouldRetry).catch(() => {})
   }
 }

@@ -10,7 +10,7 @@ import { fromBytes } from './packet-bytes.ts'
 import { bufferedBytes } from './message-limits.ts'
 import { violation } from './reasons.ts'
 import type { QueueEntry, StoredQueue } from './stored-queue.ts'
-import { retry } from './retry.ts'
+import { retryUnlessRejected } from './retry.ts'
 
 /** Sent and not yet acknowledged. */
 const WINDOW_MESSAGES = 1_000
@@ -196,7 +196,7 @@ export class QueueSender {
     this.#areAcksDue = false
     if (round.limit > 0) this.#mayHaveMore = false
     // Wait out an outage: disconnecting would publish the client's will.
-    const { deliveries, next, isEnd } = await retry(
+    const { deliveries, next, isEnd } = await retryUnlessRejected(
       () => queue.advance(round),
       (thrown) => thrown instanceof KvError && !link.client.closed,
     )

@@ -5,7 +5,7 @@ import type { Packet } from './packet.ts'
 import { FilterList } from './filter-list.ts'
 import { CoalescingWriter } from './coalescing-writer.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
-import { retry } from './retry.ts'
+import { retryUnlessRejected } from './retry.ts'
 
 const RETRY_MS = 60_000
 
@@ -53,7 +53,7 @@ export class RetainedMessages {
         onError(thrown)
         return performance.now() <= untilMs
       }
-      return retry(() => this.page(filter, from), shouldRetry).catch(() => ({}))
+      return retryUnlessRejected(() => this.page(filter, from), shouldRetry).catch(() => ({}))
     }
     const list = new FilterList(filters)
     for (const filter of list.filters) {

@@ -9,7 +9,7 @@ import { FilterList } from './filter-list.ts'
 import { fromBytes, keptPacket } from './packet-bytes.ts'
 import type { LinkPacket, LivePacket } from './packet.ts'
 import type { RetainedMessages } from './retained-messages.ts'
-import { retry } from './retry.ts'
+import { retryUnlessRejected } from './retry.ts'
 
 /** Filters read at once. More than one, so that a large or unavailable filter does not block the others. */
 const CONCURRENCY = 4
@@ -115,7 +115,7 @@ export class RetainedSender {
         await room()
         if (!isNeeded()) return
         const start: Uint8Array | null = from
-        from = await retry(() => this.#sendPage(job, start), shouldRetry)
+        from = await retryUnlessRejected(() => this.#sendPage(job, start), shouldRetry)
       } while (from?.length)
     } catch {
       // The client has gone, or the filter is over the store's limits and can match nothing.

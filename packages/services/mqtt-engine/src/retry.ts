@@ -1,5 +1,5 @@
 /** Retries calls to the cluster whose outcome the caller must know before it can continue. */
-import { sleep } from '@base-kv/base/internal'
+import { retry, sleep } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
 
 const RETRY_MS = 1_000
@@ -10,17 +10,15 @@ export function isPermanent(thrown: unknown): boolean {
   return (thrown as { readonly code?: unknown }).code === 'BadRequest' || isPermanent(thrown.cause)
 }
 
-/** @throws the last error, if it is permanent or `shouldRetry` returns false */
-export async function retry<Result>(
+/**
+ * A full disk or a missing grant is retried too: an operator can repair it, and giving up would lose a message.
+ * @throws the last error, if it is permanent or `shouldRetry` returns false
+ */
+export const retryUnlessRejected = <Result>(
   call: () => Promise<Result>,
   shouldRetry: (thrown: unknown) => boolean,
-): Promise<Result> {
-  for (;;) {
-    try {
-      return await call()
-    } catch (thrown) {
-      if (!shouldRetry(thrown) || isPermanent(thrown)) throw thrown
-      await sleep(realDeps.timers, RETRY_MS)
-    }
-  }
-}
+): Promise<Result> =>
+  retry(call, {
+    shouldRetry: (thrown) => shouldRetry(thrown) && !isPermanent(thrown),
+    pause: () => sleep(realDeps.timers, RETRY_MS),
+  })

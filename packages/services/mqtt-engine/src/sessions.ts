@@ -9,7 +9,7 @@ import type { Subscription } from './packet.ts'
 import { checkOwned, hasSameOwner, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
 import { Reason, refusal } from './reasons.ts'
-import { retry } from './retry.ts'
+import { retryUnlessRejected } from './retry.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
@@ -47,7 +47,7 @@ export class Sessions {
     const { result } = wasDetached ? await remove(first.session) : first
     if (result === CONFLICT) throw new SessionLost(client)
     // A leftover group member would keep taking its share of QoS 0 messages.
-    if (routes.length > 0) await retry(() => this.#state.routes.remove({ tenant, routes }), shouldRetry)
+    if (routes.length > 0) await retryUnlessRejected(() => this.#state.routes.remove({ tenant, routes }), shouldRetry)
   }
 
   async subscribe(owned: OwnedSession, given: readonly StoredSubscription[]): Promise<void> {

@@ -1,5 +1,13 @@
 /** retain.store: the last message of each topic. A key is a tenant's topic; a filter finds its topics without reading others. */
-import { type Boundary, type Clock, contains, KvError, needsUpgrade, prefixEnd } from '@base-kv/base/internal'
+import {
+  type Boundary,
+  type Clock,
+  contains,
+  KvError,
+  needsUpgrade,
+  prefixEnd,
+  unknownKind,
+} from '@base-kv/base/internal'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
@@ -77,7 +85,7 @@ export class RetainCoprocessor implements Coprocessor {
       const request = readMessage(v1.ExpireRetainedRequest, body)
       return request instanceof KvError ? request : null
     }
-    if (kind !== RetainCommand.retain) return new KvError('BadRequest', `retain.store has no command ${kind}`)
+    if (kind !== RetainCommand.retain) return unknownKind('retain.store', 'command', kind)
     const request = readMessage(v1.RetainRequest, body)
     if (request instanceof KvError) return request
     const { tenant, messages } = request
@@ -120,7 +128,7 @@ export class RetainCoprocessor implements Coprocessor {
       if (!contains(state.boundary, request.from)) throw outsideRange()
       return findExpired(request, state, this.#tails.step(request.from, state.boundary))
     }
-    if (kind !== RetainQuery.match) throw new KvError('BadRequest', `retain.store has no query ${kind}`)
+    if (kind !== RetainQuery.match) throw unknownKind('retain.store', 'query', kind)
     const request = queryMessage(v1.MatchRetainedRequest, body)
     const { tenant, filter, from } = request
     const bad =

@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { isRetryable, KvError, toKvError } from '@base-kv/base/internal'
 import {
   allMembers,
   type ClusterObservation,
@@ -169,7 +169,7 @@ async function markLeaving(node: ClusterNode, storeName: string): Promise<void> 
     const request = v1.LeaveRequest.encode({}).finish()
     await channel.unary('/basekv.v1.BaseKVStore/Leave', request, { deadlineMs: LEAVE_TIMEOUT_MS, metadata })
   } catch (thrown) {
-    if (toKvError(thrown).code !== 'Unreachable' && toKvError(thrown).code !== 'TryLater') throw thrown
+    if (!isRetryable(thrown)) throw thrown
   } finally {
     channel.close()
   }

@@ -1,9 +1,9 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes, KvError, toKvError } from '@base-kv/base/internal'
+import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
 import type { NodeLifecycle } from '@base-kv/client/internal'
 import { callAdmin } from '../call-admin.ts'
-import { chooseCoordinator, isUnanswered, withRepeatHint } from '../choose-coordinator.ts'
+import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -88,7 +88,7 @@ export async function changeLifecycle(
         { path: '/node/progress', query: { node: selected } },
       )
     } catch (thrown) {
-      if (!toKvError(thrown).retry && !isUnanswered(thrown)) throw thrown
+      if (!isRetryableIfIdempotent(thrown)) throw thrown
       polls = 0
     }
     // A coordinator that has been cut off keeps answering, but sees no more progress.

@@ -1,6 +1,6 @@
 /** An MQTT client that stays connected: when a connection fails, it moves to the next broker and retries its requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError, withResolvers } from '@base-kv/base/internal'
+import { isRetryable, KvError, toKvError, withResolvers } from '@base-kv/base/internal'
 import type { IPublishPacket, ISubscribePacket, Packet } from 'mqtt-packet'
 import { type Identity, MqttConnection } from './mqtt-connection.ts'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'
@@ -139,7 +139,7 @@ export async function probeBrokers(
   }
   const errors = await Promise.all(settings.brokers.map(probe))
   const failures = errors.filter((error) => error !== null)
-  const permanent = failures.find(({ code }) => code !== 'Unreachable' && code !== 'TryLater')
+  const permanent = failures.find((error) => !isRetryable(error))
   if (permanent) throw permanent
   const live = settings.brokers.filter((_, at) => !errors[at])
   const cause = failures.find(({ code }) => code === 'TryLater') ?? failures[0]

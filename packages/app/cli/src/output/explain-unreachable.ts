@@ -1,4 +1,4 @@
-import { KvError, reasonOfText } from '@base-kv/base/internal'
+import { dialReason, KvError } from '@base-kv/base/internal'
 
 const FAILURE = /cannot reach (\S+): ([^;]+)/g
 
@@ -7,7 +7,7 @@ export function explainUnreachable(error: KvError): KvError {
   if (error.code !== 'Unreachable') return error
   const failures = [...error.message.matchAll(FAILURE)].map(([, address = '', text = '']) => ({
     address,
-    reason: reasonOfText(text),
+    reason: dialReason(text),
   }))
   const notGrpc = failures.find(({ reason }) => reason === 'notGrpc')
   if (notGrpc) {

@@ -2,7 +2,7 @@
  * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
  * Each service is handled on its own, so trouble in one does not hold up the others.
  */
-import { type Boundary, KvError, toKvError } from '@base-kv/base/internal'
+import { type Boundary, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
 import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
 import type { ClusterDescription } from './describe-cluster.ts'
 import { inParallel } from './in-parallel.ts'
@@ -312,8 +312,7 @@ const describeOrEmpty = (client: KvClient): Promise<ClusterDescription> =>
   })
 
 /** Whether a failed `describe` means only that no node serves the service. */
-export const isOutage = ({ code }: KvError): boolean =>
-  ['Unreachable', 'NotFound', 'TryLater', 'DeadlineExceeded'].includes(code)
+export const isOutage = (error: KvError): boolean => error.code === 'NotFound' || isRetryableIfIdempotent(error)
 
 function requireService(plans: readonly ServicePlan[], service: string): void {
   const names = plans.map(({ survey }) => survey.name)

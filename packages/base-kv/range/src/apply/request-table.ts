@@ -420,6 +420,7 @@ function checked(value: Uint8Array, bytesMin: number): Buffer {
 const forgotten = () =>
   new KvError('OutcomeUnknown', "the write is older than the range's deduplication window", {
     hint: 'read the key to see whether the write was applied',
+    reason: 'belowHorizon',
   })
 
 const notKept = () =>

@@ -47,6 +47,7 @@ function batch({ ops = [] }: v1.BatchRequest.$Properties, state: RangeWriter): U
     if (!inside) return outside()
     return new KvError('BadRequest', `keys ${show(inside)} and ${show(stray)} are in different ranges`, {
       hint: 'run `base-kv cluster upgrade` to enable batches across ranges, or send one batch per range',
+      reason: 'spansRanges',
     })
   }
   for (const op of ops ?? []) {

@@ -170,9 +170,9 @@ function checkTxnSize(txn: Txn, bytes: number): KvError | null {
   const reads = txn.checks.length + txn.gets.length
   if (isEmpty(txn)) return new KvError('BadRequest', 'the transaction is empty')
   return (
-    overLimit('the transaction', bytes, 'bytes', limits.txnBytesMax) ??
-    overLimit('the transaction', writes, 'writes', limits.batchOpsMax) ??
-    overLimit('the transaction', reads, 'checks and gets', limits.txnReadsMax)
+    overLimit('the transaction', bytes, 'bytes', limits.txnBytesMax, 'transactionTooLarge') ??
+    overLimit('the transaction', writes, 'writes', limits.batchOpsMax, 'transactionTooLarge') ??
+    overLimit('the transaction', reads, 'checks and gets', limits.txnReadsMax, 'transactionTooLarge')
   )
 }
 
@@ -206,6 +206,7 @@ export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvErro
     gets.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
     'bytes',
     limits.txnBytesMax,
+    'transactionTooLarge',
   )
 
 export const branchOf = (txn: Txn, succeeded: boolean): readonly Write[] => (succeeded ? txn.writes : txn.otherwise)

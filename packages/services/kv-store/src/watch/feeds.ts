@@ -58,6 +58,7 @@ export const tooManyFeeds = (): KvError =>
     `the range has too many open watches: the limit is ${FEEDS_MAX} distinct spans, or about 1 MiB of their keys`,
     {
       hint: 'close some watches, watch a common prefix instead of many keys, or split the range',
+      reason: 'tooManyFeeds',
     },
   )
 

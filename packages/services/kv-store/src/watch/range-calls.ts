@@ -1,5 +1,13 @@
 /** The requests that a node sends to ranges on behalf of its watches. */
-import { type Clock, KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base/internal'
+import {
+  type Clock,
+  isRetryableIfIdempotent,
+  KvError,
+  limits,
+  sleep,
+  type Timers,
+  toKvError,
+} from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
@@ -22,10 +30,10 @@ export const RETRY_TIMEOUT_MS = 8_000
 export const interrupted = (why: string): KvError =>
   new KvError('TryLater', `the watch was interrupted: ${why}`, { hint: 'watch again with the last cursor' })
 
-/** For an idempotent request. @returns the error @throws it, if a retry cannot help */
+/** For an idempotent request, which another replica can answer if one is corrupt. @returns the error @throws it, if a retry cannot help */
 export function retryable(thrown: unknown): KvError {
   const error = toKvError(thrown)
-  if (!error.retry && error.code !== 'OutcomeUnknown' && error.code !== 'Corrupt') throw error
+  if (!isRetryableIfIdempotent(error) && error.code !== 'Corrupt') throw error
   return error
 }
 
