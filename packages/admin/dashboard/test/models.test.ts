@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { type ClusterHealth, showBytes } from '@base-kv/client/internal'
+import { showBytes } from '@base-kv/base/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import { bytes, duration, ruleValue } from '../src/format.ts'
 import { cellAt, heatModel } from '../src/heat/heat-model.ts'
 import { viewOf, zoomed } from '../src/heat/heat-view.ts'

@@ -1,6 +1,6 @@
 /** Load by key span over time. Its size is independent of the number of ranges and the length of their keys. */
-import { compareKeys } from '@base-kv/base/internal'
-import { parseBytes, showBytes } from '@base-kv/client/internal'
+import { compareKeys, showBytes } from '@base-kv/base/internal'
+import { parseBytes } from '@base-kv/client/internal'
 import type { Stretch } from './outages.ts'
 
 export const HEAT_INTERVAL_MS = 5_000

@@ -1,6 +1,6 @@
 /** Where the replicas of a service are. Availability follows the health model, but allows for reports that are late. */
-import type { RangeId } from '@base-kv/base/internal'
-import { type ClusterObservation, isAvailable, showBytes } from '@base-kv/client/internal'
+import { type RangeId, showBytes } from '@base-kv/base/internal'
+import { type ClusterObservation, isAvailable } from '@base-kv/health/internal'
 import { emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
 import { keyRates } from './key-rates.ts'
 import type { Survey } from './report-grace.ts'

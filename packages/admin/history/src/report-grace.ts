@@ -5,7 +5,7 @@
  * pauses after a report for up to five seconds if it is busy. A report from that moment thus stands for much longer,
  * and a leader's report can precede those of the voters that elected it.
  */
-import { isAvailable, type surveyServices } from '@base-kv/client/internal'
+import { isAvailable, type surveyServices } from '@base-kv/health/internal'
 
 /** The pause between two reports of a node, and a second for gossip. */
 const GRACE_MS = 6_000

@@ -1,6 +1,7 @@
 /** The node's side of the admin API. While the node starts or stops, unavailable methods throw TryLater. */
 import type { HostId, LatencyHistogram } from '@base-kv/base/internal'
-import type { Client, ClusterHealth, KeyWriter, KvClient, WriteId } from '@base-kv/client/internal'
+import type { Client, KeyWriter, KvClient, WriteId } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import type { History } from '@base-kv/history/internal'
 import type { Landscape } from '@base-kv/landscape/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'

@@ -1,14 +1,8 @@
 /** The HTTP form of `base-kv range …`. Each request returns when the change is complete, with the range's new version. */
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base/internal'
-import {
-  chosenRange,
-  confirmLost,
-  type KvClient,
-  parseBytes,
-  prepareRecovery,
-  rangesMeetingAt,
-} from '@base-kv/client/internal'
+import { chosenRange, type KvClient, parseBytes, rangesMeetingAt } from '@base-kv/client/internal'
+import { confirmLost, prepareRecovery } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { AdminNode } from './admin-node.ts'

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals'
 import { rangeId } from '@base-kv/base/internal'
-import { assessHealth } from '@base-kv/client/internal'
+import { assessHealth } from '@base-kv/health/internal'
 import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminServer } from '../src/internal.ts'
 import { startTestServer, store } from './test-server.ts'

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
-import { assessHealth } from '@base-kv/client/internal'
+import { assessHealth } from '@base-kv/health/internal'
 import { landscapeOf } from '@base-kv/landscape/internal'
 import { type AdminNode, startAdminServer, startLocalAdminServer } from '../src/index.ts'
 import { store } from './test-server.ts'

@@ -1,6 +1,6 @@
 /** An admin server over a node that has one store and one balancer. */
 import { hostId, KvError, silentLog, storeId } from '@base-kv/base/internal'
-import { assessHealth } from '@base-kv/client/internal'
+import { assessHealth } from '@base-kv/health/internal'
 import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'

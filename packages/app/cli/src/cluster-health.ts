@@ -1,15 +1,15 @@
 /** The health of all services, computed from the nodes' own answers with the model behind `GET /cluster/health`. */
 import { toKvError } from '@base-kv/base/internal'
+import type { ClusterDescription } from '@base-kv/client/internal'
 import {
   assessHealth,
   brokerProblems,
   type ClusterHealth,
-  type ClusterDescription,
   type ClusterView,
   clusterView,
   isOutage,
   observeCluster,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
 import { bestInformedFirst, type BrokerList, listBrokers } from './mqtt-overview.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import stringWidth from 'string-width'
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import { briefHealth } from '../src/output/show-health.ts'
 import { pagedTable, table } from '../src/output/table.ts'
 

@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from 'node:os'
 import { type Clock, type Log, toKvError, WorkThrottle } from '@base-kv/base/internal'
+import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config/internal'
 import { type Command, emptyLandscape, type Landscape, PLACEMENT_VERSION } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import { NewReplicaFailed } from '@base-kv/range/internal'
@@ -20,7 +21,6 @@ import { LoadHistories } from './load-histories.ts'
 import { lifecycleRequests } from './membership/gossip-records.ts'
 import { BalancerMetrics } from './metrics/balancer-metrics.ts'
 import { NodeDelay } from './node-delay.ts'
-import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from './real-deps.ts'
 
 /** Delay that coalesces a burst of landscape changes into one evaluation. */
 const EVALUATION_DELAY_MS = 100

@@ -2,9 +2,9 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { KvError, silentLog } from '@base-kv/base/internal'
+import { type GivenBalancer, realClock, realTimers, schema, type SettingSpec } from '@base-kv/config/internal'
 import { chooseBalancers } from './choose-balancers.ts'
-import { type GivenBalancer, type SettingSpec, type NodeConfig, schema } from './config/index.ts'
-import { realClock, realTimers } from './real-deps.ts'
+import type { NodeConfig } from './config/index.ts'
 import { NodeSecurity } from './security/node-security.ts'
 
 /** Loads certificates, the access file, plugins and balancer rules. @throws KvError BadConfig */

@@ -3,9 +3,9 @@ import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { builtInFactories } from '@base-kv/balancers/internal'
 import { type Log, toKvError } from '@base-kv/base/internal'
+import { configError, type GivenBalancer, isPackageExport, serviceSections } from '@base-kv/config/internal'
 import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime/internal'
-import { configError, type GivenBalancer, type NodeConfig, serviceSections } from './config/index.ts'
-import { isPackageExport } from './load-export.ts'
+import type { NodeConfig } from './config/index.ts'
 import { isolatedFactories } from './plugin-factories.ts'
 
 interface OfService {

@@ -1,6 +1,7 @@
 /** The services that a node can host, and their components. */
 import type { RestorePlanner } from '@base-kv/backup/internal'
 import { type Clock, KvError } from '@base-kv/base/internal'
+import { realTimers, type serviceSections } from '@base-kv/config/internal'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker/internal'
 import { type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store/internal'
 import { KvCoprocessor, type KvRuntime, kvService, planRestore } from '@base-kv/kv-store/internal'
@@ -9,8 +10,7 @@ import { RetainCoprocessor, retainService } from '@base-kv/retain-store/internal
 import type { ServiceTable } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import type { SweeperOptions } from '@base-kv/serving/internal'
-import type { NodeConfig, serviceSections } from './config/index.ts'
-import { realTimers } from './real-deps.ts'
+import type { NodeConfig } from './config/index.ts'
 
 export interface ServiceDeps {
   readonly clock: Clock

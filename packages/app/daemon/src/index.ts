@@ -1,10 +1,13 @@
 /** The released API of this package. The list does not grow. */
 // prettier-ignore
 export {
-  allowedText, checkNode, chooseBalancers, type ChosenBalancers, configError, defaultText, effectiveSettings,
-  environmentName, environmentNames, fileFault, type GivenBalancer, loadNodeConfig, type LoadOptions, loadSettings,
-  type NodeConfig, type NodeDeps, openLog, processLimits, realClock, realRandom, realTimers,
-  restoreNode, type RunningNode, runNode, schema, serviceSections, type Settings, type SettingSpec, type SettingType,
-  startNode, type TlsPaths, VERSION, watchCertificate, watchFiles,
+  checkNode, chooseBalancers, type ChosenBalancers, effectiveSettings, loadNodeConfig, type NodeConfig, type NodeDeps,
+  restoreNode, type RunningNode, runNode, startNode, type TlsPaths,
 } from './internal.ts'
+// prettier-ignore
+export {
+  allowedText, configError, defaultText, environmentName, environmentNames, fileFault, type GivenBalancer,
+  type LoadOptions, loadSettings, openLog, processLimits, realClock, realRandom, realTimers, schema, serviceSections,
+  type Settings, type SettingSpec, type SettingType, VERSION, watchCertificate, watchFiles,
+} from '@base-kv/config/internal'
 export { type Knob, type KnobType, type NodeDoors, type NodeIoDeps } from './released.ts'

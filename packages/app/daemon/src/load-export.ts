@@ -8,8 +8,6 @@ import { resolve } from 'import-meta-resolve'
 
 const NAME = /^npm:((?:@[^/#]+\/)?[^/#]+(?:\/[^#]+)?)#([\w$]+)$/
 
-export const isPackageExport = (name: string): boolean => name.startsWith('npm:')
-
 /** @throws Error that names the missing package or export */
 export async function loadExport(name: string, folder: string): Promise<unknown> {
   const [, specifier, exported] = NAME.exec(name) ?? []

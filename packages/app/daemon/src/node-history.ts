@@ -1,12 +1,12 @@
 /** Connects the history to gossip, the peer links and the request counters. */
 import type { HostId } from '@base-kv/base/internal'
+import { realClock } from '@base-kv/config/internal'
 import { History, type PlacementSource } from '@base-kv/history/internal'
 import type { LandscapeView } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
 import type { Membership } from './membership/membership.ts'
-import { realClock } from './real-deps.ts'
 
 interface NodeHistoryDeps extends Pick<MetricSources, 'overlay' | 'gateway' | 'stores'> {
   readonly peers: NodePeers

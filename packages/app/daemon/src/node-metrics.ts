@@ -1,5 +1,6 @@
 /** The metrics of a node, read from its parts at each scrape. docs/http-api.md lists them. */
 import { performance } from 'node:perf_hooks'
+import { VERSION } from '@base-kv/config/internal'
 import type { MetricFamily } from '@base-kv/http/internal'
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'
 import type { KvRuntime } from '@base-kv/kv-store/internal'
@@ -21,7 +22,6 @@ import { healthMetrics } from './metrics/health-metrics.ts'
 import { kvMetrics } from './metrics/kv-metrics.ts'
 import type { MeteredGateway } from './metrics/metered-gateway.ts'
 import { replicationMetrics } from './metrics/replication-metrics.ts'
-import { VERSION } from './version.ts'
 
 export interface MetricSources {
   readonly stores: ReadonlyMap<string, Store>

@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path'
 import type { HostId } from '@base-kv/base/internal'
+import { realTimers, VERSION } from '@base-kv/config/internal'
 import type { RpcServer } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import type { Store } from '@base-kv/store/internal'
@@ -13,7 +14,6 @@ import { checkOwner, OWNER_FILE } from './data-dir-owner.ts'
 import type { EvictionOutcome } from './membership/eviction.ts'
 import { StartGate } from './membership/start-gate.ts'
 import { type NodeIoDeps, realNodeIo } from './node-io.ts'
-import { realTimers } from './real-deps.ts'
 import { refuseUnfinishedRestore } from './restore-node.ts'
 import { type Cluster, createCluster } from './start/cluster.ts'
 import { loadContext, type NodeContext, type NodeDeps } from './start/context.ts'
@@ -21,7 +21,6 @@ import { createCore } from './start/core.ts'
 import { joinCluster, startBackgroundWork } from './start/join.ts'
 import { createServices, listenGrpc, listenHttp, setServing } from './start/servers.ts'
 import { type Local, openStores } from './start/stores.ts'
-import { VERSION } from './version.ts'
 
 export interface RunningNode {
   readonly name: string

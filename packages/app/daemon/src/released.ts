@@ -1,5 +1,5 @@
+import type { SettingSpec, SettingType } from '@base-kv/config/internal'
 import type { startAdminServer } from '@base-kv/http'
-import type { SettingSpec, SettingType } from './config/setting-spec.ts'
 import type { NodeIoDeps as WorkingIoDeps } from './node-io.ts'
 
 export interface NodeIoDeps extends WorkingIoDeps {

@@ -1,10 +1,10 @@
 /** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log } from '@base-kv/base/internal'
+import { openLog } from '@base-kv/config/internal'
 import { keepTablesUnmapped } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'
-import { openLog } from './node-log.ts'
 import { type RunningNode, startNode } from './node.ts'
 import type { NodeDeps } from './start/context.ts'
 import { keepDataPrivate } from './security/private-data.ts'

@@ -1,6 +1,6 @@
 /** The balancers of complete nodes place leaders and replicas, and split ranges, without an operator. */
 import { expect } from '@jest/globals'
-import type { RangeView } from '@base-kv/client/internal'
+import type { RangeView } from '@base-kv/health/internal'
 import { type NodeCluster, sleep, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 

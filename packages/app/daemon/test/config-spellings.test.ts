@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
+import { environmentName } from '@base-kv/config/internal'
 import { effectiveSettings } from '../src/check-node.ts'
-import { environmentName, loadNodeConfig } from '../src/config/index.ts'
+import { loadNodeConfig } from '../src/config/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-spellings-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
-import { defaultText, environmentName, loadNodeConfig, schema } from '../src/config/index.ts'
+import { defaultText, environmentName, schema } from '@base-kv/config/internal'
+import { loadNodeConfig } from '../src/config/index.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'base-kv-config-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

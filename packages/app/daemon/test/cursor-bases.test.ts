@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { hostId, KvError, storeId } from '@base-kv/base/internal'
+import { realTimers } from '@base-kv/config/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { ClusterCursorBases, serveCursorBases } from '../src/cursor-bases.ts'
-import { realTimers } from '../src/real-deps.ts'
 
 type Query = Parameters<Gateway['addStoreQuery']>[2]
 

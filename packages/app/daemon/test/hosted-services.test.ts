@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
+import { realClock, realTimers } from '@base-kv/config/internal'
 import { KvRuntime } from '@base-kv/kv-store/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
-import { loadNodeConfig, realClock, realTimers } from '../src/internal.ts'
+import { loadNodeConfig } from '../src/internal.ts'
 import { hostedServices } from '../src/hosted-services.ts'
 
 test.each(Object.entries(hostedServices))(

@@ -1,6 +1,6 @@
 /** A cluster that has grown from one seed, and whose disks are then lost or copied. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 

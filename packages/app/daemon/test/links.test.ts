@@ -1,6 +1,6 @@
 /** Health, readiness and the safety checks when running nodes cannot reach each other. */
 import { expect } from '@jest/globals'
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import { type ClusterNode, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 

@@ -5,12 +5,12 @@ import {
   configError,
   environmentNames,
   fileFault,
-  type SettingSpec,
   type LoadOptions,
   loadSettings,
   schema as nodeSchema,
   type Settings,
-} from '@base-kv/daemon/internal'
+  type SettingSpec,
+} from '@base-kv/config/internal'
 import { parseAddress } from '@base-kv/rpc/internal'
 import { brokerSchema, PAGE } from './schema.ts'
 

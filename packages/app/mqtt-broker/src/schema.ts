@@ -2,7 +2,7 @@
  * The broker's settings. It generates the table in docs/mqtt-broker.md. The settings for reaching the cluster are at the top
  * level, which gives them the environment variables of the other commands.
  */
-import { type SettingSpec, schema as nodeSchema } from '@base-kv/daemon/internal'
+import { schema as nodeSchema, type SettingSpec } from '@base-kv/config/internal'
 
 export const PAGE = 'docs/mqtt-broker.md'
 

@@ -1,5 +1,5 @@
 /** Text form of keys and values: UTF-8, or binary data with a `hex:` or `base64:` prefix. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, plainText } from '@base-kv/base/internal'
 
 /** @internal @throws KvError BadRequest */
 export function parseBytes(text: string): Uint8Array {
@@ -23,30 +23,6 @@ export function parseBytes(text: string): Uint8Array {
   return Buffer.from(text, 'utf8')
 }
 
-const SHORT = 24
-
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-
-/** The bytes as text, or as hex if they are not UTF-8 or match `needsHex`. */
-function textOrHex(bytes: Uint8Array, needsHex: RegExp): string {
-  try {
-    const text = decoder.decode(bytes)
-    if (!needsHex.test(text)) return text
-  } catch {
-    // Not UTF-8.
-  }
-  return `hex:${Buffer.from(bytes).toString('hex')}`
-}
-
-/** Formats bytes as one line that `parseBytes` can parse. @internal */
-export const showBytes = (bytes: Uint8Array): string => textOrHex(bytes, /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u)
-
-/** Like `showBytes`, truncated for a table column. @internal */
-export function showBytesShort(bytes: Uint8Array): string {
-  const letters = Array.from(showBytes(bytes))
-  return letters.length <= SHORT ? letters.join('') : `${letters.slice(0, SHORT - 1).join('')}…`
-}
-
 /** Any control character except a tab, line feed or carriage return, or a prefix that `parseBytes` would decode. */
 const NOT_TEXT = /[^\P{Cc}\t\n\r]|[\u2028\u2029]|^(?:hex|base64):/u
 
@@ -54,4 +30,5 @@ const NOT_TEXT = /[^\P{Cc}\t\n\r]|[\u2028\u2029]|^(?:hex|base64):/u
  * Formats a key or value so that `parseBytes` returns the same bytes. Unlike `showBytes`, text may span lines, so the
  * output format must escape it.
  */
-export const showText = (bytes: Uint8Array): string => textOrHex(bytes, NOT_TEXT)
+export const showText = (bytes: Uint8Array): string =>
+  plainText(bytes, NOT_TEXT) ?? `hex:${Buffer.from(bytes).toString('hex')}`

@@ -14,6 +14,7 @@ export class ForeignClusterError extends KvError {
   constructor(address: string, epoch: string, chosen: string) {
     super('Unreachable', `${address} belongs to another cluster (epoch ${epoch}; this client uses ${chosen})`, {
       hint: 'check the endpoints; if the cluster was recreated or restored, open a new client',
+      reason: 'foreignCluster',
     })
   }
 }

@@ -3,16 +3,19 @@ export * from './public.ts'
 
 // Released, but undocumented. The list does not grow.
 /** @internal */
+export { chosenRange, parseBytes, type RangeSelector, rangesMeetingAt, showText } from './internal.ts'
+/** @internal */
+export { findStore, prepareRecovery, recoverCluster, runRecovery, type WantedRange } from './released.ts'
+/** @internal */
+export { inParallel, showBytes, showBytesShort } from '@base-kv/base/internal'
+/** @internal */
 // prettier-ignore
 export {
-  allMembers, assessHealth, chosenRange, type ClusterHealth, type ClusterMember, type ClusterObservation, clusterView,
-  type ClusterView, confirmLost, decommissionObstacles, drainObstacles, findStore, healthProblem, type HealthProblem,
-  healthSeverities, type HintView, inParallel, isAvailable, isFullyServed, isOutage, type KeysRecreation, lostMembers,
-  missingReplicas, type NodeHealth, type NodeLifecycle, nodeOrStore, type NodeView, observeCluster, parseBytes,
-  planRemoval, prepareRecovery, type RangeRecovery, type RangeSelector, rangesMeetingAt, type RangeView, recoverCluster,
-  type Recovery, recoveryRefusal, type RecoveryReport, type RecoveryRequest, repairHint, type ReplicaMove,
-  type ReplicaView, runRecovery, type ServiceHealth, shortStore, showBytes, showBytesShort, showRef, showSpan, showText,
-  soundReplicas, spareVoters, stopHint, stopObstacles, type StoreRef, surveyServices,
-} from './internal.ts'
-/** @internal */
-export { type WantedRange } from './released.ts'
+  allMembers, assessHealth, type ClusterHealth, type ClusterMember, type ClusterObservation, clusterView,
+  type ClusterView, confirmLost, decommissionObstacles, drainObstacles, healthProblem, type HealthProblem,
+  healthSeverities, type HintView, isAvailable, isFullyServed, isOutage, type KeysRecreation, lostMembers,
+  missingReplicas, type NodeHealth, type NodeLifecycle, nodeOrStore, type NodeView, observeCluster, planRemoval,
+  type RangeRecovery, type RangeView, type Recovery, recoveryRefusal, type RecoveryReport, type RecoveryRequest,
+  repairHint, type ReplicaMove, type ReplicaView, type ServiceHealth, shortStore, showRef, showSpan, soundReplicas,
+  spareVoters, stopHint, stopObstacles, type StoreRef, surveyServices,
+} from '@base-kv/health/internal'

@@ -1,5 +1,6 @@
 /** The documented API of the client library. The client-only package exports exactly this. */
 export { type Applied, KvError, type KvErrorCode } from '@base-kv/base/internal'
+export type { RangeReport, Route } from '@base-kv/landscape/internal'
 export type {
   ChangeReplicasOptions,
   ExpectedVersion,
@@ -14,7 +15,6 @@ export type { ClusterDescription, NodeDescription, RangeSelection } from './admi
 export type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 export type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
 export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
-export type { RangeReport, Route } from './route-table.ts'
 export type { KeySpan, KeyValue, ScanOptions, ScanRange } from './scan.ts'
 export type { Snapshot, SnapshotOptions } from './snapshot.ts'
 export type { DeleteRangeOptions, DeleteSpan } from './delete-range.ts'

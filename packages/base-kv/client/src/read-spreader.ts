@@ -3,9 +3,10 @@
  * and its reads are repeated at the leader, so a slow or partitioned follower delays few of them.
  */
 import type { Random } from '@base-kv/base/internal'
+import type { Route } from '@base-kv/landscape/internal'
 import type { AddressBook } from './address-book.ts'
 import type { Node } from './node.ts'
-import type { Route, RouteTable } from './route-table.ts'
+import type { RouteTable } from './route-table.ts'
 
 /** Bounds the connections of one client. Each client uses other nodes. */
 const NODES_MAX = 5

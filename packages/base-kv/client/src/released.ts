@@ -1,5 +1,8 @@
-import type { RangeSelector } from './admin/chosen-range.ts'
+import * as health from '@base-kv/health/internal'
+import * as landscape from '@base-kv/landscape/internal'
+import type { DescribingClient, RangeSelector } from './admin/chosen-range.ts'
 import type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
+import type { KvClient } from './open-client.ts'
 
 /** @deprecated Use `ClusterDescription`. */
 export type ClusterPicture = ClusterDescription
@@ -9,3 +12,17 @@ export type NodePicture = NodeDescription
 export type RangesChoice = RangeSelection
 /** @deprecated Use `RangeSelector`. */
 export type WantedRange = RangeSelector
+
+// These were released with the client library's own types, which have more members than they need.
+export const findStore: (description: Pick<ClusterDescription, 'nodes'>, target: string) => string = landscape.findStore
+export const prepareRecovery: (client: DescribingClient, rangeId: string, store: string) => Promise<health.Recovery> =
+  health.prepareRecovery
+export const runRecovery: (
+  client: KvClient,
+  first: health.RecoveryRound,
+  planner: health.RecoveryPlanner,
+) => Promise<void> = health.runRecovery
+export const recoverCluster: (
+  request: health.RecoveryRequest,
+  deps: Omit<health.RecoveryDeps, 'clients'> & { readonly clients: readonly KvClient[] },
+) => Promise<health.RecoveryReport> = health.recoverCluster

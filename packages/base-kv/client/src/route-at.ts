@@ -1,6 +1,5 @@
-import { contains, KvError } from '@base-kv/base/internal'
-import { showBytesShort } from './bytes-text.ts'
-import type { Route } from './route-table.ts'
+import { contains, KvError, showBytesShort } from '@base-kv/base/internal'
+import type { Route } from '@base-kv/landscape/internal'
 
 /** Every key belongs to a range, so a key without a route is an outage, not a wrong argument. @throws KvError Unreachable */
 export function routeAt(ranges: readonly Route[], key: Uint8Array): Route {

@@ -5,28 +5,7 @@
  * of `ver`, then the higher Raft term, then a known leader. A stale route only costs a hop, because nodes forward.
  */
 import { type Boundary, compareEnds, compareStarts } from '@base-kv/base/internal'
-import { layClaims, pieceOf } from '@base-kv/landscape/internal'
-
-/** One store's view of one range. */
-export interface RangeReport {
-  readonly rangeId: string
-  readonly boundary: Boundary
-  readonly epochConfirmed: boolean
-  readonly verHigh: number
-  readonly verLow: number
-  readonly term: number
-  /** Store id; empty while no leader is known. */
-  readonly leader: string
-  /** The range's deduplication position, sent with writes as `PipelineOp.seen`. */
-  readonly position: number
-}
-
-export interface Route extends RangeReport {
-  /** Latest known deduplication position. Decreases only to correct a value that came from another range. */
-  position: number
-  /** Leader hint (host:port) from a reply. Valid for this version and term only. */
-  movedTo: string | undefined
-}
+import { layClaims, pieceOf, type RangeReport, type Route } from '@base-kv/landscape/internal'
 
 /** <0 when `a` is newer. A total order over reports of different ranges or contents. */
 export function compareReports(a: RangeReport, b: RangeReport): number {

@@ -6,6 +6,7 @@
  * wheel. Its deadline applies in all three states.
  */
 import { isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base/internal'
+import type { Route } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { cancelled, onAbort } from './abort.ts'
 import { AddressBook, type Introduction } from './address-book.ts'
@@ -20,7 +21,7 @@ import { ReadBacklog } from './read-backlog.ts'
 import { ReadSpreader } from './read-spreader.ts'
 import { errorOf } from './reply-error.ts'
 import type { Request } from './request.ts'
-import { type Route, RouteTable } from './route-table.ts'
+import { RouteTable } from './route-table.ts'
 import { PendingRequests, type PendingRequest } from './pending-requests.ts'
 import { UsedRoutes } from './used-routes.ts'
 import { CallAlarm, Wheel } from './wheel.ts'

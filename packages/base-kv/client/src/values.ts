@@ -1,6 +1,5 @@
 /** Text and JSON in keys and values. The store holds only bytes, so a value does not record its format. */
-import { KvError } from '@base-kv/base/internal'
-import { showBytes } from './bytes-text.ts'
+import { KvError, showBytes } from '@base-kv/base/internal'
 import { wrongType } from './check-arguments.ts'
 import type { Bytes } from './options.ts'
 

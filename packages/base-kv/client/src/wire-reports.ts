@@ -1,6 +1,6 @@
+import type { RangeReport } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { ownBytes } from './request.ts'
-import type { RangeReport } from './route-table.ts'
 
 /** The routing reports in a store's descriptor, without removed replicas. */
 export function reportsOf(store: v1.StoreDescriptor.$Properties): RangeReport[] {

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { assessHealth, type KvClient, observeCluster, openClient } from '../src/internal.ts'
+import { assessHealth, observeCluster } from '@base-kv/health/internal'
+import { type KvClient, openClient } from '../src/internal.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 let original: FakeCluster

@@ -7,6 +7,8 @@ export { diskImpairment, type Impairment, impairmentLimits, poorlyLinked, voterI
 export * from './landscape.ts'
 export * from './load-history.ts'
 export * from './placement-support.ts'
+export type * from './route.ts'
 export * from './split-hint.ts'
+export * from './store-names.ts'
 export * from './level.ts'
 export * from './upgrade-status.ts'

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { hostId, silentLog } from '@base-kv/base/internal'
-import { realClock, realRandom, realTimers } from '@base-kv/daemon/internal'
+import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
 import { Overlay } from '@base-kv/overlay/internal'
 import { startRpcServer } from '@base-kv/rpc/internal'
 

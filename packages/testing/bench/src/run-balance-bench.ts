@@ -1,6 +1,7 @@
 /** The suite `balance`: how fast a cluster converges, and what balancers gain under skew, a slow node and growth. */
 import { assert } from '@base-kv/base/internal'
-import { type ClusterView, clusterView, openClient } from '@base-kv/client/internal'
+import { openClient } from '@base-kv/client/internal'
+import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { measureLargeCluster } from '@base-kv/sim/internal'
 import { balanceScenarios, runScenario } from './balance-scenarios.ts'
 import type { Machine } from './machine.ts'

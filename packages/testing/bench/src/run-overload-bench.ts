@@ -4,7 +4,8 @@
  */
 import { fileURLToPath } from 'node:url'
 import { assert, KvError } from '@base-kv/base/internal'
-import { clusterView, openClient, type RangeView } from '@base-kv/client/internal'
+import { openClient } from '@base-kv/client/internal'
+import { clusterView, type RangeView } from '@base-kv/health/internal'
 import { keyAt, VALUE_BYTES } from './call-body.ts'
 import type { Child, Children } from './children.ts'
 import type { Machine } from './machine.ts'

@@ -1,5 +1,6 @@
 /** One range change, as an operator would make it. `dice` selects the range and nodes. */
-import { clusterView, openClient } from '@base-kv/client/internal'
+import { openClient } from '@base-kv/client/internal'
+import { clusterView } from '@base-kv/health/internal'
 import { LETTERS } from './letters.ts'
 import type { RangeChange } from './schedule.ts'
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base/internal'
 import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
-import type { ClusterView, RangeView } from '@base-kv/client/internal'
+import type { ClusterView, RangeView } from '@base-kv/health/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import type { GetOperation } from '@base-kv/test-kit/internal'

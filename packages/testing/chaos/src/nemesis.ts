@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base/internal'
 import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
-import type { ClusterView } from '@base-kv/client/internal'
+import type { ClusterView } from '@base-kv/health/internal'
 import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'
 import { setDrained, startCopy } from './operator-faults.ts'

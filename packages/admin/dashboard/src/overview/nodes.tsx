@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import type { NodeResources } from '@base-kv/history/internal'
 import { usePoll } from '../api/hooks.ts'
 import { request, storePath } from '../api/request.ts'

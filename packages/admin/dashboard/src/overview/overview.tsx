@@ -1,4 +1,4 @@
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 import { usePoll } from '../api/hooks.ts'
 import { useCluster } from '../cluster.ts'
 import { Loaded } from '../components/basics.tsx'

@@ -1,5 +1,5 @@
 /** The status of a local cluster, from its directory, its processes and the nodes that respond. */
-import { type ClusterView, shortStore } from '@base-kv/client/internal'
+import { type ClusterView, shortStore } from '@base-kv/health/internal'
 import { table } from '../output/table.ts'
 import { showTime } from '../output/show-units.ts'
 import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'

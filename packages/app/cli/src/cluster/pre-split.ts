@@ -1,7 +1,6 @@
 /** Splits the key space of a new cluster into equal ranges, and spreads their leaders over the nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, toKvError } from '@base-kv/base/internal'
-import { inParallel } from '@base-kv/client/internal'
+import { inParallel, KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'

@@ -4,7 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { type ClusterDescription, type ClusterView, clusterView, openClient } from '@base-kv/client/internal'
+import { type ClusterDescription, openClient } from '@base-kv/client/internal'
+import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { asTyped } from '../program-name.ts'

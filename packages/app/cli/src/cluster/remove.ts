@@ -7,17 +7,16 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isRetryable, KvError, toKvError } from '@base-kv/base/internal'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import {
   allMembers,
   type ClusterObservation,
   isFullyServed,
-  type KvClient,
   observeCluster,
-  openClient,
   planRemoval,
   type ReplicaMove,
   surveyServices,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import { callAdmin } from '../call-admin.ts'

@@ -1,5 +1,5 @@
 /** The foreground of `cluster up`: prints one line per event until it is interrupted. */
-import type { ClusterView } from '@base-kv/client/internal'
+import type { ClusterView } from '@base-kv/health/internal'
 import { brokerProblem } from './broker-status.ts'
 import { stopBrokersAndNodes } from './brokers.ts'
 import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'

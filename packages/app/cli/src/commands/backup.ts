@@ -1,7 +1,6 @@
 /** `backup create`, `backup verify` and `restore`. */
 import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup/internal'
-import { KvError } from '@base-kv/base/internal'
-import { showBytes } from '@base-kv/client/internal'
+import { KvError, showBytes } from '@base-kv/base/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'

@@ -1,6 +1,6 @@
 /** cluster recover: restores the quorum of every range that lost it, and re-creates or retires what no replica survives of. */
 import { KvError } from '@base-kv/base/internal'
-import type { RecoveryReport } from '@base-kv/client/internal'
+import type { RecoveryReport } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import type { ClientFlags } from '../client-options.ts'

@@ -1,4 +1,5 @@
 /** status, members, landscape and range list. */
+import { showBytes, showBytesShort } from '@base-kv/base/internal'
 import {
   assessHealth,
   type ClusterView,
@@ -6,10 +7,8 @@ import {
   observeCluster,
   type RangeView,
   shortStore,
-  showBytes,
-  showBytesShort,
   showRef,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
 import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'

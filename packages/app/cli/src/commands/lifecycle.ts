@@ -1,7 +1,7 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import type { NodeLifecycle } from '@base-kv/client/internal'
+import type { NodeLifecycle } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'

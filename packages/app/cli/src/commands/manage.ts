@@ -1,16 +1,7 @@
 /** range transfer, replicas, split, merge. */
 import { KvError } from '@base-kv/base/internal'
-import {
-  chosenRange,
-  type ClusterView,
-  clusterView,
-  type KvClient,
-  parseBytes,
-  rangesMeetingAt,
-  showRef,
-  type StoreRef,
-  type RangeSelector,
-} from '@base-kv/client/internal'
+import { chosenRange, type KvClient, parseBytes, type RangeSelector, rangesMeetingAt } from '@base-kv/client/internal'
+import { type ClusterView, clusterView, showRef, type StoreRef } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'

@@ -1,12 +1,10 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
 import { KvError } from '@base-kv/base/internal'
+import { chosenRange, type KvClient } from '@base-kv/client/internal'
 import {
-  chosenRange,
   clusterView,
   confirmLost,
-  findStore,
-  type KvClient,
   lostMembers,
   nodeOrStore,
   prepareRecovery,
@@ -17,7 +15,8 @@ import {
   shortStore,
   soundReplicas,
   type StoreRef,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
+import { findStore } from '@base-kv/landscape/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'

@@ -1,4 +1,4 @@
-import { clusterView, type NodeView } from '@base-kv/client/internal'
+import { clusterView, type NodeView } from '@base-kv/health/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { ownVersion } from '../output/own-version.ts'
 import { parseFormat, print } from '../output/print.ts'

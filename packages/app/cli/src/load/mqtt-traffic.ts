@@ -3,8 +3,8 @@
  * index, so a skewed pattern has the same shape in the routes, the queues and the retained messages.
  */
 import { randomBytes } from 'node:crypto'
-import { pollUntil } from '@base-kv/base/internal'
-import { inParallel, realDeps } from '@base-kv/client/internal'
+import { inParallel, pollUntil } from '@base-kv/base/internal'
+import { realDeps } from '@base-kv/client/internal'
 import { MqttClient, type MqttClientEvents } from './mqtt-client.ts'
 import type { MqttSettings } from './mqtt-settings.ts'
 

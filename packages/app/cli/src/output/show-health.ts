@@ -1,4 +1,4 @@
-import type { ClusterHealth } from '@base-kv/client/internal'
+import type { ClusterHealth } from '@base-kv/health/internal'
 
 /** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8

@@ -4,8 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
-import { type ClusterView, type KvClient, openClient } from '@base-kv/client/internal'
+import { type KvClient, openClient } from '@base-kv/client/internal'
 import { loadNodeConfig } from '@base-kv/daemon/internal'
+import type { ClusterView } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'

@@ -1,11 +1,3 @@
-/** Node configuration. One schema validates the file, environment and flags, and generates the reference page. */
-export type { GivenBalancer } from './node-config.ts'
-export { configError } from './origin.ts'
-export { serviceSections } from './service-settings.ts'
+/** A node's validated configuration, built from the settings of `@base-kv/config`. */
 export { loadNodeConfig } from './load.ts'
-export { fileFault } from './relations.ts'
-export { type LoadOptions, loadSettings, type Settings } from './settings.ts'
 export type { NodeConfig, TlsPaths } from './node-config.ts'
-export { environmentName, environmentNames } from './environment.ts'
-export type { SettingSpec, SettingType } from './setting-spec.ts'
-export { allowedText, defaultText, schema } from './schema.ts'

@@ -1,13 +1,18 @@
 /** A node's configuration, assembled from its settings. */
 import { ADMIN_PORT_OFFSET, limits, memoryShares } from '@base-kv/base/internal'
+import {
+  configError,
+  type LoadOptions,
+  loadSettings,
+  type Origin,
+  schema,
+  serviceSections,
+  type Settings,
+} from '@base-kv/config/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
-import { configError, type Origin } from './origin.ts'
 import { checkRelations, checkTls } from './relations.ts'
-import { schema } from './schema.ts'
-import { serviceSections } from './service-settings.ts'
-import { type LoadOptions, loadSettings, type Settings } from './settings.ts'
 
 /** @throws KvError BadConfig with the position, the key, the given value and the allowed ones */
 export function loadNodeConfig(options: LoadOptions): NodeConfig {

@@ -1,7 +1,7 @@
+import type { GivenBalancer, GivenPlugin } from '@base-kv/config/internal'
 import type { DistDefaults } from '@base-kv/dist-worker/internal'
 import type { InboxDefaults } from '@base-kv/inbox-store/internal'
 import type { TopicLimits } from '@base-kv/topics/internal'
-import type { Given, Origin } from './origin.ts'
 
 /** A validated, frozen configuration, with defaults applied and absolute paths. */
 export interface NodeConfig {
@@ -59,14 +59,6 @@ export interface NodeConfig {
   readonly log: { readonly level: 'debug' | 'info' | 'warn' | 'error' | 'silent' }
 }
 
-export interface GivenPlugin {
-  /** `npm:<package>#<export>` */
-  readonly name: string
-  /** The directory from which the package is resolved. */
-  readonly folder: string
-  readonly origin: Origin
-}
-
 export interface ServiceConfig {
   readonly attributes: Readonly<Record<string, string>>
   readonly balanceConfig: {
@@ -82,11 +74,4 @@ export interface TlsPaths {
   readonly ca: string
   readonly cert: string
   readonly key: string
-}
-
-export interface GivenBalancer {
-  readonly name: string
-  readonly origin: Origin
-  /** Empty selects the default rules. */
-  readonly rules: readonly Given[]
 }

@@ -1,9 +1,7 @@
 /** Validates constraints between settings. Each error points to a setting that can resolve it. */
-import { accessSync, constants, statSync } from 'node:fs'
+import { configError, fileFault, isUnspecified, type Origin } from '@base-kv/config/internal'
 import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
-import { isUnspecified } from './check-value.ts'
 import type { NodeConfig, TlsPaths } from './node-config.ts'
-import { configError, type Origin } from './origin.ts'
 
 /** @throws KvError BadConfig */
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
@@ -111,17 +109,6 @@ export function checkTls(
       throw configError(origin(`tls.${name}`), `tls.${name} is "${path}": ${fault}`, 'name a readable PEM file')
   }
   return { ca, cert, key }
-}
-
-/** @returns why the file cannot be read, or undefined */
-export function fileFault(path: string): string | undefined {
-  try {
-    accessSync(path, constants.R_OK)
-    return statSync(path).isFile() ? undefined : 'not a file'
-  } catch (thrown) {
-    const { code } = thrown as { code?: string }
-    return code === 'ENOENT' ? 'no such file' : code === 'EACCES' ? 'permission denied' : `cannot be read (${code})`
-  }
 }
 
 /** The origin of the first key that was set explicitly. */

@@ -2,10 +2,10 @@
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type KvError, pollUntil } from '@base-kv/base/internal'
+import { realClock, realTimers } from '@base-kv/config/internal'
 import type { Eviction, NodeIdentity } from '@base-kv/identity/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
-import { realClock, realTimers } from '../real-deps.ts'
 import { resetUnboundStores } from '../unbound-stores.ts'
 
 /** How long a node that has just restarted may take to apply its log. */

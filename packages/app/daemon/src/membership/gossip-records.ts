@@ -1,6 +1,6 @@
 /** What membership stores in gossip: one report per node, and registers for node lifecycles, retired services and upgrades. */
 import { createHash } from 'node:crypto'
-import type { ClusterMember } from '@base-kv/client/internal'
+import type { ClusterMember } from '@base-kv/health/internal'
 import { isEpoch } from '@base-kv/identity/internal'
 import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
 

@@ -10,7 +10,7 @@ import {
   isFullyServed,
   missingReplicas,
   surveyServices,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
 import { ReportGrace } from '@base-kv/history/internal'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
 import type { BrokerMonitor } from '@base-kv/live/internal'

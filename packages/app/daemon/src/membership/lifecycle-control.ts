@@ -1,5 +1,6 @@
 /** Drain, decommission, can-stop and recovery, for any node of the cluster. */
 import { KvError, toKvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
 import {
   allMembers,
   assessHealth,
@@ -8,7 +9,6 @@ import {
   drainObstacles,
   isFullyServed,
   isOutage,
-  type KvClient,
   type NodeLifecycle,
   observeCluster,
   recoverCluster,
@@ -17,7 +17,7 @@ import {
   repairHint,
   spareVoters,
   surveyServices,
-} from '@base-kv/client/internal'
+} from '@base-kv/health/internal'
 import {
   HttpError,
   type Lifecycle,

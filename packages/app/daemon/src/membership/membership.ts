@@ -1,6 +1,6 @@
 /** Keeps this node's durable member list, its peer links and its gossip report in step with the cluster. */
 import type { Log, Timers } from '@base-kv/base/internal'
-import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/client/internal'
+import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/health/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'

@@ -3,7 +3,7 @@
  * node, with the durable member lists of this node and the others.
  */
 import { type HostId, parseStoreId, type StoreId } from '@base-kv/base/internal'
-import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/client/internal'
+import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/health/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
 import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'

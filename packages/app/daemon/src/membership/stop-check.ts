@@ -1,5 +1,5 @@
 /** Decides `can-stop`. Only the nodes' own answers can approve a stop; what else is known makes a refusal truthful. */
-import { type ClusterObservation, repairHint, servicesOf, stopHint, stopObstacles } from '@base-kv/client/internal'
+import { type ClusterObservation, repairHint, servicesOf, stopHint, stopObstacles } from '@base-kv/health/internal'
 import type { StopCheck } from '@base-kv/http/internal'
 
 export interface StopEvidence {

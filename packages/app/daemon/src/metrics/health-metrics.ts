@@ -1,5 +1,5 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
-import { type ClusterHealth, healthSeverities } from '@base-kv/client/internal'
+import { type ClusterHealth, healthSeverities } from '@base-kv/health/internal'
 import type { MetricFamily } from '@base-kv/http/internal'
 import { metric, ofEach, reading } from './builders.ts'
 

@@ -3,10 +3,9 @@ import { readFile, stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { AccessControl, parsePolicy, type Policy, yamlWarnings } from '@base-kv/access/internal'
 import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
+import { watchCertificate, watchFiles } from '@base-kv/config/internal'
 import { certificateProblem, parseAddress, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc/internal'
-import { watchCertificate } from '../certificate-watch.ts'
 import type { NodeConfig } from '../config/index.ts'
-import { watchFiles } from './watch-files.ts'
 
 const CLOCK_SKEW_MS = 60_000
 

@@ -1,13 +1,13 @@
 /** What all phases of a start share. Nothing here needs to be closed. */
 import { randomUUID } from 'node:crypto'
 import { type HostId, hostId, type KvError, type Log } from '@base-kv/base/internal'
+import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
 import type { ChannelOpener, TlsOptions } from '@base-kv/rpc/internal'
 import { AdminView } from '../admin-view.ts'
 import { chooseBalancers, type ChosenBalancers } from '../choose-balancers.ts'
 import type { NodeConfig } from '../config/index.ts'
 import { type MemoryPlan, memoryPlan } from '../config/memory-plan.ts'
 import type { NodeIoDeps } from '../node-io.ts'
-import { realClock, realRandom, realTimers } from '../real-deps.ts'
 import { NodeSecurity } from '../security/node-security.ts'
 import { StopSteps } from '../stop-steps.ts'
 

@@ -1,6 +1,7 @@
 /** The components that the stores depend on. They are idle until later phases start them. */
 import { join } from 'node:path'
 import { withResolvers } from '@base-kv/base/internal'
+import { realClock, realLoopBusyMs, realProcessCpuMs, realTimers } from '@base-kv/config/internal'
 import { type Eviction, MEMBERS_FILE, NodeIdentity } from '@base-kv/identity/internal'
 import { KvRuntime } from '@base-kv/kv-store/internal'
 import { NodePeers } from '@base-kv/server/internal'
@@ -9,7 +10,6 @@ import { ClusterClock } from '../cluster-clock.ts'
 import { cpuLimitCores } from '../cpu-limit.ts'
 import { CpuUsage } from '../cpu-usage.ts'
 import { identifyPeer } from '../membership/identify-peer.ts'
-import { realClock, realLoopBusyMs, realProcessCpuMs, realTimers } from '../real-deps.ts'
 import type { NodeContext } from './context.ts'
 
 export interface Core {

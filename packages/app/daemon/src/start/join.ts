@@ -1,4 +1,5 @@
 /** The last phases: the node meets its peers, and then starts its background work. */
+import { realClock, realTimers } from '@base-kv/config/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
 import type { RpcServer } from '@base-kv/rpc/internal'
 import { Sweeper } from '@base-kv/serving/internal'
@@ -7,7 +8,6 @@ import { Balancing } from '../balancing.ts'
 import { serviceOf } from '../hosted-services.ts'
 import { HealthMonitor } from '../membership/health-monitor.ts'
 import type { StartGate } from '../membership/start-gate.ts'
-import { realClock, realTimers } from '../real-deps.ts'
 import type { Cluster } from './cluster.ts'
 import type { NodeContext } from './context.ts'
 import { setServing } from './servers.ts'

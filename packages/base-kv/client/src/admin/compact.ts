@@ -1,7 +1,7 @@
 /** Compaction on request. It is local to each store, so the request goes to every node and needs no leader. */
 import { KvError, parseRangeId, toKvError } from '@base-kv/base/internal'
+import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { findStore } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
 import type { Router } from '../router.ts'
 

@@ -1,10 +1,10 @@
 /** Fetches current descriptors directly from every node, for display and management. */
 import { KvError, toKvError } from '@base-kv/base/internal'
+import type { Route } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { checkRangeId } from '../check-arguments.ts'
 import { noNodeError } from '../no-node-error.ts'
 import type { CallOptions } from '../options.ts'
-import type { Route } from '../route-table.ts'
 import type { Router } from '../router.ts'
 
 export interface NodeDescription {
@@ -60,14 +60,6 @@ export async function describeCluster(
   const nodes = dedupe(descriptions)
   if (nodes.some(({ store }) => store)) return { nodes, ranges: router.routes }
   throw noNodeError(nodes)
-}
-
-/** Node names by store ID. A node's own answer takes precedence over its peers' reports. */
-export function storeNames({ nodes }: Pick<ClusterDescription, 'nodes'>): Map<string, string> {
-  const names = new Map<string, string>()
-  for (const { storeId, node } of nodes.flatMap(({ peers }) => peers ?? [])) if (storeId) names.set(storeId, node ?? '')
-  for (const { store } of nodes) if (store?.id) names.set(store.id, store.node ?? '')
-  return names
 }
 
 async function describeNode(

@@ -3,16 +3,16 @@
  * because the change may have been made; use `describe` to check.
  */
 import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base/internal'
+import { findStore, type Route, storeNames } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { checkRangeId } from '../check-arguments.ts'
 import { managementBackoff } from '../back-off.ts'
 import { coerceBound } from '../coerce-arguments.ts'
-import { type ClusterDescription, describeCluster, type RangeSelection, storeNames } from './describe-cluster.ts'
+import { type ClusterDescription, describeCluster, type RangeSelection } from './describe-cluster.ts'
 import { StalledMembers } from './stalled-members.ts'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from '../request.ts'
 import { routeAt } from '../route-at.ts'
-import type { Route } from '../route-table.ts'
 import type { Router } from '../router.ts'
 
 export const STORE = '/basekv.v1.BaseKVStore/'
@@ -230,18 +230,4 @@ export function checkReply(reply: v1.ManagementReply): v1.ManagementReply {
   throw new KvError(isKnown(code) ? code : 'OutcomeUnknown', message || `the node returned ${code}`, {
     ...(hint && { hint }),
   })
-}
-
-/** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
-export function findStore({ nodes }: Pick<ClusterDescription, 'nodes'>, target: string): string {
-  const known = storeNames({ nodes })
-  const matches = [...known].filter(([id, node]) => id === target || node === target)
-  const found = matches.length > 0 ? matches : [...known].filter(([id]) => target !== '' && id.startsWith(target))
-  const [first] = found
-  if (first !== undefined && found.length === 1) return first[0]
-  const names = Array.from(known, ([id, node]) => `${node} ${id}`)
-    .sort()
-    .join(', ')
-  if (first === undefined) throw new KvError('NotFound', `no store "${target}"`, { hint: `stores: ${names}` })
-  throw new KvError('BadRequest', `"${target}" matches ${found.length} stores`, { hint: `stores: ${names}` })
 }

@@ -1,6 +1,7 @@
 /** Reads from one particular replica, whether or not it is the leader. */
 import { contains } from '@base-kv/base/internal'
-import { clusterView, type KvClient, type RangeView } from '@base-kv/client/internal'
+import type { KvClient } from '@base-kv/client/internal'
+import { clusterView, type RangeView } from '@base-kv/health/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import type { KeyState } from './model.ts'

@@ -22,8 +22,8 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     edits: [
       {
-        package: 'client',
-        file: 'admin/health/node-checks.ts',
+        package: 'health',
+        file: 'node-checks.ts',
         find: 'const working = withoutImpaired(range, survey)\n      const stays',
         replace: 'const working = range\n      const stays',
       },

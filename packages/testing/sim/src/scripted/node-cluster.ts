@@ -3,20 +3,13 @@ import { assert, type KvError } from '@base-kv/base/internal'
 import {
   type ClientDeps,
   type ClientOptions,
-  clusterView,
-  type SnapshotClient,
   type KvClient,
   openClient,
-  type RangeView,
+  type SnapshotClient,
 } from '@base-kv/client/internal'
-import {
-  environmentNames,
-  loadNodeConfig,
-  type NodeConfig,
-  type NodeIoDeps,
-  type RunningNode,
-  startNode,
-} from '@base-kv/daemon/internal'
+import { environmentNames } from '@base-kv/config/internal'
+import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon/internal'
+import { clusterView, type RangeView } from '@base-kv/health/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { until } from '@base-kv/test-kit/internal'
 import type { LinkDegradation } from '../network.ts'

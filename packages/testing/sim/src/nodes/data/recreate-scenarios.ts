@@ -1,5 +1,5 @@
 /** Re-creating lost keys as empty. In each scenario, the range from "g" to "m" has its only replica on the third node. */
-import type { RecoveryReport } from '@base-kv/client/internal'
+import type { RecoveryReport } from '@base-kv/health/internal'
 import { KvCommand } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { clientIdAt } from '@base-kv/range/internal'

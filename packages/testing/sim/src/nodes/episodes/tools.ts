@@ -1,6 +1,7 @@
 /** The operator's commands. They call the functions behind the CLI and the admin API, at any running node. */
 import { KvError } from '@base-kv/base/internal'
-import { assessHealth, type ClusterHealth, type KvClient, observeCluster } from '@base-kv/client/internal'
+import type { KvClient } from '@base-kv/client/internal'
+import { assessHealth, type ClusterHealth, observeCluster } from '@base-kv/health/internal'
 import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http/internal'
 import type { Machine } from '../../stores/machine.ts'
 import { nameOf } from '../open-node.ts'

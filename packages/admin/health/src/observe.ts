@@ -1,7 +1,6 @@
-import { ForeignClusterError } from '../epoch-guard.ts'
-import type { ClusterDescription } from './describe-cluster.ts'
-import { healthProblem } from './health/assess-health.ts'
-import type { ClusterHealth, ClusterObservation } from './health/health-types.ts'
+import { healthProblem } from './assess-health.ts'
+import type { ClusterDescription } from './description.ts'
+import type { ClusterHealth, ClusterObservation } from './health-types.ts'
 
 const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
   'IdentityConflict',
@@ -32,7 +31,7 @@ export function observeCluster(
   const members = context?.nodes.flatMap(({ name, address, stores: own }) =>
     own.map((store) => ({ ...store, node: name, address })),
   )
-  const foreign = answers.filter(({ error }) => error instanceof ForeignClusterError)
+  const foreign = answers.filter(({ error }) => error?.reason === 'foreignCluster')
   return {
     stores,
     members: members ?? peers,

@@ -3,19 +3,11 @@
  * `cluster remove` executes it, so it works with the balancers disabled. Pure.
  */
 import { diskImpairment, poorlyLinked } from '@base-kv/landscape/internal'
-import { targetVoters } from './health/assess-health.ts'
-import type { ClusterObservation } from './health/health-types.ts'
-import { withoutImpaired } from './health/impaired-voters.ts'
-import { hasQuorum } from './health/links.ts'
-import {
-  activeStores,
-  CUT_OFF,
-  NEEDS_LOW_DISK,
-  servicesOf,
-  showObstacle,
-  storesOf,
-  unserved,
-} from './health/node-checks.ts'
+import { targetVoters } from './assess-health.ts'
+import type { ClusterObservation } from './health-types.ts'
+import { withoutImpaired } from './impaired-voters.ts'
+import { hasQuorum } from './links.ts'
+import { activeStores, CUT_OFF, NEEDS_LOW_DISK, servicesOf, showObstacle, storesOf, unserved } from './node-checks.ts'
 import { allMembers, hasReplica, type ServiceSurvey, spareVoters, withoutLowDisks } from './survey.ts'
 
 /** The members of a range after the removal, by store ID. */

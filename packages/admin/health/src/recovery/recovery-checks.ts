@@ -3,9 +3,9 @@
  * without learning of the recovery can serve stale data.
  */
 import { KvError } from '@base-kv/base/internal'
-import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from './cluster-view.ts'
-import { findStore } from './management.ts'
-import type { DescribingClient } from './chosen-range.ts'
+import { findStore } from '@base-kv/landscape/internal'
+import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from '../cluster-view.ts'
+import type { RecoveryClient } from '../description.ts'
 
 export interface Recovery {
   readonly range: RangeView
@@ -20,7 +20,11 @@ export interface Recovery {
  * @param store the survivor's node name, store ID or unique ID prefix
  * @throws KvError if recovery is unsafe or unnecessary
  */
-export async function prepareRecovery(client: DescribingClient, rangeId: string, store: string): Promise<Recovery> {
+export async function prepareRecovery(
+  client: Pick<RecoveryClient, 'describe'>,
+  rangeId: string,
+  store: string,
+): Promise<Recovery> {
   const description = await client.describe({ rangeIds: [rangeId] })
   const range = clusterView(description).ranges.find(({ id }) => id === rangeId)
   if (!range) throw new KvError('NotFound', `no range ${rangeId}`, { hint: 'see `base-kv range list`' })

@@ -1,7 +1,7 @@
 /** Applies `voterImpairment` and the link probes to a survey: which voters count, and which nodes are degraded. */
 import { diskImpairment, type Impairment, voterImpairment } from '@base-kv/landscape/internal'
-import { hasReplica, type ServiceSurvey, spareVoters, type SurveyedRange } from '../survey.ts'
 import { type BrokenLinks, brokenLinksOf } from './links.ts'
+import { hasReplica, type ServiceSurvey, spareVoters, type SurveyedRange } from './survey.ts'
 
 type Stores = Pick<ServiceSurvey, 'stores'>
 

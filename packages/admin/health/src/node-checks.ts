@@ -12,7 +12,7 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
-} from '../survey.ts'
+} from './survey.ts'
 
 /** One node by name, or several that are judged together. */
 type Nodes = string | readonly string[]

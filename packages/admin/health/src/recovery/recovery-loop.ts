@@ -3,11 +3,8 @@
  * off a range that needs recovery too, or absorb one. So recovery proceeds in rounds, and plans again after each.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type KvError, toKvError } from '@base-kv/base/internal'
-import type { KvClient } from '../open-client.ts'
-import type { ClusterDescription } from './describe-cluster.ts'
-import { inParallel } from './in-parallel.ts'
-import type { RecoverOptions } from './recover.ts'
+import { inParallel, type KvError, toKvError } from '@base-kv/base/internal'
+import type { ClusterDescription, RecoverOptions, RecoveryClient } from '../description.ts'
 
 export const RECOVERY_CONCURRENCY = 16
 /** How long to keep trying after the last progress. */
@@ -26,7 +23,11 @@ export interface RecoveryPlanner {
   attempted(rangeId: string, error: KvError | null): void
 }
 
-export async function runRecovery(client: KvClient, first: RecoveryRound, planner: RecoveryPlanner): Promise<void> {
+export async function runRecovery(
+  client: RecoveryClient,
+  first: RecoveryRound,
+  planner: RecoveryPlanner,
+): Promise<void> {
   let progressMs = performance.now()
   for (let round = first; performance.now() - progressMs < STALL_TIMEOUT_MS;) {
     /** The last log index of each replica that this round recovered. */

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
+import type { KvClient } from '@base-kv/client/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import {
   assessHealth,
   type ClusterObservation,
   decommissionObstacles,
   drainObstacles,
-  type KvClient,
   missingReplicas,
   planRemoval,
   type RangeView,

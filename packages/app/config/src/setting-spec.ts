@@ -1,5 +1,5 @@
 /** The definition of one setting of a node or broker: its key, type, default and documentation. */
-import type { GivenBalancer, GivenPlugin } from './node-config.ts'
+import type { Given, Origin } from './origin.ts'
 
 export const NODE_PAGE = 'docs/configuration.md'
 
@@ -22,6 +22,21 @@ export type SettingType =
   | { readonly kind: 'plugins' }
   /** Resolved against the configuration file's directory, or the working directory for other sources. */
   | { readonly kind: 'path' }
+
+export interface GivenBalancer {
+  readonly name: string
+  readonly origin: Origin
+  /** Empty selects the default rules. */
+  readonly rules: readonly Given[]
+}
+
+export interface GivenPlugin {
+  /** `npm:<package>#<export>` */
+  readonly name: string
+  /** The directory from which the package is resolved. */
+  readonly folder: string
+  readonly origin: Origin
+}
 
 export type SettingValue =
   | string

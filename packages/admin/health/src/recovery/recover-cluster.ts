@@ -2,13 +2,11 @@
  * Recovers every range, of every service, that lost its quorum, and re-creates the lost keys of chosen services as empty.
  * Each service is handled on its own, so trouble in one does not hold up the others.
  */
-import { type Boundary, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import type { ClusterMember, ClusterObservation, NodeLifecycle } from './health/health-types.ts'
-import type { ClusterDescription } from './describe-cluster.ts'
-import { inParallel } from './in-parallel.ts'
-import { observeCluster } from './observe.ts'
-import { showSpan } from './survey.ts'
-import type { KvClient } from '../open-client.ts'
+import { type Boundary, inParallel, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
+import type { ClusterDescription, RecoveryClient } from '../description.ts'
+import type { ClusterMember, ClusterObservation, NodeLifecycle } from '../health-types.ts'
+import { observeCluster } from '../observe.ts'
+import { showSpan } from '../survey.ts'
 import {
   chooseCreator,
   holderOf,
@@ -72,9 +70,9 @@ export interface RecoveryReport {
   readonly incomplete?: readonly string[]
 }
 
-interface RecoveryDeps {
+export interface RecoveryDeps {
   /** One for each service that has a reachable store. */
-  readonly clients: readonly KvClient[]
+  readonly clients: readonly RecoveryClient[]
   /** The cluster's known stores. */
   readonly members: readonly ClusterMember[]
   /** Lets a repeated request name nodes that were decommissioned and forgotten meanwhile. */
@@ -138,13 +136,13 @@ interface ServiceRecoveryOptions {
 class ServiceRecovery {
   plan: ServicePlan
   readonly #options: ServiceRecoveryOptions
-  readonly #deps: RecoveryDeps & { readonly client: KvClient | undefined }
+  readonly #deps: RecoveryDeps & { readonly client: RecoveryClient | undefined }
   readonly #service: string
   readonly #results = new Map<string, RangeRecovery>()
   readonly #recreated: KeysRecreation[] = []
   #recreationError: KvError | null = null
 
-  constructor(options: ServiceRecoveryOptions, deps: RecoveryDeps & { readonly client: KvClient | undefined }) {
+  constructor(options: ServiceRecoveryOptions, deps: RecoveryDeps & { readonly client: RecoveryClient | undefined }) {
     this.plan = options.plan
     this.#options = options
     this.#deps = deps
@@ -247,7 +245,7 @@ class ServiceRecovery {
   }
 
   /** Keys are given up only when no range is left to recover. */
-  #nextRound(client: KvClient): RecoveryRound {
+  #nextRound(client: RecoveryClient): RecoveryRound {
     const { stuck } = this.plan
     if (!this.hasWork) return []
     if (stuck.length === 0) return () => this.#recreate(client)
@@ -259,7 +257,7 @@ class ServiceRecovery {
     }))
   }
 
-  async #recreate(client: KvClient): Promise<boolean> {
+  async #recreate(client: RecoveryClient): Promise<boolean> {
     const { survey, absent, lostKeys } = this.plan
     const creator = chooseCreator(survey)
     const spans = firstSpans(lostKeys.filter((keys) => holderOf(survey, keys) === undefined))
@@ -305,7 +303,7 @@ class ServiceRecovery {
 }
 
 /** Empty if no node of the client's service answers. */
-const describeOrEmpty = (client: KvClient): Promise<ClusterDescription> =>
+const describeOrEmpty = (client: RecoveryClient): Promise<ClusterDescription> =>
   client.describe().catch((thrown: unknown) => {
     if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
     throw thrown

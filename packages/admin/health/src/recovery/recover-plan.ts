@@ -1,7 +1,7 @@
 /** Decides what `recoverCluster` has to do in each service. Pure. */
 import { type Boundary, intersect, KvError } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import type { ClusterObservation } from './health/health-types.ts'
+import type { ClusterObservation } from '../health-types.ts'
 import {
   allMembers,
   hasReplica,
@@ -11,7 +11,7 @@ import {
   spareVoters,
   type SurveyedRange,
   surveyServices,
-} from './survey.ts'
+} from '../survey.ts'
 
 /** A range without a quorum, and the replica that it can continue from. */
 export interface StuckRange {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { brokenLinksOf, spareDomains } from '../src/admin/health/links.ts'
+import { brokenLinksOf, spareDomains } from '../src/links.ts'
 
 test.each([
   ['abc', '', 1],

@@ -2,7 +2,7 @@
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { ClusterObservation } from './health-types.ts'
 import { spareDomains } from './links.ts'
-import { hasReplica, type SurveyedRange } from '../survey.ts'
+import { hasReplica, type SurveyedRange } from './survey.ts'
 
 /** Machine names by store. A store without one counts as a machine of its own. */
 export type Machines = ReadonlyMap<string, string>

@@ -2,14 +2,12 @@
  * Reconciles the descriptors of reachable stores into the state of each range and of the key space. Health, the cluster
  * view, placement history, node removal and recovery all derive from the result.
  */
-import { type Boundary, compareKeys } from '@base-kv/base/internal'
-import { layClaims } from '@base-kv/landscape/internal'
+import { type Boundary, compareKeys, showBytesShort } from '@base-kv/base/internal'
+import { layClaims, type Route } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { showBytesShort } from '../bytes-text.ts'
-import type { Route } from '../route-table.ts'
-import type { ClusterDescription } from './describe-cluster.ts'
-import type { ClusterMember, ClusterObservation } from './health/health-types.ts'
-import { type BrokenLinks, brokenLinksOf, spareDomains } from './health/links.ts'
+import type { ClusterDescription } from './description.ts'
+import type { ClusterMember, ClusterObservation } from './health-types.ts'
+import { type BrokenLinks, brokenLinksOf, spareDomains } from './links.ts'
 
 type Store = v1.StoreDescriptor.$Properties
 type Replica = v1.RangeDescriptor.$Properties

@@ -6,7 +6,7 @@ import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type S
 import { coerceQuantity } from '@base-kv/base/internal'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
-import type { GivenBalancer } from './node-config.ts'
+import type { GivenBalancer } from './setting-spec.ts'
 
 export const isGivenBalancers = (value: unknown): value is readonly GivenBalancer[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'object' && one !== null && 'rules' in one)

@@ -1,6 +1,5 @@
 /** Computes a cluster's health from an observation. Pure. */
-import type { Boundary } from '@base-kv/base/internal'
-import { showBytes } from '../../bytes-text.ts'
+import { type Boundary, showBytes } from '@base-kv/base/internal'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -21,7 +20,7 @@ import {
   type SurveyedRange,
   surveyServices,
   withoutLowDisks,
-} from '../survey.ts'
+} from './survey.ts'
 
 /** Maximum problems reported per code and service. */
 const PROBLEMS_MAX = 20

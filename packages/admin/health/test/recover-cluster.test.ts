@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
-import { type KvClient, recoverCluster } from '../src/internal.ts'
+import type { KvClient } from '@base-kv/client/internal'
+import { recoverCluster } from '../src/internal.ts'
 
 const member = (service: string, node: string) => ({ id: `${service}-${node}`, service, node, address: node })
 

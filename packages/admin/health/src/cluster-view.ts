@@ -1,8 +1,9 @@
 /** Formats the survey of one service for display. */
+import { storeNames } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { assessHealth } from './health/assess-health.ts'
+import { assessHealth } from './assess-health.ts'
+import type { ClusterDescription } from './description.ts'
 import { observeCluster } from './observe.ts'
-import { type ClusterDescription, storeNames } from './describe-cluster.ts'
 import { surveyRoutes } from './survey.ts'
 
 export interface StoreRef {

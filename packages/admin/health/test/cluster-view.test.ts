@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
-import { type ClusterDescription, clusterView } from '../src/internal.ts'
+import type { ClusterDescription } from '@base-kv/client/internal'
+import { clusterView } from '../src/internal.ts'
 
 const stores = ['aaaaaaaa-0', 'bbbbbbbb-0', 'cccccccc-0']
 

@@ -3,7 +3,6 @@ import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import { isDurationName } from '@base-kv/base/internal'
 import { isWildcard, parseAddress } from '@base-kv/rpc/internal'
-import { isPackageExport } from '../load-export.ts'
 import { coerce } from './coerce.ts'
 import { isGivenBalancers } from './given-balancers.ts'
 import { configError, type Given, givenText } from './origin.ts'
@@ -16,6 +15,8 @@ const ADDRESS = /^(?:\[[0-9A-Fa-f:.%]+\]|[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9
 const ATTRIBUTE = /^[A-Za-z][A-Za-z0-9._/-]{0,63}$/
 const ATTRIBUTE_TEXT_MAX = 256
 const ATTRIBUTES_MAX = 32
+
+export const isPackageExport = (name: string): boolean => name.startsWith('npm:')
 
 /** @param folder the base of relative paths @throws KvError BadConfig */
 export function checkValue(spec: SettingSpec, given: Given, folder: string): SettingValue {

@@ -1,0 +1,31 @@
+/** admin/health: the health of a cluster, the checks before a node stops, and recovery. Start with survey.ts. */
+export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './cluster-view.ts'
+export { clusterView, shortStore, showRef } from './cluster-view.ts'
+export { assessHealth, assessReports, healthProblem } from './assess-health.ts'
+export { brokerProblems } from './broker-problems.ts'
+export {
+  type ClusterHealth,
+  type ClusterMember,
+  type ClusterObservation,
+  type HealthProblem,
+  healthSeverities,
+  type NodeHealth,
+  type NodeLifecycle,
+  type ServiceHealth,
+} from './health-types.ts'
+export { drainObstacles, missingReplicas, repairHint, servicesOf, stopHint, stopObstacles } from './node-checks.ts'
+export { observeCluster } from './observe.ts'
+export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './recovery/recover-cluster.ts'
+export { isOutage, recoverCluster, type RecoveryDeps } from './recovery/recover-cluster.ts'
+export {
+  confirmLost,
+  lostMembers,
+  nodeOrStore,
+  prepareRecovery,
+  type Recovery,
+  recoveryRefusal,
+  soundReplicas,
+} from './recovery/recovery-checks.ts'
+export { type RecoveryPlanner, type RecoveryRound, runRecovery } from './recovery/recovery-loop.ts'
+export { decommissionObstacles, planRemoval, type ReplicaMove } from './removal-plan.ts'
+export { allMembers, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './survey.ts'

@@ -1,0 +1,2 @@
+/** This package has no released names. */
+export {}

@@ -1,0 +1,32 @@
+/** Keys in messages and tables: UTF-8, or binary data with a `hex:` prefix. */
+
+// Every runtime has it, but the standard library's types omit it.
+declare const TextDecoder: new (
+  encoding: 'utf-8',
+  options: { fatal: boolean; ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string }
+
+const SHORT = 24
+
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+
+/** The bytes as text, or null if they are not UTF-8 or match `needsHex`. */
+export function plainText(bytes: Uint8Array, needsHex: RegExp): string | null {
+  try {
+    const text = decoder.decode(bytes)
+    return needsHex.test(text) ? null : text
+  } catch {
+    return null
+  }
+}
+
+/** Formats bytes as one line that the client library's `parseBytes` can parse. */
+export const showBytes = (bytes: Uint8Array): string =>
+  plainText(bytes, /[\p{Cc}\u2028\u2029]|^(?:hex|base64):/u) ??
+  `hex:${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`
+
+/** Like `showBytes`, truncated for a table column. */
+export function showBytesShort(bytes: Uint8Array): string {
+  const letters = Array.from(showBytes(bytes))
+  return letters.length <= SHORT ? letters.join('') : `${letters.slice(0, SHORT - 1).join('')}…`
+}
