@@ -19,9 +19,16 @@ const LEVEL_1_DIFFERENCES = [
   /startAdminServer\(#1\)\.node\.(health|lifecycle|missingReplicas|client\(\)\.\w+) is now required$/,
   /^(DatagramsOpener|openDatagrams)\(#1\)\.names\.now\(\)\./,
   /^shareSubscriptions\(#0\)\.(un)?subscribe is now required$/,
+  // A pair gained an optional third element. It was never what this function returns, and fitted only by its shape.
+  /^entriesOf\(\) no longer accepts a Pair$/,
   // `setup` declares only the broker's `id`, so it still accepts a whole broker.
   /^(AedesPersistence|shareSubscriptions\(#1\))\.setup\(#0\)\.\w+ is missing$/,
 ]
+
+/** 0.3.0 broke programs of 0.2.0. */
+const [BEFORE_BREAKS, WITH_BREAKS] = ['34cb3129', '82af5509']
+/** It passed messages of a type that it did not export to `Store.receive`, which takes only protobuf messages again. */
+const REPAIRS = [/[sS]tore\.receive\(#0\)\[\]\./]
 
 for (const commit of RELEASES) {
   const isAvailable = hasRelease(commit)
@@ -54,9 +61,24 @@ for (const commit of RELEASES) {
         release,
         entryPoints.filter((path) => !path.includes('/leaders-at-home/')),
       )
-      const known = commit === LEVEL_1_RELEASE ? LEVEL_1_DIFFERENCES : []
+      const known = commit === LEVEL_1_RELEASE ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []
       expect(breaks.filter((line) => !known.some((pattern) => pattern.test(line)))).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })
   })
 }
+
+;(hasRelease(WITH_BREAKS) ? test : test.skip)(
+  'the comparison finds what 0.3.0 broke',
+  async () => {
+    const [before, after] = [await buildRelease(BEFORE_BREAKS), await buildRelease(WITH_BREAKS)]
+    const entryPoints = ['client', 'store'].map((name) => `packages/base-kv/${name}/dist/index.js`)
+    expect(typeBreaks(before, entryPoints, after)).toEqual(
+      expect.arrayContaining([
+        'openClient() no longer accepts a Client',
+        'an override of Store.receive may get #0 without toStore',
+      ]),
+    )
+  },
+  600_000,
+)

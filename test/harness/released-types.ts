@@ -20,7 +20,7 @@ function exportedNames(file: string): string[] {
 }
 
 /** Statements that compile only if each export of one package is compatible. `id` makes their names unique. */
-function comparisons(release: string, path: string, id: number): string[] {
+function comparisons(release: string, today: string, path: string, id: number): string[] {
   const dist = join(release, dirname(path))
   const declarations = globSync(join(dist, '**/*.d.ts')).map((file) => readFileSync(file, 'utf8'))
   const types = new Map(
@@ -30,16 +30,24 @@ function comparisons(release: string, path: string, id: number): string[] {
         .matchAll(/^export (?:declare |abstract )*(?:class|interface|type) (\w+)(?:<([^>]*)>)?/gm),
     ].map(([, name, parameters]) => [name!, parameters ? `<${parameters.split(',').map(() => 'any')}>` : '']),
   )
+  const classes = new Set(captures(declarations.join('\n'), /^export (?:declare |abstract )*class (\w+)/gm))
+  const names = [...new Set(exportedNames(join(dist, 'index.d.ts')))]
   const [old, current] = [`old${id}`, `current${id}`]
+  const typesOf = (module: string): string =>
+    `{ ${names.flatMap((name) => (types.has(name) ? `${name}: ${module}.${name}${types.get(name)}` : []))} }`
   return [
     `import * as ${old} from '${join(release, path)}'`,
-    `import * as ${current} from '${join(root, path)}'`,
-    ...[...new Set(exportedNames(join(dist, 'index.d.ts')))].flatMap((name) => {
+    `import * as ${current} from '${join(today, path)}'`,
+    `null! as ReassignmentBreaks<typeof ${old}, ${typesOf(old)}, typeof ${current}, ${typesOf(current)}> satisfies never`,
+    ...names.flatMap((name) => {
       const type = `${name}${types.get(name)}`
       return [
-        `import type { ${name} as ${name}_${id} } from '${join(root, path)}'`,
+        `import type { ${name} as ${name}_${id} } from '${join(today, path)}'`,
         `null! as ValueBreaks<typeof ${old}, typeof ${current}, '${name}'> satisfies never`,
         ...(types.has(name) ? [`null! as Breaks<${old}.${type}, ${current}.${type}, '${name}'> satisfies never`] : []),
+        ...(classes.has(name)
+          ? [`null! as OverrideBreaks<${old}.${type}, ${current}.${type}, '${name}'> satisfies never`]
+          : []),
       ]
     }),
   ]
@@ -48,12 +56,13 @@ function comparisons(release: string, path: string, id: number): string[] {
 /**
  * Compares every export of the release with today's: members, results and arguments, also of returned and generic types.
  * @param entryPoints the packages' `dist/index.js`, relative to a checkout
+ * @param today another checkout to compare with
  * @returns one line per difference, such as `new History(#1).usage is now required`, or per other compiler error
  */
-export function typeBreaks(release: string, entryPoints: readonly string[]): string[] {
+export function typeBreaks(release: string, entryPoints: readonly string[], today = root): string[] {
   const lines = [
-    `import type { Breaks, ValueBreaks } from '${join(root, 'test/harness/type-breaks.mjs')}'`,
-    ...entryPoints.flatMap((path, id) => comparisons(release, path, id)),
+    `import type { Breaks, OverrideBreaks, ReassignmentBreaks, ValueBreaks } from '${join(root, 'test/harness/type-breaks.mjs')}'`,
+    ...entryPoints.flatMap((path, id) => comparisons(release, today, path, id)),
   ]
   using folder = temporaryFolder()
   writeFileSync(join(folder.path, 'uses.mts'), lines.map((line) => `${line};\n`).join(''))

@@ -84,3 +84,51 @@ type Arguments<Old, New, Path extends string, IsInput extends boolean, Depth> =
         Depth extends unknown[] ? [0, ...Depth] : never
       >
     }[keyof Old & keyof New & `${number}`]
+
+/**
+ * `let one = open(); one = wrap(one)` compiles only while the type that `wrap` names fits what `open` returns. These are
+ * the functions of a module and its exported types for which that no longer holds. Each side is compared within its own build.
+ */
+export type ReassignmentBreaks<Old, OldTypes, New, NewTypes> =
+  `<${Reassignments<Old, OldTypes, New, NewTypes> & string}>`
+
+type Reassignments<Old, OldTypes, New, NewTypes> = {
+  [Name in keyof Old & keyof New & string]: [Old[Name], New[Name]] extends [
+    (...args: never) => infer OldResult,
+    (...args: never) => infer NewResult,
+  ]
+    ? {
+        [Type in keyof OldTypes & keyof NewTypes & string]: Fits<OldTypes[Type], Awaited<OldResult>> extends true
+          ? Fits<NewTypes[Type], Awaited<NewResult>> extends true
+            ? never
+            : `${Name}() no longer accepts a ${Type}`
+          : never
+      }[keyof OldTypes & keyof NewTypes & string]
+    : never
+}[keyof Old & keyof New & string]
+
+type Fits<From, To> = [From] extends [To] ? true : false
+
+/** An override of a method receives its arguments, so each must still always have the members that it always had. */
+export type OverrideBreaks<Old, New, Path extends string> = `<${Overrides<Old, New, Path> & string}>`
+
+type Overrides<Old, New, Path extends string> = {
+  [Name in keyof Old & keyof New & string]: [Old[Name], New[Name]] extends [
+    (...args: infer OldArgs) => unknown,
+    (...args: infer NewArgs) => unknown,
+  ]
+    ? {
+        [
+          At in keyof OldArgs & keyof NewArgs & `${number}`
+        ]: `an override of ${Path}.${Name} may get #${At} without ${Exclude<
+          SureKey<OldArgs[At]>,
+          SureKey<NewArgs[At]>
+        >}`
+      }[keyof OldArgs & keyof NewArgs & `${number}`]
+    : never
+}[keyof Old & keyof New & string]
+
+/** The keys that every member of a union has. Of an array, those of its items. */
+type SureKey<T, Given = Exclude<T, Opaque>> = [Given] extends [never]
+  ? never
+  : keyof ([Given] extends [readonly (infer Item)[]] ? Item : Given) & string

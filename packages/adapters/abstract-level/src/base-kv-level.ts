@@ -13,9 +13,9 @@ import { assert, KvError, toKvError } from '@base-kv/base/internal'
 import {
   type BatchOp,
   type ClientOptions,
+  type CurrentClient,
   type KvClient,
   openClient,
-  type SnapshotClient,
 } from '@base-kv/client/internal'
 import { type KeyLimits, KeyPrefix, scanRange } from './key-prefix.ts'
 import { LevelSnapshot, type Reader } from './level-snapshot.ts'
@@ -81,7 +81,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
   }
 
   _snapshot(options: object): LevelSnapshot {
-    const opened = (this.#client as SnapshotClient).snapshot(scanRange(this.#prefix.boundary({})))
+    const opened = (this.#client as CurrentClient).snapshot(scanRange(this.#prefix.boundary({})))
     const opening = Promise.allSettled([this.#opening, opened]).then(() => {
       if (this.#opening === opening) this.#opening = null
     })

@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
-import type { Client, ClientOptions } from '@base-kv/client/internal'
+import type { ClientOptions, CurrentClient } from '@base-kv/client/internal'
 import { type Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
@@ -44,7 +44,7 @@ export function addClientOptions(
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
-  for (const option of command.options.slice(own)) option.helpGroup('Client options:')
+  for (const option of command.options.slice(own)) option.helpGroup('CurrentClient options:')
   return command
 }
 
@@ -71,7 +71,7 @@ export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> 
 }
 
 /** Runs `work` with a client, and closes the client afterwards. */
-export async function withClient<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
+export async function withClient<T>(flags: ClientFlags, work: (client: CurrentClient) => Promise<T>): Promise<T> {
   const options = await clientOptions(flags)
   const { openClient } = await import('@base-kv/client/internal')
   const client = asBadRequest(() => openClient(options))

@@ -1,8 +1,8 @@
 /** Implements the admin API's view of this node and, through gossip, of the cluster. */
 import { type HostId, KvError, storeId } from '@base-kv/base/internal'
 import {
-  type Client,
   type ClientDeps,
+  type CurrentClient,
   type KeyWriter,
   type KvClient,
   openClient,
@@ -151,7 +151,7 @@ export class AdminView implements AdminNode {
     return client
   }
 
-  keys(traffic: KeyTraffic = 'small'): Client {
+  keys(traffic: KeyTraffic = 'small'): CurrentClient {
     return this.#keys.client(traffic)
   }
 

@@ -1,8 +1,8 @@
 /** The clients with which the node executes HTTP requests for keys. */
 import { KvError, limits } from '@base-kv/base/internal'
 import {
-  type Client,
   type ClientDeps,
+  type CurrentClient,
   IdempotentWriter,
   type KeyWriter,
   openClient,
@@ -26,7 +26,7 @@ export class KeyClients {
   readonly #credentials: Pick<ChannelOptions, 'tls' | 'token'>
   readonly #deps: KeyClientsDeps
   /** By traffic and timeout. */
-  readonly #clients = new Map<string, Client>()
+  readonly #clients = new Map<string, CurrentClient>()
   /** By traffic and address. */
   readonly #channels = new Map<string, RpcChannel>()
 
@@ -35,7 +35,7 @@ export class KeyClients {
     this.#deps = deps
   }
 
-  client(traffic: KeyTraffic): Client {
+  client(traffic: KeyTraffic): CurrentClient {
     const timeoutMs = this.#deps.timeoutMs()
     const name = `${traffic} ${timeoutMs}`
     const client =

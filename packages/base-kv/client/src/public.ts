@@ -9,7 +9,8 @@ export type {
   SplitResult,
   TransferOptions,
 } from './admin/management.ts'
-export { type Client, type KvClient, openClient, type SnapshotClient } from './open-client.ts'
+export type { Client, KvClient, SnapshotClient } from './client-calls.ts'
+export { openClient } from './open-client.ts'
 export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifetime, ReadOptions } from './options.ts'
 export type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
 export type { CompactOptions, NodeCompaction } from './admin/compact.ts'

@@ -2,7 +2,7 @@ import * as health from '@base-kv/health/internal'
 import * as landscape from '@base-kv/landscape/internal'
 import type { DescribingClient, RangeSelector } from './admin/chosen-range.ts'
 import type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
-import type { KvClient } from './open-client.ts'
+import type { KvClient } from './client-calls.ts'
 
 /** @deprecated Use `ClusterDescription`. */
 export type ClusterPicture = ClusterDescription

@@ -2,8 +2,8 @@
 import { type Boundary, compareKeys, covers, keyAfter, KvError, lastKeyBefore, toKvError } from '@base-kv/base/internal'
 import {
   checkScan,
-  type Client,
   type Consistency,
+  type CurrentClient,
   type KeyValue,
   type ScanRange,
   snapshotCalls,
@@ -36,11 +36,15 @@ const rangeOf = ({ span: { start, end }, limit, keysOnly, reverse }: PageRequest
   metadata: true,
 })
 
-export const pageOfSnapshot = (client: Client, id: string, request: PageRequest): Promise<KeyPage> =>
+export const pageOfSnapshot = (client: CurrentClient, id: string, request: PageRequest): Promise<KeyPage> =>
   collect(snapshotCalls(client).pages(id, checkScan(rangeOf(request))), request.limit)
 
 /** The page shows one instant, unless it is stale or a node has no snapshots. @throws KvError */
-export async function readPage(client: Client, request: PageRequest, consistency: Consistency): Promise<KeyPage> {
+export async function readPage(
+  client: CurrentClient,
+  request: PageRequest,
+  consistency: Consistency,
+): Promise<KeyPage> {
   const plain = (): Promise<KeyPage> => collect(client.scanPages(rangeOf(request), { consistency }), request.limit)
   const { span, reverse } = request
   const start = span.start ?? new Uint8Array()

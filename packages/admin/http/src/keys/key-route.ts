@@ -2,7 +2,7 @@
 import type { Static, TSchema } from '@sinclair/typebox'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { User } from '@base-kv/access/internal'
-import type { Client, KeyWriter } from '@base-kv/client/internal'
+import type { CurrentClient, KeyWriter } from '@base-kv/client/internal'
 import type { KeyTraffic } from '../admin-node.ts'
 import type { EventIdsDeps } from './event-ids.ts'
 import type { ParameterName, Parameters } from './parameters.ts'
@@ -18,7 +18,7 @@ export interface KeyRequest<Body> {
    * @returns the client with which to execute the request
    * @throws KvError if the caller's grants do not allow it
    */
-  authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): Client
+  authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): CurrentClient
   readonly valueSizes: ValueSizes
   readonly eventIds: EventIdsDeps
   /** Set if the request has an `Idempotency-Key`. After `authorize`, it must execute the write in place of the client. */

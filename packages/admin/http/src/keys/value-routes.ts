@@ -2,15 +2,15 @@
 import { Type } from '@sinclair/typebox'
 import { KvError, toKvError } from '@base-kv/base/internal'
 import {
-  type Client,
   type Consistency,
+  type CurrentClient,
   type KeyAt,
   type KeyValue,
   type KeyWriter,
-  type TxnCheck,
-  type TxnWrite,
   showText,
   snapshotCalls,
+  type TxnCheck,
+  type TxnWrite,
 } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError } from '../problem.ts'
@@ -125,7 +125,7 @@ export const valueRoutes = [
   }),
 ]
 
-function read(client: Client, key: Uint8Array, consistency: Consistency): Promise<KeyValue | undefined> {
+function read(client: CurrentClient, key: Uint8Array, consistency: Consistency): Promise<KeyValue | undefined> {
   return client.getEntry(key, { consistency }).catch(async (thrown: unknown) => {
     const value = await (isLevel1(thrown) ? client.get(key, { consistency }) : Promise.reject(thrown))
     return value && { key, value }
@@ -133,7 +133,7 @@ function read(client: Client, key: Uint8Array, consistency: Consistency): Promis
 }
 
 /** @throws KvError LeaseEnded if no revision is given and the key has no TTL */
-export async function atRevision(client: Client, key: Uint8Array, revision: number | undefined): Promise<KeyAt> {
+export async function atRevision(client: CurrentClient, key: Uint8Array, revision: number | undefined): Promise<KeyAt> {
   if (revision !== undefined) return { key, revision }
   const entry = await client.getEntry(key).catch((thrown: unknown) => Promise.reject(asRead(thrown)))
   if (entry?.ttlMs !== undefined) return entry

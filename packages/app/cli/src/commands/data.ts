@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { type Client, type Consistency, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
+import { type Consistency, type CurrentClient, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeText } from '../output/escape.ts'
@@ -225,7 +225,7 @@ export async function cas(key: string, flags: CasFlags): Promise<number> {
 }
 
 /** Exit code 3 means an absent key or another value, so an unknown service is reported as a usage error. */
-export async function withKeys<T>(flags: ClientFlags, work: (client: Client) => Promise<T>): Promise<T> {
+export async function withKeys<T>(flags: ClientFlags, work: (client: CurrentClient) => Promise<T>): Promise<T> {
   try {
     return await withClient(flags, work)
   } catch (thrown) {

@@ -1,7 +1,7 @@
 /** Resolves a range given by ID or by key. */
 import { compareEnds, compareStarts, KvError } from '@base-kv/base/internal'
 import { parseBytes } from '../bytes-text.ts'
-import type { KvClient } from '../open-client.ts'
+import type { KvClient } from '../client-calls.ts'
 import { routeAt, unserved } from '../route-at.ts'
 
 /** Only `describe` is required, so that a stand-in for the client of an earlier release fits. */

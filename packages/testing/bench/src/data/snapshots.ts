@@ -1,6 +1,6 @@
 /** Snapshots beside plain scans and writers, and two groups of writers on one hot key. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KvClient, SnapshotClient } from '@base-kv/client/internal'
+import type { CurrentClient, KvClient } from '@base-kv/client/internal'
 
 export const SNAPSHOT_KEYS = 100_000
 export const SNAPSHOT_RANGES = 8
@@ -20,7 +20,7 @@ export async function fullScanMs(client: KvClient, snapshot: boolean, seconds: n
 }
 
 /** Runs `work` while snapshots of all keys are opened at a fixed rate. Each reads 100 keys and is closed. */
-export async function besideSnapshots<T>(client: SnapshotClient, work: () => Promise<T>): Promise<T> {
+export async function besideSnapshots<T>(client: CurrentClient, work: () => Promise<T>): Promise<T> {
   const read = async (): Promise<void> => {
     await using snapshot = await client.snapshot()
     for await (const _ of snapshot.scanPages({ limit: 100 }));

@@ -1,6 +1,6 @@
 /** The complete nodes of one random run, with the process of its clients and its nemesis. */
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { type ClientOptions, openClient, type SnapshotClient } from '@base-kv/client/internal'
+import { type ClientOptions, type CurrentClient, openClient } from '@base-kv/client/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Violation } from '../checkers/violation.ts'
 import type { Prng } from '../prng.ts'
@@ -72,7 +72,7 @@ export class Rig {
     })
   }
 
-  openClient(options: Partial<ClientOptions> = {}): SnapshotClient {
+  openClient(options: Partial<ClientOptions> = {}): CurrentClient {
     const endpoints = this.world.machines.map(({ number }) => addressOf(number))
     const deps = this.guest.clientDeps(this.wiring)
     return openClient({ endpoints, timeoutMs: 10_000, storeName: this.service, ...options }, deps)

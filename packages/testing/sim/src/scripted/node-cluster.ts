@@ -3,9 +3,9 @@ import { assert, type KvError } from '@base-kv/base/internal'
 import {
   type ClientDeps,
   type ClientOptions,
+  type CurrentClient,
   type KvClient,
   openClient,
-  type SnapshotClient,
 } from '@base-kv/client/internal'
 import { environmentNames } from '@base-kv/config/internal'
 import { loadNodeConfig, type NodeConfig, type NodeIoDeps, type RunningNode, startNode } from '@base-kv/daemon/internal'
@@ -128,7 +128,7 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   readonly wiring: Wiring
   readonly settings: Settings
   readonly #guest: Guest = currentSimulation().guest
-  #client: SnapshotClient | null = null
+  #client: CurrentClient | null = null
 
   /** Adds `count` nodes that have not started. They are the seeds, and all of them take part in the bootstrap. */
   constructor(count: number, options: NodeClusterOptions = {}) {
@@ -144,11 +144,11 @@ export class NodeCluster extends SimCluster<ClusterNode> {
   }
 
   /** A client of all nodes that existed at its first use. */
-  get client(): SnapshotClient {
+  get client(): CurrentClient {
     return (this.#client ??= this.openClient())
   }
 
-  openClient(options: Partial<ClientOptions> = {}): SnapshotClient {
+  openClient(options: Partial<ClientOptions> = {}): CurrentClient {
     const endpoints = this.nodes.map(({ address }) => address)
     const timeouts = { timeoutMs: 20_000, unreachablePatienceMs: 20_000 }
     return openClient({ endpoints, ...timeouts, ...options }, this.clientDeps)
