@@ -38,7 +38,7 @@ export const nodesRunner = (): Runner =>
 /** @param service for all seeds; by default it depends on the seed */
 export const brokersRunner = (service?: BrokerStore): Runner =>
   runnerOf('--brokers', EVERY_FAULT, (seed) => ({
-    draw: drawLongPlan,
+    draw: drawBrokersPlan,
     service: service ?? (brokerStores[seed % brokerStores.length] as BrokerStore),
     workload: brokers,
     hasEpisodes: false,
@@ -51,6 +51,13 @@ export const dataRunner = (): Runner =>
     workload: dataApi,
     hasEpisodes: false,
   }))
+
+/** As for `--data`, with fewer changes of boundaries, because a step of a model can take many requests. */
+const drawBrokersPlan = (seed: number, prng: Prng): Plan => ({
+  ...drawDataPlan(seed, prng),
+  faultyMs: 60_000,
+  manageGapMs: 4_000,
+})
 
 /** Short and dense: boundaries must change while transactions are in flight. */
 function drawDataPlan(seed: number, prng: Prng): Plan {
