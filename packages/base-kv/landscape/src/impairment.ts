@@ -1,7 +1,7 @@
 /**
  * The one definition of a voter that can commit, shared by the health model, node lifecycle commands and the balancers.
  * It rests on what the voter was seen to do, not on causes: sync its log, acknowledge entries and apply them.
- * docs/internals/voter-health.md describes how the evidence is collected.
+ * docs/internals/health.md describes how the evidence is collected.
  */
 
 export const impairmentLimits = {
