@@ -21,7 +21,7 @@ const sources = Object.keys(workspaces).flatMap((folder) =>
   ]),
 )
 
-// A file's name decides its project; docs/internals/testing.md describes the tiers.
+// A file's name decides its project, and scripts/tasks/test-tiers.ts its tier.
 const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   displayName,
   testMatch: testMatch.map((glob) => `<rootDir>/${glob}`),
@@ -35,17 +35,27 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist/', '<rootDir>/dist/', '<rootDir>/.cache/'],
 })
 const [long, serial] = ['\\.long\\.test', '\\.serial\\.test']
-// These long end-to-end files neither inject faults under load nor rebuild the clone, so they can run beside other files.
+// These long end-to-end files neither need both cores nor rebuild the clone, so they can run beside other files.
 const concurrent = [
   'dashboard',
   'formats',
   'grpc-clients',
   'helm-chart',
+  'http-nginx',
   'install-methods',
+  'kill-points',
   'lost-service',
+  'mixed-brokers',
+  'mixed-snapshots',
+  'mqtt-clients',
+  'mqtt-persistence',
+  'mqtt-released-broker',
   'mqtt-walk-through',
   'package',
+  'peer-encodings',
   'released-api',
+  'released-cli',
+  'rolling-upgrade',
   'turn-tls-on',
   'wiped-nodes',
 ].map((name) => `test/e2e/${name}.long.test.ts`)

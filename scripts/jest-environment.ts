@@ -3,6 +3,7 @@
  * of all modules. Jest has no option for either change, so this file replaces functions of `node:vm` that Jest calls.
  * If a Jest upgrade stops calling them, tests become slower but stay correct.
  */
+import { appendFileSync, readFileSync } from 'node:fs'
 import { cachedDataVersionTag } from 'node:v8'
 import vm from 'node:vm'
 import { TestEnvironment } from 'jest-environment-node'
@@ -64,7 +65,18 @@ class CachedModule extends SourceTextModule {
 
 Object.assign(vm, { compileFunction: compileOnce, SourceTextModule: CachedModule })
 
+/** The CPU time of this process and of its children that have ended. Linux counts the latter in hundredths of a second. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  const stat = process.platform === 'linux' ? readFileSync('/proc/self/stat', 'utf8') : ''
+  const [childUser = 0, childSystem = 0] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(14, 16).map(Number)
+  return (user + system) / 1_000 + 10 * (childUser + childSystem)
+}
+
 export default class FastEnvironment extends TestEnvironment {
+  readonly #file: string
+  readonly #startCpuMs = cpuMs()
+
   /**
    * Jest's own context routes every access to a global, such as `Math` or `Buffer`, through a C++ interceptor and a proxy,
    * which V8 cannot optimize. `DONT_CONTEXTIFY` gives the context an ordinary global object.
@@ -76,10 +88,14 @@ export default class FastEnvironment extends TestEnvironment {
     } finally {
       Object.assign(vm, { createContext })
     }
+    this.#file = args[1].testPath
   }
 
   override async teardown(): Promise<void> {
     importers.clear()
+    // Jest's report has no CPU times, so scripts/tasks/test.mjs collects them in this file.
+    const { TEST_CPU_TIMES: path } = process.env
+    if (path) appendFileSync(path, `${JSON.stringify([this.#file, Math.round(cpuMs() - this.#startCpuMs)])}\n`)
     await super.teardown()
   }
 }

@@ -15,6 +15,8 @@ export interface SkippedTest {
 export interface TimedFile {
   readonly file: string
   readonly durationMs: number
+  /** With that of the child processes that it waited for. */
+  readonly cpuMs: number
 }
 
 const FAILURES_MAX = 10
@@ -45,9 +47,18 @@ export function phaseTable(phases: readonly Phase[], totalMs: number): string {
 
 export function slowestFiles(files: readonly TimedFile[]): string {
   const slowest = files.toSorted((one, other) => other.durationMs - one.durationMs).slice(0, SLOWEST_FILES)
-  const rows = slowest.map(({ file, durationMs }) => `${formatDuration(durationMs).padStart(12)}  ${file}`)
-  return ['Slowest files:', ...rows].join('\n')
+  return ['Slowest files (time, CPU time):', ...slowest.map(fileRow)].join('\n')
 }
+
+/** Times vary between machines, so this is advice and no failure. Empty if no unit test file exceeds `cpuMsMax`. */
+export function overBudget(files: readonly TimedFile[], cpuMsMax: number): string {
+  const over = files.filter(({ file, cpuMs }) => cpuMs > cpuMsMax && !file.startsWith('test/e2e/'))
+  const advice = `Over ${formatDuration(cpuMsMax)} of CPU time; shrink these, or list them in scripts/tasks/test-tiers.ts:`
+  return over.length === 0 ? '' : [advice, ...over.map(fileRow)].join('\n')
+}
+
+const fileRow = ({ file, durationMs, cpuMs }: TimedFile): string =>
+  `${formatDuration(durationMs).padStart(12)}${formatDuration(cpuMs).padStart(12)}  ${file}`
 
 /** Jest records no reason for a skip, so a test file writes `skipped, SUBJECT: REASON` to stderr. */
 export function skipReasons(stderr: string): string[] {

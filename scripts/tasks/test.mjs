@@ -6,27 +6,19 @@ import { join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
-import { failureList, phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
+import { failureList, overBudget, phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
+import { FILE_CPU_MS_MAX, tiers, tiersWithPatterns } from './test-tiers.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
-const TOTAL_MS = 60 * 60_000
-// Each phase names projects of jest.config.mjs, whose files share one queue.
-const TIERS = { unit: ['unit'], default: ['unit+e2e', 'e2e-serial'], long: ['long', 'long-serial'] }
-const DESCRIPTIONS = {
-  build: 'type-check and compile every package',
-  unit: 'test single packages and simulated clusters, one file per core',
-  'unit+e2e': 'test single packages, simulated clusters and real nodes on this machine, one file per core',
-  'e2e-serial': 'inject faults into real nodes under load, one file at a time',
-  long: 'run long simulations, model checks, known bugs (mutants) and installations, one file per core',
-  'long-serial': 'test real nodes with chaos, upgrades, resource limits and the guides, one file at a time',
-}
+const TOTAL_MS = 150 * 60_000
 const begun = Date.now()
 const leftMs = () => Math.max(1_000, TOTAL_MS - (Date.now() - begun))
 const [tier, ...patterns] = process.argv.slice(2)
 const count = { passed: 0, failed: 0, skipped: 0 }
 const work = mkdtempSync(join(tmpdir(), 'base-kv-test-'))
-const withLint = tier === 'default' && patterns.length === 0
-const phaseNames = ['build', ...TIERS[tier]]
+const withLint = ['default', 'release'].includes(tier) && patterns.length === 0
+const buildPhase = { name: 'build', about: 'type-check and compile every package' }
+const planned = (patterns.length > 0 ? tiersWithPatterns : tiers)[tier]
 const phases = []
 const skippedTests = []
 const failures = []
@@ -37,16 +29,18 @@ await main()
 
 async function main() {
   try {
-    await phase('build', build)
+    await phase(buildPhase, build)
     // Even when something does not compile: the tests tell more than the compiler alone.
-    const [first, ...rest] = TIERS[tier]
+    const [first, ...rest] = planned
     await phase(first, () => jest(first), withLint ? lint : undefined)
-    for (const name of rest) await phase(name, () => jest(name))
+    for (const next of rest) await phase(next, () => jest(next))
   } finally {
     rmSync(work, { recursive: true, force: true })
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
   if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
+  const excess = tier === 'default' && withLint ? overBudget(files, FILE_CPU_MS_MAX) : ''
+  if (excess) console.log(`${excess}\n`)
   if (failures.length > 0) console.log(`${failureList(failures)}\n`)
   console.log(`${phaseTable(phases, Date.now() - begun)}\n`)
   if (files.length === 0) {
@@ -58,9 +52,9 @@ async function main() {
   process.exit(count.failed === 0 ? 0 : 1)
 }
 
-async function phase(name, run, beside) {
-  console.log(`Phase ${phaseNames.indexOf(name) + 1} of ${phaseNames.length}, ${name}: ${DESCRIPTIONS[name]}`)
-  await Promise.all([timed(name, run), beside?.()])
+async function phase(one, run, beside) {
+  console.log(`Phase ${planned.indexOf(one) + 2} of ${planned.length + 1}, ${one.name}: ${one.about}`)
+  await Promise.all([timed(one.name, run), beside?.()])
 }
 
 /** `run` returns whether it succeeded. */
@@ -86,34 +80,41 @@ function lint() {
   return timed('lint', async () => (await runLint([], 1)).map(addStep).every(Boolean))
 }
 
-async function jest(name) {
+async function jest(one) {
+  const { name, projects } = one
   const report = join(work, `${name}.json`)
+  const cpuTimes = join(work, `${name}.cpu`)
   const args = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js']
   // A large young generation saves garbage collections.
   args.unshift('--min-semi-space-size=64', '--max-semi-space-size=64')
   // V8 otherwise starts a full collection for about every 64 MiB of new buffers, which simulated nodes allocate quickly.
   args.unshift('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
-  args.push('--selectProjects', ...name.split('+'), '--json', `--outputFile=${report}`, '--passWithNoTests')
+  args.push('--selectProjects', ...projects, '--json', `--outputFile=${report}`, '--passWithNoTests')
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
-  if (name.endsWith('-serial')) args.push('--runInBand')
+  if (patterns.length === 0) args.push('--filter=./scripts/jest-filter.ts')
+  if (name === 'serial') args.push('--runInBand')
   let stderr = ''
   const onStderr = (text) => {
     stderr += text
     process.stderr.write(text)
   }
-  const ok = (await runStep(args, { timeoutMs: leftMs(), onStderr })) === 0 && existsSync(report)
+  const env = { TEST_TIER: tier, TEST_CPU_TIMES: cpuTimes, TEST_PHASE: name }
+  const ok = (await runStep(args, { timeoutMs: leftMs(), onStderr, env })) === 0 && existsSync(report)
   reasons.push(...skipReasons(stderr))
   const failedBefore = count.failed
-  if (existsSync(report)) for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) add(file)
+  const cpuLines = existsSync(cpuTimes) ? readFileSync(cpuTimes, 'utf8').trim().split('\n') : []
+  const cpuMs = new Map(cpuLines.map((line) => JSON.parse(line)))
+  if (existsSync(report))
+    for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) add(file, cpuMs.get(file.name) ?? 0)
   if (!ok && count.failed === failedBefore) count.failed += 1
   return count.failed === failedBefore
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */
-function add({ name, status, message, assertionResults, startTime, endTime }) {
+function add({ name, status, message, assertionResults, startTime, endTime }, cpuMs) {
   const counted = { passed: 0, failed: 0, other: 0 }
   for (const test of assertionResults) counted[test.status in counted ? test.status : 'other'] += 1
-  files.push({ file: relative(root, name), durationMs: endTime - startTime })
+  files.push({ file: relative(root, name), durationMs: endTime - startTime, cpuMs })
   count.passed += counted.passed
   count.failed += status === 'failed' ? Math.max(counted.failed, 1) : 0
   count.skipped += counted.other

@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { failureList, phaseTable, skipList, skipReasons, slowestFiles } from '../../scripts/tasks/test-summary.ts'
+import {
+  failureList,
+  overBudget,
+  phaseTable,
+  skipList,
+  skipReasons,
+  slowestFiles,
+} from '../../scripts/tasks/test-summary.ts'
 
 test('the table has a row for each phase and a total', () => {
   const phases = [
@@ -24,10 +31,16 @@ test('failures are repeated with the start of their messages', () => {
 })
 
 test('the 20 slowest files are listed, the slowest first', () => {
-  const files = Array.from({ length: 30 }, (_, at) => ({ file: `${at}.test.ts`, durationMs: at * 1_000 }))
+  const files = Array.from({ length: 30 }, (_, at) => ({ file: `${at}.test.ts`, durationMs: at * 1_000, cpuMs: 2_000 }))
   const lines = slowestFiles(files).split('\n')
-  expect(lines.slice(0, 2)).toEqual(['Slowest files:', '        29 s  29.test.ts'])
-  expect(lines.slice(20)).toEqual(['        10 s  10.test.ts'])
+  expect(lines.slice(0, 2)).toEqual(['Slowest files (time, CPU time):', '        29 s         2 s  29.test.ts'])
+  expect(lines.slice(20)).toEqual(['        10 s         2 s  10.test.ts'])
+})
+
+test('only unit test files are held to the budget of CPU time', () => {
+  const files = ['a.test.ts', 'test/e2e/b.test.ts'].map((file) => ({ file, durationMs: 1_000, cpuMs: 6_000 }))
+  expect(overBudget(files, 5_000).split('\n').slice(1)).toEqual(['         1 s         6 s  a.test.ts'])
+  expect(overBudget(files, 6_000)).toBe('')
 })
 
 test('skipped tests are listed by file, followed by the reasons that their files printed', () => {

@@ -35,6 +35,7 @@ const INTACT = 'test "$(base-kv get greeting)" = hello'
 /** What to check after a block, or to bring about for the next one. */
 const after: Record<string, string> = {
   'monitoring.md: Check health 1': `test "$(curl -so /dev/null -w '%{http_code}' --cacert certs/ca.crt https://n1.example.com:8091/cluster/health)" = 401`,
+  'operations.md: Restart or upgrade 2': 'wait_ready n2; base-kv node undrain --machine m2',
   'operations.md: Add a node 1': healthy(4),
   'operations.md: Remove a node 1': healthy(3),
   'operations.md: Replace a node or its disk 1': `${healthy(3)}; ${INTACT}`,

@@ -3,9 +3,9 @@ import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, RELEASES } from '../harness/released.ts'
+import { buildRelease, hasRelease, isMixedWith, RELEASES } from '../harness/released.ts'
 
-for (const commit of RELEASES) {
+for (const commit of RELEASES.filter(isMixedWith)) {
   ;(hasRelease(commit) ? test : test.skip)(
     `every node replicates to the others when one of three runs ${commit}`,
     async () => {

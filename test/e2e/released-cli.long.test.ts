@@ -32,7 +32,8 @@ function parse(root: Command, line: readonly string[]): { args: unknown[]; flags
   // These hooks contact a cluster.
   for (const group of root.commands) Reflect.set(group, '_lifeCycleHooks', {})
   root.parse(line, { from: 'user' })
-  return { args: chosen.processedArgs, flags: chosen.opts() }
+  // A command that took one name may now take several.
+  return { args: chosen.processedArgs.flat(), flags: chosen.opts() }
 }
 
 for (const { commit } of LEVEL_3_RELEASES) {

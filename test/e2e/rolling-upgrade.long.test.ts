@@ -6,7 +6,14 @@ import { until } from '@base-kv/test-kit/internal'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
-import { buildRelease, hasRelease, LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASES } from '../harness/released.ts'
+import {
+  buildRelease,
+  hasRelease,
+  isMixedWith,
+  LEVEL_1_RELEASE,
+  LEVEL_2_RELEASE,
+  LEVEL_3_RELEASES,
+} from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
 
@@ -117,7 +124,10 @@ for (const { version: released, commit } of LEVEL_3_RELEASES) {
   })
 }
 
-;(hasRelease(LEVEL_2_RELEASE) ? describe : describe.skip)(`new clusters and ${LEVEL_2_RELEASE}`, () => {
+if (isMixedWith(LEVEL_2_RELEASE))
+  (hasRelease(LEVEL_2_RELEASE) ? describe : describe.skip)(`new clusters and ${LEVEL_2_RELEASE}`, testNewClusters)
+
+function testNewClusters(): void {
   let release: string
   beforeAll(async () => {
     release = await buildRelease(LEVEL_2_RELEASE)
@@ -169,7 +179,7 @@ for (const { version: released, commit } of LEVEL_3_RELEASES) {
       expect(existsSync(join(target.nodeFolder('n1'), 'data/stores'))).toBe(false)
     }
   }, 120_000)
-})
+}
 
 /** Clients of both releases exclude each other on one lock, a watch misses none of their writes, and increment is refused. */
 async function checkMixedLockers(nodes: TestCluster, release: string): Promise<void> {
@@ -238,6 +248,7 @@ function describeRelease(
   commit: string,
   upgrade: (nodes: TestCluster, release: string, restart: Restart) => Promise<void>,
 ): void {
+  if (!isMixedWith(commit)) return
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, rolling upgrade: the git history does not contain ${commit}\n`)
 

@@ -25,7 +25,9 @@ curl() {
 }
 
 ssh() (
-  host=$1
+  # Machine m2 is the host of n2.
+  host=${1/#m/n}
+  export BASE_KV_NODE_MACHINE=m${host#n}
   shift
   mkdir -p "$HOSTS/$host"/{etc/systemd/system,var/lib/base-kv} && cd "$HOSTS/$host" || exit
   unset BASE_KV_ENDPOINTS BASE_KV_TLS_CA BASE_KV_TLS_CERT BASE_KV_TLS_KEY
@@ -63,6 +65,8 @@ systemctl() {
     *) return 1 ;;
   esac
 }
+
+reboot() { systemctl restart; }
 
 # Everything runs as the current user.
 useradd() { :; }

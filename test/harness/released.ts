@@ -1,6 +1,10 @@
 import { execFile, spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { root } from './cli.ts'
 
@@ -21,6 +25,9 @@ export const LEVEL_3_RELEASES = [
   { version: '0.3.0', commit: RELEASE_0_3_0 },
 ]
 
+/** Whether this run mixes nodes of that release with today's. CI does so only for the previous release. */
+export const isMixedWith = (commit: string): boolean => process.env.TEST_TIER !== 'ci' || commit === RELEASES.at(-1)
+
 /** False in a shallow clone or a source archive. */
 export const hasRelease = (commit: string): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0
@@ -28,6 +35,8 @@ export const hasRelease = (commit: string): boolean =>
 /** Builds a release from git history, once per clone. @returns its root directory */
 export async function buildRelease(commit: string): Promise<string> {
   const folder = join(root, '.cache', commit)
+  if (existsSync(folder)) return folder
+  await using _lock = await lock(folder)
   if (existsSync(folder)) return folder
   const draft = `${folder}.partial`
   const run = promisify(execFile)
@@ -38,4 +47,17 @@ export async function buildRelease(commit: string): Promise<string> {
   await run(process.execPath, ['scripts/launch.mjs', 'build'], { cwd: draft })
   renameSync(draft, folder)
   return folder
+}
+
+/** Excludes other test processes. It is an abstract socket of Linux, which ends with its process and so is never stale. */
+async function lock(name: string): Promise<Server> {
+  for (; ; await sleep(500)) {
+    const server = createServer().listen(`\0base-kv-${createHash('sha1').update(name).digest('hex')}`)
+    try {
+      await once(server, 'listening')
+      return server
+    } catch (thrown) {
+      if ((thrown as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw thrown
+    }
+  }
 }

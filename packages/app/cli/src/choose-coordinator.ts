@@ -42,7 +42,7 @@ export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags
 }
 
 /** Whether the coordinator failed or timed out before it answered. */
-export const isUnanswered = (thrown: unknown): boolean =>
+const isUnanswered = (thrown: unknown): boolean =>
   ['Unreachable', 'OutcomeUnknown', 'DeadlineExceeded'].includes(toKvError(thrown).code)
 
 /** For an idempotent command. Other errors than a missing answer are returned as they are. */

@@ -9,7 +9,6 @@ import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
 import { Persistence } from './persistence.ts'
 import type { PeerProgress } from './progress.ts'
-import { syncTimeMs } from './slow-disk.ts'
 import {
   type Config,
   type LogReader,
@@ -299,3 +298,6 @@ export interface MessageFields {
 
 const none: MessageFields = {}
 const noEntries: Message['entries'] = []
+
+/** How long a sync currently takes: as long as the last one did, unless the one in flight is already older. */
+export const syncTimeMs = (stalledMs: number, lastSyncMs: number): number => Math.max(stalledMs, lastSyncMs)

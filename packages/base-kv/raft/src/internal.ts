@@ -13,9 +13,9 @@ export {
   sameMember,
   wellFormed,
 } from './config.ts'
+export { syncTimeMs } from './core.ts'
 export { addedAt, canRenew, generationOf, replicaIdOf } from './generation.ts'
 export { checkOptions, defaultRaftOptions } from './options.ts'
 export { jointValue, jointVoteResult, majorityOf, majorityValue, voteResult, type VoteResult } from './quorum.ts'
 export { createRaft } from './raft.ts'
-export { syncTimeMs } from './slow-disk.ts'
 export * from './types.ts'

@@ -11,9 +11,6 @@ const FASTER_BY = 4
 /** Waits for a slow disk assume syncs of at most this many election timeouts, so that a hung disk cannot prolong them. */
 const SYNC_TIMEOUTS_MAX = 10
 
-/** How long a sync currently takes: as long as the last one did, unless the one in flight is already older. */
-export const syncTimeMs = (stalledMs: number, lastSyncMs: number): number => Math.max(stalledMs, lastSyncMs)
-
 /** Whether the leader's sync has taken an election timeout, and a quorum without it is up to date and much faster. */
 export function shouldGiveWay(core: Core, leading: LeaderState): boolean {
   const { stalledMs, log, disk, options } = core

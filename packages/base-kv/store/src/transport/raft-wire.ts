@@ -12,7 +12,7 @@ import {
 } from '@base-kv/raft/internal'
 import { rangeOf, storeOf, wireRange, wireStore } from './wire-ids.ts'
 
-export { rangeOf, storeOf, wireRange, wireStore }
+export { wireRange, wireStore }
 
 /** A message of any protocol on the Raft streams, in its protobuf form. */
 export type WireMessage = v1.RaftMessage.$Properties

@@ -1,0 +1,129 @@
+/** Which test files each tier runs, and in which phases. docs/internals/testing.md describes the tiers. */
+
+const filesIn = (folder: string, names: readonly string[], suffix = ''): string[] =>
+  names.map((name) => `${folder}/${name}${suffix}.test.ts`)
+
+/** The CPU time that a unit test file may take in `npm test`. */
+export const FILE_CPU_MS_MAX = 5_000
+
+/** Unit test files that take more, and so run in CI instead. The search of complete nodes stays, because it guards so much. */
+export const slowUnitFiles: readonly string[] = [
+  ...filesIn('packages/adapters/aedes-persistence/test', ['conformance']),
+  ...filesIn('packages/app/cli/test', [
+    'balancer-control',
+    'can-stop',
+    'cluster-recover',
+    'completion',
+    'degraded',
+    'fault-matrix',
+    'feature-levels',
+    'machines',
+    'pre-split',
+    'range-commands',
+    'stale-survivors',
+  ]),
+  ...filesIn('packages/app/daemon/test', [
+    'balancing',
+    'displayed-load',
+    'inherited-load',
+    'links',
+    'load-splits',
+    'slow-disks',
+    'two-clusters',
+    'wrong-clock',
+  ]),
+  ...filesIn('packages/app/mqtt-broker/test', ['engine-suites', 'job-queues', 'refusals', 'will-delay']),
+  ...filesIn('packages/balance/balancers/test', ['copysets']),
+  ...filesIn('packages/base-kv/client/test', ['failures']),
+  ...filesIn('packages/base-kv/storage/test', ['log-renewal', 'power-cut']),
+  ...filesIn('packages/base-kv/store/test', ['log-retention']),
+  ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
+  ...filesIn('packages/services/kv-store/test', ['coordination', 'snapshots', 'txn-rounds']),
+  ...filesIn('packages/testing/sim/test', ['data', 'main', 'what-if', 'workloads']),
+  ...filesIn('test/arch', ['usual-tools']),
+]
+
+/** The end-to-end files of `npm test`: the main path of each interface. The others run in CI. */
+export const quickEndToEndFiles: readonly string[] = filesIn('test/e2e', [
+  'access',
+  'admin-api',
+  'bad-input',
+  'data-api',
+  'disk-failure',
+  'failover',
+  'first-session',
+  'formats',
+  'mqtt-broker',
+  'specification',
+  'tls',
+  'wire',
+])
+
+/** The long files of CI. The others run before a release, and when their subject changes. */
+export const longFilesInCi: readonly string[] = [
+  // Compatibility.
+  ...filesIn('test/e2e', ['formats', 'released-api', 'released-cli', 'rolling-upgrade', 'peer-encodings'], '.long'),
+  // Faults.
+  ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),
+  ...filesIn('packages/testing/sim/test', ['nodes'], '.long'),
+  // Third-party clients.
+  ...filesIn('test/e2e', ['grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
+]
+
+const isEndToEnd = (file: string): boolean => file.startsWith('test/e2e/')
+const isLong = (file: string): boolean => file.endsWith('.long.test.ts')
+
+const isQuick = (file: string): boolean =>
+  !isLong(file) && (isEndToEnd(file) ? quickEndToEndFiles.includes(file) : !slowUnitFiles.includes(file))
+
+export interface TestPhase {
+  readonly name: string
+  readonly about: string
+  /** Of jest.config.mjs. Their files share one queue. */
+  readonly projects: readonly string[]
+  /** Whether a file of those projects runs. It is given relative to the root. */
+  includes(file: string): boolean
+}
+
+const SERIAL = 'test real nodes under load and faults, one file at a time'
+
+const quick: TestPhase = {
+  name: 'quick',
+  about: 'test single packages, simulated clusters and the main paths of real nodes, one file per core',
+  projects: ['unit', 'e2e'],
+  includes: isQuick,
+}
+
+const after = (includes: TestPhase['includes']): TestPhase[] => [
+  { name: 'slow', about: 'run the slower tests, one file per core', projects: ['unit', 'e2e', 'long'], includes },
+  { name: 'serial', about: SERIAL, projects: ['e2e-serial', 'long-serial'], includes },
+]
+
+const allOf = (name: string, about: string, ...projects: string[]): TestPhase => ({
+  name,
+  about,
+  projects,
+  includes: () => true,
+})
+
+const unit = allOf('unit', 'test single packages and simulated clusters, one file per core', 'unit')
+const rest = after((file) => !isQuick(file))
+const concurrent = (...projects: string[]): TestPhase =>
+  allOf('files', 'run the chosen files, one per core', ...projects)
+
+/** `ci` is what .ci/run adds to `default`. `long` is what `release` adds to it. */
+export const tiers: Readonly<Record<string, readonly TestPhase[]>> = {
+  unit: [unit],
+  default: [quick],
+  ci: after((file) => (isLong(file) ? longFilesInCi.includes(file) : !isQuick(file))),
+  long: rest,
+  release: [quick, ...rest],
+}
+
+/** With path patterns, a command chooses among all files of its kind, however slow they are. */
+export const tiersWithPatterns: typeof tiers = {
+  unit: [unit],
+  default: [concurrent('unit', 'e2e'), allOf('serial', SERIAL, 'e2e-serial')],
+  long: [concurrent('long'), allOf('serial', SERIAL, 'long-serial')],
+  release: [concurrent('unit', 'e2e', 'long'), allOf('serial', SERIAL, 'e2e-serial', 'long-serial')],
+}
