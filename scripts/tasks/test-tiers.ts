@@ -6,7 +6,10 @@ const filesIn = (folder: string, names: readonly string[], suffix = ''): string[
 /** The CPU time that a unit test file may take in `npm test`. */
 export const FILE_CPU_MS_MAX = 5_000
 
-/** Unit test files that take more, and so run in CI instead. The search of complete nodes stays, because it guards so much. */
+/** It takes more, but guards too much to wait for CI. */
+export const EXEMPT_FILE = 'packages/testing/sim/test/nodes.test.ts'
+
+/** Unit test files that take more, and so run in CI instead. */
 export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/adapters/aedes-persistence/test', ['conformance']),
   ...filesIn('packages/app/cli/test', [

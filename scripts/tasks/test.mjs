@@ -7,7 +7,7 @@ import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
 import { failureList, overBudget, phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
-import { FILE_CPU_MS_MAX, tiers, tiersWithPatterns } from './test-tiers.ts'
+import { EXEMPT_FILE, FILE_CPU_MS_MAX, tiers, tiersWithPatterns } from './test-tiers.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
 const TOTAL_MS = 150 * 60_000
@@ -39,7 +39,8 @@ async function main() {
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
   if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
-  const excess = tier === 'default' && withLint ? overBudget(files, FILE_CPU_MS_MAX) : ''
+  const budgeted = files.filter(({ file }) => file !== EXEMPT_FILE)
+  const excess = tier === 'default' && withLint ? overBudget(budgeted, FILE_CPU_MS_MAX) : ''
   if (excess) console.log(`${excess}\n`)
   if (failures.length > 0) console.log(`${failureList(failures)}\n`)
   console.log(`${phaseTable(phases, Date.now() - begun)}\n`)
