@@ -44,7 +44,7 @@ export function addClientOptions(
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
-  for (const option of command.options.slice(own)) option.helpGroup('CurrentClient options:')
+  for (const option of command.options.slice(own)) option.helpGroup('Client options:')
   return command
 }
 
