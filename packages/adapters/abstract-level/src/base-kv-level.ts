@@ -12,7 +12,7 @@ import {
 import { assert, KvError, toKvError } from '@base-kv/base/internal'
 import {
   type BatchOp,
-  type ClientOptions,
+  type AnyClientOptions,
   type CurrentClient,
   type KvClient,
   openClient,
@@ -41,7 +41,7 @@ const SNAPSHOT_GETS_MAX = 32
 
 export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractLevel<Uint8Array, KDefault, VDefault> {
   readonly #prefix: KeyPrefix
-  readonly #cluster: ClientOptions | KvClient
+  readonly #cluster: AnyClientOptions | KvClient
   // Set while the database is open. abstract-level checks that before it calls the underscore methods.
   #opened: KvClient | undefined
   /** Writes wait for the snapshots that were requested before them, because `snapshot()` cannot wait itself. */
@@ -61,7 +61,7 @@ export class BaseKvLevel<KDefault = string, VDefault = string> extends AbstractL
    */
   constructor(
     prefix: string | Uint8Array,
-    cluster: ClientOptions | KvClient,
+    cluster: AnyClientOptions | KvClient,
     options?: AbstractDatabaseOptions<KDefault, VDefault>,
   ) {
     const explicitSnapshots = 'endpoints' in cluster || 'snapshot' in cluster

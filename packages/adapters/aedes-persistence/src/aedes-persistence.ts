@@ -5,7 +5,7 @@
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
 import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state/internal'
-import type { ClientOptions } from '@base-kv/client/internal'
+import type { ClientOptions, TokenFunction } from '@base-kv/client/internal'
 import {
   type Connection,
   Engine,
@@ -38,7 +38,10 @@ import {
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
 import { inPublishedOrder } from './published-order.ts'
 
-export interface PersistenceOptions extends Omit<ClientOptions, 'storeName'> {
+export interface PersistenceOptions<Token extends string | TokenFunction = string> extends Omit<
+  ClientOptions<Token>,
+  'storeName'
+> {
   /** Brokers with the same tenant share sessions and messages. Default: "mqtt". */
   readonly tenant?: string
   /** Capacity of a session's queue, in messages. Default: the cluster's `inboxStoreConfig.queueMax`. */
@@ -74,7 +77,7 @@ export class AedesPersistence {
   #wills: Wills
   readonly #retained: RetainedMessages
 
-  constructor(given: PersistenceOptions) {
+  constructor(given: PersistenceOptions<string | TokenFunction>) {
     const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...options } = given
     this.state = openBrokerState(options)
     this.tenant = tenant

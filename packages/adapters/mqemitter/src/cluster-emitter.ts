@@ -11,7 +11,7 @@ import { randomBytes } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import { KvError, limits } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { openChannel, type ClientTlsOptions } from '@base-kv/rpc/internal'
+import { type ClientTlsOptions, openChannel, type TokenFunction, tokenOptions } from '@base-kv/rpc/internal'
 import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
 import mqemitter from 'mqemitter'
 import { JoinedNode } from './joined-node.ts'
@@ -19,12 +19,12 @@ import { JoinedNode } from './joined-node.ts'
 type Message = mqemitter.Message
 type Listener = (message: Message, done: () => void) => void
 
-export interface ClusterEmitterOptions {
+export interface ClusterEmitterOptions<Token extends string | TokenFunction = string> {
   /** `host:port` of one or more nodes; the rest are discovered. */
   readonly endpoints: readonly string[]
   readonly tls?: ClientTlsOptions
-  /** Bearer token, for a cluster with access control. */
-  readonly token?: string
+  /** Bearer token, for a cluster with access control, or a function that returns the current one. */
+  readonly token?: Token
   /** Emitters with the same tenant share messages. Default: "mqtt". */
   readonly tenant?: string
   readonly concurrency?: number
@@ -59,7 +59,7 @@ const FAILOVER_MS = 15_000
 /** Relays messages between the processes connected to a cluster, at most once and in each sender's order. */
 export class ClusterEmitter {
   closed = false
-  readonly #options: ClusterEmitterOptions
+  readonly #options: ClusterEmitterOptions<string | TokenFunction>
   readonly #local: mqemitter.MQEmitter
   readonly #sender = randomBytes(16)
   #number = 0
@@ -85,7 +85,7 @@ export class ClusterEmitter {
   // Nodes that have not acknowledged the last heartbeat.
   readonly #heartbeatPending = new WeakSet<JoinedNode>()
 
-  constructor(options: ClusterEmitterOptions) {
+  constructor(options: ClusterEmitterOptions<string | TokenFunction>) {
     const { endpoints, tls: _tls, token: _token, tenant: _tenant, ...local } = options
     if (endpoints.length === 0)
       throw new KvError('BadConfig', 'no endpoints given', { hint: 'pass at least one node as host:port' })
@@ -224,7 +224,7 @@ export class ClusterEmitter {
   #join(address: string): void {
     if (this.closed || this.#nodes.has(address)) return
     const { tls, token, tenant = 'mqtt' } = this.#options
-    const node = new JoinedNode(openChannel(address, { ...(tls && { tls }), ...(token && { token }) }), tenant, {
+    const node = new JoinedNode(openChannel(address, { ...(tls && { tls }), ...tokenOptions(token) }), tenant, {
       opened: () => this.#onOpened(node),
       received: (messages) => messages.forEach((message) => this.#receive(message)),
       nodes: (addresses) => {

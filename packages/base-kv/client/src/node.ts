@@ -11,7 +11,7 @@
  */
 import { KvError, type Log, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { ClientBidi, RpcChannel } from '@base-kv/rpc/internal'
+import { type ClientBidi, type RpcChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
 import { StreamChannels } from './long-streams.ts'
 import type { Operation } from './operation.ts'
@@ -216,7 +216,7 @@ export class Node {
 
   #newChannel(): RpcChannel {
     const { tls, token, stuckMs, connectTimeoutMs } = this.#settings
-    const options = { ...(tls && { tls }), ...(token && { token }), stuckMs, connectTimeoutMs, log: this.#deps.log }
+    const options = { ...(tls && { tls }), ...tokenOptions(token), stuckMs, connectTimeoutMs, log: this.#deps.log }
     return this.#deps.openChannel(this.address, options)
   }
 

@@ -36,7 +36,7 @@ import {
   type Bytes,
   type CallOptions,
   type ClientDeps,
-  type ClientOptions,
+  type AnyClientOptions,
   readSettings,
   type ReadOptions,
   realDeps,
@@ -84,7 +84,7 @@ import { encodeJson, jsonOf, textOf } from './values.ts'
 import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 /** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
-export function openClient(options: ClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
+export function openClient(options: AnyClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
   return new ClusterClient(readSettings(options), deps)
 }
 

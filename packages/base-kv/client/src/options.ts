@@ -6,6 +6,7 @@ import {
   formatAddress,
   openChannel,
   parseAddress,
+  type TokenFunction,
 } from '@base-kv/rpc/internal'
 import { coerceNumber, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
 import { warnOnce } from './warn-once.ts'
@@ -19,15 +20,18 @@ export type Consistency = 'linearizable' | 'lease' | 'stale'
 /** Strings are encoded as UTF-8. */
 export type Bytes = Uint8Array | string
 
-export interface ClientOptions {
+export interface ClientOptions<Token extends string | TokenFunction = string> {
   /** `host:port` of one or more nodes. The others are discovered automatically. */
   readonly endpoints: readonly string[]
   /** Service name. Default "kv.store". */
   readonly storeName?: string
   /** Enables TLS. `cert` and `key` may be omitted when `token` is given. */
   readonly tls?: ClientTlsOptions
-  /** Bearer token, for a cluster with access control. Sent only over TLS or to a loopback address. */
-  readonly token?: string
+  /**
+   * Bearer token, for a cluster with access control. Sent only over TLS or to a loopback address. For a token that
+   * expires, give a function that returns the current one.
+   */
+  readonly token?: Token
   /** Deadline per call or scan page, including retries. Default 5,000. */
   readonly timeoutMs?: number
   /** Time without any reachable node before calls fail with `Unreachable`. Default 1,000. */
@@ -47,6 +51,9 @@ export interface ClientOptions {
   readonly inFlightMax?: number
   readonly log?: Log
 }
+
+/** The options that `openClient` accepts: the token may be a function. */
+export type AnyClientOptions = ClientOptions<string | TokenFunction>
 
 export interface CallOptions {
   readonly timeoutMs?: number
@@ -78,7 +85,7 @@ export interface Settings {
   readonly endpoints: readonly string[]
   readonly storeName: string
   readonly tls: ClientTlsOptions | undefined
-  readonly token: string | undefined
+  readonly token: string | TokenFunction | undefined
   readonly timeoutMs: number
   readonly unreachablePatienceMs: number
   readonly connectTimeoutMs: number
@@ -97,7 +104,7 @@ const DEFAULT_STORE = 'kv.store'
 const withoutScheme = (endpoint: string): string => endpoint.replace(/^http:\/\/([^/]+)\/?$/i, '$1')
 
 /** @throws KvError BadConfig */
-export function readSettings(options: ClientOptions): Settings {
+export function readSettings(options: AnyClientOptions): Settings {
   if (!Array.isArray(options?.endpoints) || options.endpoints.some((text) => typeof text !== 'string')) {
     throw new KvError('BadConfig', 'endpoints must be an array of strings', {
       hint: "for example { endpoints: ['127.0.0.1:7701'] }",
@@ -135,7 +142,8 @@ function isUnsafe({ meant, value }: UnknownField): boolean {
   return meant === 'tls' && (value === true || ['ca', 'cert', 'key'].some((field) => field in Object(value)))
 }
 
-function checkedToken(token: string | undefined): string | undefined {
+function checkedToken(token: Settings['token']): Settings['token'] {
+  if (typeof token === 'function') return token
   if (token === '') warnOnce('the client option token is empty; connecting without a token')
   if (!token) return undefined
   if (typeof token === 'string' && /^[!-~]+$/.test(token)) return token

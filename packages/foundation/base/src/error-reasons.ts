@@ -38,8 +38,9 @@ export const dialReasons = Object.keys(dialTexts) as DialReason[]
 export const dialReason = (text: string): DialReason | undefined =>
   dialReasons.find((reason) => text.includes(dialTexts[reason]))
 
-/** The last two arise only in the client library. */
-export type ErrorReason = SentReason | DialReason | 'batchTooLarge' | 'foreignCluster'
+/** `tokenExpired` has no released text. The last three arise only on the caller's side. */
+export type ErrorReason =
+  SentReason | DialReason | 'tokenExpired' | 'handshakeFailed' | 'batchTooLarge' | 'foreignCluster'
 
 const sentReasons = Object.keys(releasedTexts) as SentReason[]
 

@@ -1,12 +1,17 @@
 import type { KvError, Log } from '@base-kv/base/internal'
 import type { ClientTlsOptions } from './tls-options.ts'
 
+/** Supplies the current bearer token. It is called often, so it should keep a token until shortly before that expires. */
+export type TokenFunction = () => string | Promise<string>
+
 export interface ChannelOptions {
   readonly tls?: ClientTlsOptions
   /** The host name from which the caller resolved the address. The peer's certificate may name either. */
   readonly resolvedFrom?: string | undefined
   /** Bearer token for every call. It is sent only over TLS or to a loopback address. */
   readonly token?: string
+  /** Replaces `token`, and is asked before each call. */
+  readonly currentToken?: TokenFunction
   readonly log?: Log
   /** The connection is replaced after this long with open calls and no progress. Default 2,000. */
   readonly stuckMs?: number

@@ -5,6 +5,7 @@ import type { BidiEvents, CallOptions, ChannelOptions, ClientBidi, RpcChannel } 
 import { ClientCall } from './client-call.ts'
 import { ClientConnection } from './client-connection.ts'
 import { StreamChannel } from './stream-channel.ts'
+import { askForToken, retryableWithNewToken } from './token-function.ts'
 
 const BACKOFF_MIN_MS = 20
 const BACKOFF_MAX_MS = 500
@@ -32,9 +33,17 @@ class GrpcChannel extends StreamChannel {
   }
 
   override bidi(path: string, events: BidiEvents, options: CallOptions = {}): ClientBidi {
-    const call = new ClientCall({ ...options, address: this.address, path, token: this.#options.token }, events)
+    const { token, currentToken } = this.#options
+    const asking = currentToken && askForToken(currentToken, options.deadlineMs)
+    const call = new ClientCall(
+      { ...options, address: this.address, path },
+      asking ? retryableWithNewToken(events, currentToken, asking) : events,
+    )
+    const start = (given: string | KvError | undefined): void =>
+      given instanceof KvError ? call.start(given) : call.start(this.#connection(), given)
     // No event may fire before the caller holds the call.
-    queueMicrotask(() => call.start(this.#connection()))
+    if (asking) void asking.then(start)
+    else queueMicrotask(() => start(token))
     return call
   }
 
@@ -48,8 +57,8 @@ class GrpcChannel extends StreamChannel {
     if (this.#current?.takesCalls) return this.#current
     if (this.#dialError !== undefined && performance.now() < this.#redialAt) return this.#dialError
     try {
-      const { token, tls } = this.#options
-      if (token === undefined || tls !== undefined || isLoopback(parseAddress(this.address).host))
+      const { token, currentToken, tls } = this.#options
+      if ((token ?? currentToken) === undefined || tls !== undefined || isLoopback(parseAddress(this.address).host))
         return this.#connect()
       return new KvError('Unauthenticated', `a token is not sent to ${this.address} without TLS`, {
         hint: 'give the CA certificate of the cluster',

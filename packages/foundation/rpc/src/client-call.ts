@@ -19,7 +19,6 @@ const PREFIX_BYTES = 5
 export interface ClientCallOptions extends CallOptions {
   readonly address: string
   readonly path: string
-  readonly token: string | undefined
 }
 
 export class ClientCall implements ClientBidi {
@@ -48,9 +47,9 @@ export class ClientCall implements ClientBidi {
     options.signal?.addEventListener('abort', this.#onAbort)
   }
 
-  start(connection: ClientConnection | KvError): void {
+  start(connection: ClientConnection | KvError, token?: string): void {
     if (this.#isDone) return
-    const { path, signal, token, deadlineMs = Infinity } = this.#options
+    const { path, signal, deadlineMs = Infinity } = this.#options
     if (signal?.aborted) return this.cancel()
     if (connection instanceof KvError) return this.#finish(connection)
     let metadata: grpc.Metadata

@@ -5,9 +5,10 @@ import { once } from 'node:events'
 import { isIP, type Socket } from 'node:net'
 import { checkServerIdentity, connect as connectTls, type PeerCertificate } from 'node:tls'
 import { type Address, canonicalHost, formatAddress, parseAddress } from './address.ts'
+import { trustStoreOf } from './certificates.ts'
 import { bypassRetryLayer } from './grpc-internals.ts'
 import { certificateProblem, describeTlsFailure } from './tls-diagnosis.ts'
-import type { ClientTlsOptions } from './tls-options.ts'
+import { clientKeyPair, type ClientTlsOptions } from './tls-options.ts'
 
 export interface DialOptions {
   readonly tls: ClientTlsOptions | undefined
@@ -108,15 +109,13 @@ class SocketCredentials extends grpc.ChannelCredentials {
     socket.on('error', report)
     if (tls === undefined) return socket
     const host = this.#host
-    const { ca, cert, key } = tls
     const name = isIP(host) === 0 ? { servername: host } : {}
     const secure = connectTls({
       socket,
       host,
       ...name,
-      ca,
-      cert,
-      key,
+      ca: trustStoreOf(tls.ca),
+      ...clientKeyPair(tls),
       ALPNProtocols: ['h2'],
       minVersion: 'TLSv1.2',
       checkServerIdentity: (dialled: string, peer: PeerCertificate) =>
@@ -130,32 +129,46 @@ class SocketCredentials extends grpc.ChannelCredentials {
 
 const CERTIFICATE_HINT = 'both sides need a valid certificate signed by a CA in tls.ca; see docs/security.md'
 
+/** Something listens at the address, but does not accept this side's connection or credentials. */
+export const isRefusal = ({ code, reason }: KvError): boolean =>
+  code === 'Unauthenticated' ||
+  code === 'PermissionDenied' ||
+  reason === 'handshakeFailed' ||
+  reason === 'connectionClosed' ||
+  reason === 'notGrpc'
+
 /** @param details the status text from grpc-js @param cause the socket's error, if the TCP connection was made */
 export function dialError(address: string, tls: ClientTlsOptions | undefined, details: string, cause?: Error): KvError {
   const reason =
     cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]
-  const unreachable = (hint: string, why = reason ?? details): KvError =>
-    new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, { hint, cause, reason: dialReason(why) })
+  const unreachable = (hint: string, why = reason ?? details, otherwise?: 'handshakeFailed'): KvError =>
+    new KvError('Unreachable', `cannot reach ${address}: ${why.trim()}`, {
+      hint,
+      cause,
+      reason: dialReason(why) ?? otherwise,
+    })
+  const handshakeFailed = (hint: string, why?: string): KvError => unreachable(hint, why, 'handshakeFailed')
   const rejected = (message: string): KvError =>
     new KvError('Unauthenticated', message, { hint: CERTIFICATE_HINT, cause })
 
   if (details.includes('getaddrinfo')) return unreachable('check that the name resolves on this machine')
   if (details.includes('AggregateError')) return unreachable('is the node running?', 'no address of the host accepts')
   if (/\bconnect E/.test(details)) return unreachable('is the node running?')
-  if (tls === undefined) return unreachable('does that node require TLS, or does something else listen there?')
+  if (tls === undefined) return handshakeFailed('does that node require TLS, or does something else listen there?')
 
   const code = (cause as NodeJS.ErrnoException | undefined)?.code ?? ''
   const theirs = describeTlsFailure(code, cause?.message)
   if (theirs !== undefined) return rejected(`the certificate of ${address} ${theirs}`)
   if (/WRONG_VERSION|PACKET_LENGTH/.test(code))
-    return unreachable('is TLS enabled on that node?', 'it does not speak TLS')
+    return handshakeFailed('is TLS enabled on that node?', 'it does not speak TLS')
   if (/NO_APPLICATION_PROTOCOL/.test(code))
-    return unreachable('use the gRPC port of the node, not its admin port', 'it does not speak gRPC')
+    return handshakeFailed('use the gRPC port of the node, not its admin port', 'it does not speak gRPC')
   // A server that rejects a client certificate only closes the connection, so look for the reason on this side.
-  const ours = tls.cert && certificateProblem(tls.cert, { ca: tls.ca, usages: ['clientAuth'], nowMs: Date.now() })
+  const { cert } = clientKeyPair(tls)
+  const ours = cert && certificateProblem(cert, { ca: tls.ca, usages: ['clientAuth'], nowMs: Date.now() })
   if (ours) return rejected(`${address} closed the connection: the client certificate ${ours}`)
-  return unreachable(
-    tls.cert
+  return handshakeFailed(
+    cert
       ? 'if the node is running, its log says why the TLS handshake failed'
       : 'the node may require a TLS client certificate',
   )

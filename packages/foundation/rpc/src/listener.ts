@@ -58,8 +58,11 @@ export class Listener {
     this.#warn = throttledWarn(deps.log)
     this.#tlsServer =
       options.tls &&
-      createTlsServer(options.tls, deps.log, (secure) =>
-        tls.createServer({ ...secure, ALPNProtocols: ['h2'] }, (socket) => this.#secured(socket)),
+      createTlsServer(
+        options.tls,
+        deps.log,
+        (secure) => tls.createServer({ ...secure, ALPNProtocols: ['h2'] }, (socket) => this.#secured(socket)),
+        options.clientCertificate ?? 'required',
       )
   }
 
@@ -115,15 +118,8 @@ export class Listener {
   #secured(socket: tls.TLSSocket): void {
     socket.on('error', () => socket.destroy())
     const connection = this.#connections.get(keyOf(socket))
-    if (connection === undefined) return void socket.destroy()
+    if (connection === undefined || socket.destroyed) return void socket.destroy()
     connection.transport = transportOf(socket)
-    if (connection.transport.commonName === undefined) {
-      if (socket.getPeerX509Certificate() !== undefined) return void socket.destroy()
-      if (this.#options.clientCertificate !== 'optional') {
-        this.#warn('rejected a client without a certificate', { peer: socket.remoteAddress ?? 'unknown' })
-        return void socket.destroy()
-      }
-    }
     this.#deps.onConnection(socket, connection)
   }
 

@@ -53,6 +53,7 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
   #unreadBytes = 0
   #sentBytes = 0
   #progressAtLastCheck = -1
+  #stopWatchingPermit: (() => void) | undefined
   #cancelCallbacks: (() => void)[] | undefined
   #drainCallbacks: (() => void)[] | undefined
 
@@ -73,7 +74,10 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
   /** Runs the handler, or answers with the error without reading the request. */
   start(admission: KvError | Permit | undefined): void {
     if (admission instanceof KvError) return this.fail(admission)
+    // The client may have left while its token was verified.
+    if (this.#isDone) return
     this.permit = admission
+    if (this.#method.kind !== 'unary') this.#stopWatchingPermit = admission?.watch?.((reason) => this.abort(reason))
     this.#deps.call.start({
       onReceiveMetadata: ignore,
       onReceiveMessage: (request: Buffer) => this.#reader.push(request),
@@ -250,6 +254,7 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
   #finish(): boolean {
     if (this.#isDone) return false
     this.#isDone = true
+    this.#stopWatchingPermit?.()
     this.#reader.close()
     this.#notifyDrained()
     return true

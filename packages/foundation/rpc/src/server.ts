@@ -189,7 +189,11 @@ class GrpcServer {
     connection.openCalls++
     if (method.kind !== 'unary') this.#countStream(incoming)
     this.#calls.set(id, call)
-    call.start(overload ?? checkMetadata(headers) ?? this.#options.admit?.(call))
+    const refusal = overload ?? checkMetadata(headers)
+    const verifying = refusal ? undefined : this.#options.verify?.(call)
+    const start = (): void => call.start(refusal ?? this.#options.admit?.(call))
+    if (verifying) void verifying.then(start)
+    else start()
   }
 
   /** Long-lived streams, such as watches, must not use up the connection's allowance for other calls. */

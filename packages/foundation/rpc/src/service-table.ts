@@ -11,6 +11,9 @@ export interface Transport {
   readonly isConfidential: boolean
   /** Set only for a verified client certificate; empty unless that has exactly one common name. */
   readonly commonName?: string
+  /** The subject alternative names of a verified client certificate. */
+  readonly dnsNames?: readonly string[]
+  readonly uris?: readonly string[]
 }
 
 /** The remaining checks for a call that access control has admitted. */
@@ -21,6 +24,10 @@ export interface Permit {
   checkOperation?(op: v1.RawPipelineOp.$Properties): KvError | undefined
   /** Why the stream must end now; see `RpcServer.recheckPermits`. */
   recheck?(): KvError | undefined
+  /** Calls `end` when the caller's token stops being valid. @returns stops watching */
+  watch?(end: (reason: KvError) => void): () => void
+  /** The caller may not read all keys of the store, so a description must not contain any. */
+  hidesKeys?: boolean
 }
 
 /** One call as its handler sees it. */

@@ -1,7 +1,7 @@
 /** Explains certificate faults. Every text completes a sentence that starts with "the certificate". */
-import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { canonicalHost } from './address.ts'
+import { chainOf } from './certificates.ts'
 
 const UNTRUSTED =
   'is not signed by a trusted CA: the root certificate is missing from tls.ca, or the chain is incomplete'
@@ -29,16 +29,16 @@ export interface CertificateRequirements {
 
 /** Predicts why a peer would reject a certificate chain. For diagnosis only: OpenSSL makes the actual decision. */
 export function certificateProblem(pem: Buffer, required: CertificateRequirements): string | undefined {
-  const [leaf, ...intermediates] = parseCertificates(pem)
+  const { links, trusted } = chainOf(pem, required.ca)
+  const [leaf] = links
   if (leaf === undefined) return 'is not a PEM certificate'
-  const chain = chainToRoot(leaf, intermediates, parseCertificates(required.ca))
-  for (const link of chain ?? [leaf]) {
+  for (const link of links) {
     const subject = link === leaf ? '' : 'has a CA that '
     const [from, to] = [new Date(link.validFrom), new Date(link.validTo)]
     if (required.nowMs > to.getTime()) return `${subject}expired at ${to.toISOString()}`
     if (required.nowMs < from.getTime()) return `${subject}is not valid before ${from.toISOString()}`
   }
-  if (chain === undefined) return UNTRUSTED
+  if (!trusted.some((link) => link.ca || link.subject === link.issuer)) return UNTRUSTED
   // A certificate without the extension may be used for anything.
   const usages = leaf.keyUsage as readonly string[] | undefined
   const missing = required.usages.filter((usage) => usages && !usages.includes(usageOids[usage]))
@@ -51,31 +51,4 @@ export function certificateProblem(pem: Buffer, required: CertificateRequirement
     return `has the wrong name: it is valid for ${leaf.subjectAltName ?? leaf.subject}, not for ${host}`
   }
   return undefined
-}
-
-/** Empty if any block is malformed. */
-export function parseCertificates(pem: Buffer): X509Certificate[] {
-  const blocks = pem.toString().match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END [A-Z0-9 ]*CERTIFICATE-----/g)
-  try {
-    return (blocks ?? []).map((block) => new X509Certificate(block))
-  } catch {
-    return []
-  }
-}
-
-function chainToRoot(
-  leaf: X509Certificate,
-  intermediates: readonly X509Certificate[],
-  trusted: readonly X509Certificate[],
-): X509Certificate[] | undefined {
-  const chain = [leaf]
-  for (let last = leaf; ;) {
-    const issuer = [...trusted, ...intermediates].find(
-      (one) => one.subject === last.issuer && last.verify(one.publicKey),
-    )
-    if (issuer === undefined || chain.includes(issuer)) return undefined
-    chain.push(issuer)
-    if (trusted.includes(issuer) && issuer.subject === issuer.issuer) return chain
-    last = issuer
-  }
 }

@@ -1,17 +1,25 @@
 import { KvError } from '@base-kv/base/internal'
+import { createPrivateKey } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
-import { parseCertificates } from './tls-diagnosis.ts'
+import { parseCertificates } from './certificates.ts'
 
 /** PEM data for mutual TLS. It is read for each new connection, so getters can supply renewed certificates. */
 export interface TlsOptions {
   readonly ca: Buffer
   readonly cert: Buffer
   readonly key: Buffer
+  /** For the connections that a node opens. Default: `cert` and `key`. */
+  readonly clientCert?: Buffer | undefined
+  readonly clientKey?: Buffer | undefined
 }
 
 /** A client that authenticates with a token needs only the CA. */
 export type ClientTlsOptions = Pick<TlsOptions, 'ca'> & Partial<TlsOptions>
+
+/** What this side presents as a client. */
+export const clientKeyPair = (tls: ClientTlsOptions): { cert: Buffer | undefined; key: Buffer | undefined } =>
+  tls.clientCert ? { cert: tls.clientCert, key: tls.clientKey } : { cert: tls.cert, key: tls.key }
 
 export const tlsError = (cause: unknown): KvError =>
   new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {
@@ -23,29 +31,62 @@ export interface TlsFiles {
   readonly ca: string
   readonly cert: string
   readonly key: string
+  readonly clientCert?: string | undefined
+  readonly clientKey?: string | undefined
+  /** Holds the passphrase of the encrypted keys. */
+  readonly passphraseFile?: string | undefined
 }
 
 /** Reads the PEM files and checks that they can be used together. @throws KvError BadConfig */
 export function readTls(files: TlsFiles): Promise<TlsOptions>
 export function readTls(files: Pick<TlsFiles, 'ca'> & Partial<TlsFiles>): Promise<ClientTlsOptions>
-export async function readTls(files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
+export function readTls(files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
+  return readTlsSection('tls', files)
+}
+
+/** @param section the prefix of the settings that name the files @throws KvError BadConfig */
+export async function readTlsSection(section: string, files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
+  const hint = 'name a readable PEM file'
+  const read = (name: keyof TlsFiles, path: string): Promise<Buffer> =>
+    readFile(path).catch((cause: unknown) => {
+      const advice = name === 'passphraseFile' ? 'name a readable file' : hint
+      throw new KvError('BadConfig', `cannot read ${section}.${name} "${path}"`, { hint: advice, cause })
+    })
+  const passphrase = files.passphraseFile && String(await read('passphraseFile', files.passphraseFile))
   const tls: { -readonly [Name in keyof TlsOptions]?: Buffer } = {}
-  for (const name of ['ca', 'cert', 'key'] as const) {
+  for (const name of ['ca', 'cert', 'key', 'clientCert', 'clientKey'] as const) {
     const path = files[name]
     if (path === undefined) continue
-    const hint = 'name a readable PEM file'
-    const pem = await readFile(path).catch((cause: unknown) => {
-      throw new KvError('BadConfig', `cannot read tls.${name} "${path}"`, { hint, cause })
-    })
-    if (name === 'key' ? pem.length === 0 : parseCertificates(pem).length === 0) {
-      throw new KvError('BadConfig', `tls.${name} "${path}" is empty or is not valid PEM`, { hint })
-    }
-    tls[name] = pem
+    const pem = await read(name, path)
+    const [setting, isKey] = [`${section}.${name} "${path}"`, name === 'key' || name === 'clientKey']
+    if (isKey ? pem.length === 0 : parseCertificates(pem).length === 0)
+      throw new KvError('BadConfig', `${setting} is empty or is not valid PEM`, { hint })
+    tls[name] = isKey ? decrypted(pem, passphrase, { setting, section }) : pem
   }
   try {
     createSecureContext(tls)
+    if (tls.clientCert) createSecureContext({ cert: tls.clientCert, key: tls.clientKey })
   } catch (cause) {
-    throw tlsError(cause)
+    throw new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {
+      hint: `the ${section} settings must name PEM files, and each key must match its certificate`,
+      cause,
+    })
   }
   return tls
+}
+
+function decrypted(
+  pem: Buffer,
+  passphrase: string | undefined,
+  { setting, section }: { readonly setting: string; readonly section: string },
+): Buffer {
+  if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.toString())) return pem
+  const hint = `put its passphrase on the first line of a file, and name that file in ${section}.passphraseFile`
+  if (passphrase === undefined) throw new KvError('BadConfig', `${setting} is encrypted`, { hint })
+  try {
+    const key = createPrivateKey({ key: pem, passphrase: passphrase.split(/\r?\n/)[0] })
+    return Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }))
+  } catch (cause) {
+    throw new KvError('BadConfig', `the passphrase does not decrypt ${setting}`, { hint, cause })
+  }
 }

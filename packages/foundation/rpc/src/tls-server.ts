@@ -3,6 +3,7 @@ import type { Log } from '@base-kv/base/internal'
 import type { Socket } from 'node:net'
 import { type Server, type TlsOptions as NodeTlsOptions, TLSSocket } from 'node:tls'
 import { isLoopback } from './address.ts'
+import { describeCertificate, namesOf, trustStoreOf } from './certificates.ts'
 import type { Transport } from './service-table.ts'
 import { throttledWarn } from './throttled-warn.ts'
 import { describeTlsFailure } from './tls-diagnosis.ts'
@@ -10,17 +11,20 @@ import { tlsError, type TlsOptions } from './tls-options.ts'
 
 const HANDSHAKE_TIMEOUT_MS = 5000
 
-const contextOptions = ({ ca, cert, key }: TlsOptions) => ({ ca, cert, key, minVersion: 'TLSv1.2' }) as const
+const contextOptions = ({ ca, cert, key }: TlsOptions) =>
+  ({ ca: trustStoreOf(ca), cert, key, minVersion: 'TLSv1.2' }) as const
 
 /**
- * Creates a server that follows changes to `tls` and logs why handshakes fail. It asks for a client certificate but
- * accepts connections without a valid one: the caller decides, using `transportOf`.
+ * Creates a server that follows changes to `tls` and logs why handshakes fail. It asks for a client certificate.
+ * @param clientCertificate closes connections with an invalid certificate, and if `required` those without one. By default, all are
+ * accepted, and the caller decides with `transportOf`.
  * @throws KvError BadConfig
  */
 export function createTlsServer<T extends Server>(
   tls: TlsOptions,
   log: Log,
   create: (options: NodeTlsOptions) => T,
+  clientCertificate?: 'required' | 'optional',
 ): T {
   let applied = contextOptions(tls)
   let server: T
@@ -35,7 +39,7 @@ export function createTlsServer<T extends Server>(
     throw tlsError(cause)
   }
   server.prependListener('connection', () => {
-    if (applied.ca === tls.ca && applied.cert === tls.cert && applied.key === tls.key) return
+    if (applied.ca === trustStoreOf(tls.ca) && applied.cert === tls.cert && applied.key === tls.key) return
     applied = contextOptions(tls)
     server.setSecureContext(applied)
   })
@@ -53,13 +57,20 @@ export function createTlsServer<T extends Server>(
     // The identity of a connection is read once.
     socket.disableRenegotiation()
     const certificate = socket.getPeerX509Certificate()
-    if (socket.authorized || certificate === undefined) return
+    const peer = socket.remoteAddress ?? 'unknown'
+    if (certificate === undefined) {
+      if (clientCertificate !== 'required') return
+      warn('rejected a client without a certificate', { peer })
+      return void socket.destroy()
+    }
+    if (socket.authorized) return
     const code = String(socket.authorizationError)
     warn('rejected a client certificate', {
-      peer: socket.remoteAddress ?? 'unknown',
-      subject: certificate.subject,
+      peer,
+      subject: describeCertificate(certificate),
       reason: `the certificate ${describeTlsFailure(code) ?? `is invalid (${code})`}`,
     })
+    if (clientCertificate) socket.destroy()
   })
   return server
 }
@@ -70,8 +81,6 @@ export function transportOf(socket: Socket): Transport {
     return { isConfidential: isLoopback(socket.remoteAddress ?? '') }
   }
   // A resumed TLS 1.3 session counts as authorized even if it never had a certificate.
-  const certificate = socket.authorized ? socket.getPeerCertificate() : undefined
-  if (certificate?.raw === undefined) return { isConfidential: true }
-  const name: unknown = certificate.subject?.CN
-  return { isConfidential: true, commonName: typeof name === 'string' ? name : '' }
+  const certificate = socket.authorized ? socket.getPeerX509Certificate() : undefined
+  return { isConfidential: true, ...(certificate && namesOf(certificate)) }
 }

@@ -1,0 +1,53 @@
+/** Bearer tokens that change while a channel is open. */
+import { KvError, type Timers, withTimeout } from '@base-kv/base/internal'
+import type { BidiEvents, ChannelOptions, TokenFunction } from './channel-types.ts'
+
+const ANSWER_WITHIN_MS = 10_000
+
+const timers: Timers = {
+  after(delayMs, run) {
+    const timer = setTimeout(run, delayMs)
+    return () => clearTimeout(timer)
+  },
+}
+
+/** To be spread into the options of a channel. */
+export const tokenOptions = (
+  token: string | TokenFunction | null | undefined,
+): Pick<ChannelOptions, 'token' | 'currentToken'> =>
+  typeof token === 'function' ? { currentToken: token } : token ? { token } : {}
+
+/** A failure of the function may pass, as when its identity provider is down. */
+export async function askForToken(current: TokenFunction, deadlineMs = Infinity): Promise<string | KvError> {
+  const hint = 'check the function in the option token'
+  const timeoutMs = Math.min(deadlineMs, ANSWER_WITHIN_MS)
+  try {
+    const asking = (async () => ({ token: (await current()) as unknown }))()
+    const answer = await withTimeout(timers, timeoutMs, asking)
+    if (!answer) return new KvError('TryLater', `the token function did not answer within ${timeoutMs} ms`, { hint })
+    const token = typeof answer.token === 'string' ? answer.token.trim() : ''
+    if (/^[!-~]+$/.test(token)) return token
+    return new KvError('BadConfig', 'the token function must return a string of printable ASCII', { hint })
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    return new KvError('TryLater', `the token function failed: ${reason}`, { hint, cause })
+  }
+}
+
+/** A call whose token has expired may be repeated if the function now has another one. */
+export const retryableWithNewToken = (
+  events: BidiEvents,
+  current: TokenFunction,
+  sent: Promise<string | KvError>,
+): BidiEvents => ({
+  onMessage: (reply) => events.onMessage(reply),
+  onOpen: () => events.onOpen?.(),
+  onDrain: () => events.onDrain?.(),
+  onEnd(error) {
+    if (error?.reason !== 'tokenExpired') return events.onEnd(error)
+    void Promise.all([sent, askForToken(current)]).then(([before, now]) => {
+      if (now instanceof KvError) events.onEnd(now)
+      else events.onEnd(now === before ? error : new KvError('TryLater', error.message, { cause: error }))
+    })
+  },
+})
