@@ -1,29 +1,16 @@
-/** The one place where a node decides who is calling and whether the call is allowed. */
+/** The one place where a node decides whether a call is allowed. */
 import { isDeepStrictEqual } from 'node:util'
 import { KvError, type Log } from '@base-kv/base/internal'
 import { type CallContext, type Permit, throttledWarn, type Transport } from '@base-kv/rpc/internal'
+import { Authenticator, type Caller, type Credentials, credentialsOf } from './authenticator.ts'
 import { allowsOperation } from './kv-requests.ts'
-import { hashToken, type Policy } from './policy.ts'
+import type { Policy } from './policy.ts'
 import { KV_STORE, type Rule, rules } from './rules.ts'
-import { User } from './user.ts'
+import type { TokenVerifier } from './token-verifier.ts'
+import type { User } from './user.ts'
 
 const AUDITED_CHARS_MAX = 2048
-const NODE_USER = new User('node', [{ role: 'node', store: undefined, prefix: Buffer.alloc(0) }])
 const GRANTS_HINT = 'grants are in the file named by auth.file; see docs/security.md'
-
-export interface Credentials {
-  readonly transport: Transport
-  /** The `authorization` header or metadata. */
-  readonly authorization: string | undefined
-  /** The client's IP address. */
-  readonly from: string
-}
-
-export const credentialsOf = (call: CallContext): Credentials => ({
-  transport: call.transport,
-  authorization: call.get('authorization'),
-  from: call.peer.slice(0, call.peer.lastIndexOf(':')),
-})
 
 export interface AccessControlOptions {
   /** Null: access control is off. Every call is allowed, and administrative changes are still logged. */
@@ -32,29 +19,46 @@ export interface AccessControlOptions {
   readonly nodeToken?: string | null
 }
 
-export class AccessControl {
-  #policy: Policy | null
-  readonly #nodeTokenHash: string | undefined
-  readonly #log: Log
-  readonly #warn: ReturnType<typeof throttledWarn>
-  /** Saves hashing a valid token on every call. Each connection sees only what it has sent itself. */
-  #verified = new WeakMap<Transport, Map<string, User>>()
+export interface AccessControlDeps {
+  readonly log: Log
+  /** Without it, JSON Web Tokens are refused. */
+  readonly tokens?: TokenVerifier
+}
 
-  constructor({ policy, nodeToken }: AccessControlOptions, { log }: { readonly log: Log }) {
-    this.#policy = policy
-    this.#nodeTokenHash = nodeToken ? hashToken(nodeToken) : undefined
-    this.#log = log
-    this.#warn = throttledWarn(log)
+export class AccessControl {
+  /** Null while access control is off. */
+  #authenticator: Authenticator | null = null
+  readonly #nodeToken: string | null | undefined
+  readonly #deps: AccessControlDeps
+  readonly #warn: ReturnType<typeof throttledWarn>
+
+  constructor({ policy, nodeToken }: AccessControlOptions, deps: AccessControlDeps) {
+    this.#nodeToken = nodeToken
+    this.#deps = deps
+    this.#warn = throttledWarn(deps.log)
+    if (policy) this.#authenticator = new Authenticator(policy, nodeToken, deps.tokens)
   }
 
   get isEnabled(): boolean {
-    return this.#policy !== null
+    return this.#authenticator !== null
   }
 
   /** Applies to new calls. Open streams follow on `RpcServer.recheckPermits`. */
   setPolicy(policy: Policy): void {
-    this.#policy = policy
-    this.#verified = new WeakMap()
+    if (this.#authenticator) this.#authenticator.setPolicy(policy)
+    else this.#authenticator = new Authenticator(policy, this.#nodeToken, this.#deps.tokens)
+  }
+
+  /** The step before `admitCall` and `admitRoute`, which must wait for the promise if there is one. It never rejects. */
+  verify(transport: Transport, authorization: string | undefined): Promise<void> | undefined {
+    return this.#authenticator?.verify(transport, authorization)
+  }
+
+  /** Calls `end` when the token of admitted credentials stops being valid. @returns stops watching */
+  watch(action: string, credentials: Credentials, end: (reason: KvError) => void): () => void {
+    return (
+      this.#authenticator?.watch(credentials, (reason) => end(this.#deny(action, credentials, reason))) ?? (() => {})
+    )
   }
 
   /**
@@ -63,33 +67,36 @@ export class AccessControl {
    * @returns the caller's name for the audit log
    */
   admitRoute(action: string, credentials: Credentials, store: () => string | undefined): string | KvError {
-    const user = this.#decide(action, credentials, store)
-    return user instanceof KvError ? user : callerName(user, credentials)
+    const caller = this.#decide(action, credentials, store)
+    return caller instanceof KvError ? caller : callerName(caller, credentials)
   }
 
   /** The second step for a route whose rule is `grant`. An open stream repeats it, to follow changes of the policy. */
   admitKeys(action: string, credentials: Credentials, isAllowed: (user: User) => boolean): KvError | undefined {
-    if (this.#policy === null) return undefined
-    const user = this.#authenticate(credentials)
-    if (user instanceof KvError) return this.#deny(action, credentials, user)
-    return isAllowed(user) ? undefined : this.#deny(action, credentials, keysDenied(user, KV_STORE))
+    const caller = this.#authenticator?.authenticate(credentials)
+    if (caller === undefined) return undefined
+    if (caller instanceof KvError) return this.#deny(action, credentials, caller)
+    return isAllowed(caller.user) ? undefined : this.#deny(action, credentials, keysDenied(caller.user, KV_STORE))
   }
 
   admitCall(call: CallContext): Permit | KvError | undefined {
     const rule = rules.get(call.path)
     const audit = rule && 'audit' in rule ? rule.audit : undefined
-    if (this.#policy === null && audit === undefined) return undefined
+    if (this.#authenticator === null && audit === undefined) return undefined
     const credentials = credentialsOf(call)
-    const user = this.#decide(call.path, credentials, () => call.storeName())
-    if (user instanceof KvError) return user
+    const caller = this.#decide(call.path, credentials, () => call.storeName())
+    if (caller instanceof KvError) return caller
+    const user = caller?.user
     const permit: Permit = user ? { recheck: () => this.#recheck(user, credentials) } : {}
+    if (caller?.token) permit.watch = (end) => this.watch(call.path, credentials, end)
+    if (user && rule?.needs === 'grant') permit.hidesKeys = !user.has('read', call.storeName())
     if (audit) {
       permit.checkRequest = (request) => {
-        this.#log.info('administrative change', {
+        this.#deps.log.info('administrative change', {
           asked: call.path,
           store: call.storeName(),
           request: describeRequest(request, audit),
-          caller: callerName(user, credentials),
+          caller: callerName(caller, credentials),
           from: credentials.from,
         })
         return undefined
@@ -105,36 +112,16 @@ export class AccessControl {
   }
 
   /** Undefined: allowed without authentication. */
-  #decide(action: string, credentials: Credentials, store: () => string | undefined): User | KvError | undefined {
+  #decide(action: string, credentials: Credentials, store: () => string | undefined): Caller | KvError | undefined {
     const rule = rules.get(action)
-    if (this.#policy === null || rule?.needs === 'nothing') return undefined
-    const user = this.#authenticate(credentials)
-    if (user instanceof KvError) return this.#deny(action, credentials, user)
+    if (this.#authenticator === null || rule?.needs === 'nothing') return undefined
+    const caller = this.#authenticator.authenticate(credentials)
+    if (caller instanceof KvError) return this.#deny(action, credentials, caller)
+    const { user } = caller
     const reason = rule === undefined ? 'it has no access rule' : unmetRequirement(rule, user, store)
-    if (reason === undefined) return user
+    if (reason === undefined) return caller
     const message = `user "${user.name}" may not call ${action}: ${reason}`
     return this.#deny(action, credentials, new KvError('PermissionDenied', message, { hint: GRANTS_HINT }))
-  }
-
-  /** A token takes precedence over a certificate, so that a proxy can forward its clients' tokens. */
-  #authenticate({ transport, authorization }: Credentials): User | KvError {
-    if (authorization === undefined) {
-      const { commonName } = transport
-      if (commonName === undefined) return unauthenticated('a client certificate or a bearer token is required')
-      return (
-        this.#policy?.byCertificate.get(commonName) ?? unauthenticated(`no user has the certificate "${commonName}"`)
-      )
-    }
-    if (!transport.isConfidential) return unauthenticated('tokens are accepted only over TLS or loopback')
-    const verified = this.#verified.get(transport)?.get(authorization)
-    if (verified) return verified
-    const [, token] = /^Bearer +(\S+)$/i.exec(authorization) ?? []
-    if (token === undefined) return unauthenticated('the authorization header must be "Bearer TOKEN"')
-    const hash = hashToken(token)
-    const user = hash === this.#nodeTokenHash ? NODE_USER : this.#policy?.byToken.get(hash)
-    if (user === undefined) return unauthenticated('the token is not valid')
-    this.#verified.set(transport, new Map([[authorization, user]]))
-    return user
   }
 
   #checkKeys(call: CallContext, user: User, isAllowed: () => boolean): KvError | undefined {
@@ -147,8 +134,9 @@ export class AccessControl {
   }
 
   #recheck(admitted: User, credentials: Credentials): KvError | undefined {
-    const user = this.#authenticate(credentials)
-    if (user instanceof KvError) return user
+    const caller = this.#authenticator?.authenticate(credentials)
+    if (caller === undefined || caller instanceof KvError) return caller
+    const { user } = caller
     if (isDeepStrictEqual(user.grants, admitted.grants)) return undefined
     return new KvError('TryLater', `the grants of user "${user.name}" have changed`, { hint: 'open the stream again' })
   }
@@ -171,9 +159,10 @@ function unmetRequirement(rule: Rule, user: User, requested: () => string | unde
   return `it requires the role ${rule.needs}${scope}`
 }
 
-function callerName(user: User | undefined, { transport: { commonName }, authorization }: Credentials): string {
-  if (user === undefined) return commonName || 'anonymous'
-  return authorization === undefined && commonName !== user.name ? `${user.name} (${commonName})` : user.name
+function callerName(caller: Caller | undefined, { transport }: Credentials): string {
+  if (caller === undefined) return transport.commonName || transport.uris?.[0] || transport.dnsNames?.[0] || 'anonymous'
+  const { user, provenName = user.name } = caller
+  return provenName === user.name ? user.name : `${user.name} (${provenName})`
 }
 
 function describeRequest(request: Buffer, type: { decode(request: Uint8Array): object }): string {
@@ -193,5 +182,3 @@ const keysDenied = ({ name }: User, store: string): KvError =>
     `the grants of user "${name}" do not allow this operation on these keys of ${store}`,
     { hint: GRANTS_HINT },
   )
-
-const unauthenticated = (message: string): KvError => new KvError('Unauthenticated', message)

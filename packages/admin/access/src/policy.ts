@@ -1,41 +1,62 @@
 /** The access file. Parsing is strict, because an ignored `prefix` or `store` would widen a grant. */
 import { createHash } from 'node:crypto'
+import type { CertificateNames } from '@base-kv/rpc/internal'
+import { Identities } from './identities.ts'
 import { KV_STORE, STORES } from './rules.ts'
 import { strictYaml } from './strict-yaml.ts'
 import { type Grant, ROLES, User } from './user.ts'
 
-const { invalid, parse, contents, mapping, section, list, text } = strictYaml('docs/security.md')
+const reader = strictYaml('docs/security.md')
+const { invalid, parse, contents, mapping, section, list, text } = reader
 
 export interface Policy {
   /** By the common name of a verified client certificate. */
   readonly byCertificate: ReadonlyMap<string, User>
   /** By `hashToken`. */
   readonly byToken: ReadonlyMap<string, User>
+  /** All rules for certificates, and those for JSON Web Tokens. */
+  readonly identities?: Identities<User>
 }
-
-/** Generated tokens have 256 random bits, so a fast hash without salt is enough. */
-export const hashToken = (token: string): string => `sha256:${createHash('sha256').update(token).digest('hex')}`
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parsePolicy(yaml: string, file: string): Policy {
-  const root = mapping(contents(parse(yaml, file), file), file, ['users'])
-  const policy = { byCertificate: new Map<string, User>(), byToken: new Map<string, User>() }
+  const root = mapping(contents(parse(yaml, file), file), file, ['users', 'issuers'])
   if (!root.has('users')) throw invalid(file, 'lacks the key "users"')
+  const identities = new Identities<User>(root.get('issuers'), file, reader)
+  const byToken = new Map<string, User>()
   for (const [name, entry] of section(root.get('users'), `${file}: users`)) {
     const at = `${file}: users.${name}`
-    const { certificates, tokens, grants } = Object.fromEntries(
-      section(entry, at, ['certificates', 'tokens', 'grants']),
-    )
-    const user = new User(name, list(grants, `${at}.grants`, readGrant))
-    const assign = (users: Map<string, User>, credential: string): void => {
-      const other = users.get(credential) ?? user
-      if (other !== user) throw invalid(at, `shares "${credential}" with the user ${other.name}`)
-      users.set(credential, user)
+    const given = section(entry, at, ['certificates', 'tokens', 'jwt', 'grants'])
+    const user = new User(name, list(given.get('grants'), `${at}.grants`, readGrant))
+    identities.add(name, user, given, at)
+    for (const hash of list(given.get('tokens'), `${at}.tokens`, readHash)) {
+      const other = byToken.get(hash) ?? user
+      if (other !== user) throw invalid(at, `shares "${hash}" with the user ${other.name}`)
+      byToken.set(hash, user)
     }
-    for (const commonName of list(certificates, `${at}.certificates`, text)) assign(policy.byCertificate, commonName)
-    for (const hash of list(tokens, `${at}.tokens`, readHash)) assign(policy.byToken, hash)
   }
-  return policy
+  return { byCertificate: identities.exactNames.commonName, byToken, identities }
+}
+
+/** @returns the user and the name that matched, or why there is none */
+export function certificateUser(policy: Policy, names: CertificateNames): { owner: User; name: string } | string {
+  const owner = policy.byCertificate.get(names.commonName)
+  if (owner) return { owner, name: names.commonName }
+  return policy.identities?.ofCertificate(names) ?? `no user has the certificate "${names.commonName}"`
+}
+
+/** The same for valid files that differ only in comments, layout and order. */
+export function policyDigest(yaml: string, file: string): string {
+  const canonical = (value: unknown): string => {
+    if (value instanceof Map) return `{${[...value].map((entry) => entry.map(canonical).join(':')).sort()}}`
+    if (!Array.isArray(value)) return JSON.stringify(value)
+    // A list of one item may be written without brackets.
+    return value.length === 1 ? canonical(value[0]) : `[${value.map(canonical).sort()}]`
+  }
+  return createHash('sha256')
+    .update(canonical(contents(parse(yaml, file), file)))
+    .digest('hex')
+    .slice(0, 16)
 }
 
 function readGrant(value: unknown, at: string): Grant {

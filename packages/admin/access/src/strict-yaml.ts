@@ -46,6 +46,8 @@ function read(given: string): { document: Document; scalars: WrittenScalar[]; li
   return { document, scalars, lineAt }
 }
 
+export type StrictYaml = ReturnType<typeof strictYaml>
+
 /** @param page the documentation for the default hint @returns functions that throw KvError BadConfig naming `at` */
 export function strictYaml(page: string) {
   const invalid = (at: string, problem: string, hint = `see ${page}`): KvError =>

@@ -1,5 +1,9 @@
-/** A bearer token as people save it. */
+/** A bearer token as people save it, and as the access file lists it. */
+import { createHash } from 'node:crypto'
 import { KvError } from '@base-kv/base/internal'
+
+/** Generated tokens have 256 random bits, so a fast hash without salt is enough. */
+export const hashToken = (token: string): string => `sha256:${createHash('sha256').update(token).digest('hex')}`
 
 /**
  * Drops a byte order mark, surrounding white space and the `Bearer ` of a copied header. Errors never quote the text.

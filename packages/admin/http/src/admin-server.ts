@@ -131,6 +131,11 @@ async function buildApp(
   const guard = new RouteGuard(deps.access, served)
   // A rebinding page can neither pass the certificate check nor obtain a token.
   const allowsHostNames = tls !== undefined || deps.access?.isEnabled
+  app.addHook('onRequest', (request, _reply, done) => {
+    const verifying = guard.verify(request)
+    if (verifying) void verifying.then(() => done())
+    else done()
+  })
   app.addHook('onRequest', (request, reply, done) => {
     echoRequestId(request, reply)
     // Parse every body as JSON: `curl -d` labels it as a form.

@@ -1,9 +1,10 @@
 /** Presents each request to access control, whether it came over HTTP or through the gRPC tunnel. */
 import { randomUUID } from 'node:crypto'
+import type { Socket } from 'node:net'
 import type { FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials, User } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
-import { transportOf } from '@base-kv/rpc/internal'
+import { type Transport, transportOf } from '@base-kv/rpc/internal'
 import { type Endpoint, storeOf } from './endpoint.ts'
 import { argumentsOf } from './request-arguments.ts'
 
@@ -19,6 +20,9 @@ export class RouteGuard {
   readonly #endpoints: readonly Endpoint[]
   /** By a random ID that never leaves the process. */
   readonly #tunnelled = new Map<unknown, Credentials>()
+  /** Access control recognises a connection and a request by these objects. */
+  readonly #transports = new WeakMap<Socket, Transport>()
+  readonly #credentials = new WeakMap<FastifyRequest, Credentials>()
 
   constructor(access: AccessControl | undefined, endpoints: readonly Endpoint[]) {
     this.#access = access
@@ -37,6 +41,13 @@ export class RouteGuard {
     } finally {
       this.#tunnelled.delete(id)
     }
+  }
+
+  /** The step before `check`, which must wait for the promise if there is one. */
+  verify(request: FastifyRequest): Promise<void> | undefined {
+    if (!this.#access?.isEnabled) return undefined
+    const { transport, authorization } = this.#credentialsOf(request)
+    return this.#access.verify(transport, authorization)
   }
 
   /** @param store the service of a route that has no argument for it */
@@ -61,9 +72,20 @@ export class RouteGuard {
     return this.#access.admitKeys(actionOf(request), this.#credentialsOf(request), isAllowed)
   }
 
-  #credentialsOf({ headers, raw, ip }: FastifyRequest): Credentials {
-    const tunnelled = this.#tunnelled.get(headers[TUNNEL_HEADER])
-    return tunnelled ?? { transport: transportOf(raw.socket), authorization: headers.authorization, from: ip }
+  /** Calls `end` when the token of an admitted request stops being valid. @returns stops watching */
+  watch(request: FastifyRequest, end: (reason: KvError) => void): () => void {
+    return this.#access?.watch(actionOf(request), this.#credentialsOf(request), end) ?? (() => {})
+  }
+
+  #credentialsOf(request: FastifyRequest): Credentials {
+    const { headers, raw, ip } = request
+    const known = this.#tunnelled.get(headers[TUNNEL_HEADER]) ?? this.#credentials.get(request)
+    if (known) return known
+    const transport = this.#transports.get(raw.socket) ?? transportOf(raw.socket)
+    this.#transports.set(raw.socket, transport)
+    const credentials = { transport, authorization: headers.authorization, from: ip }
+    this.#credentials.set(request, credentials)
+    return credentials
   }
 }
 

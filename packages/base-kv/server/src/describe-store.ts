@@ -54,7 +54,7 @@ export async function describeStore(
   return v1.DescribeReply.encode({
     store: {
       ...storeToWire(options, { store, storage, described }),
-      ranges: ranges.map(routes ? routeToWire : describedToWire),
+      ranges: (call.permit?.hidesKeys ? ranges.map(withoutKeys) : ranges).map(routes ? routeToWire : describedToWire),
     },
     peers: peers.map((peer) => ({
       storeId: peer.store,
@@ -67,6 +67,12 @@ export async function describeStore(
     moreElsewhere: page.length < elsewhere.length,
     next: hasMore ? placeToBytes({ start: last.boundary.start, id: last.id }) : new Uint8Array(0),
   }).finish()
+}
+
+/** Keeps the boundary, by which clients route. The description of damage may quote a key. */
+function withoutKeys({ middleKey: _middleKey, ...range }: RangeDescriptor): RangeDescriptor {
+  const hints = range.hints.map(({ type, load }) => ({ type, load, splitKey: null }))
+  return { ...range, hints, fact: new Uint8Array(0), damage: range.damage && 'the replica is damaged' }
 }
 
 /** Describes all stores and ranges of this node, for gossip. */

@@ -120,6 +120,7 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
             if (refusal) throw refusal
             return node.keys(expected)
           },
+          watchToken: (end) => guard.watch(request, end),
           valueSizes: shared.valueSizes,
           eventIds: { clock, bases: node.cursorBases },
           idempotent: id && node.idempotentWriter(id, traffic),

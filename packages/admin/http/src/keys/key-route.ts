@@ -2,6 +2,7 @@
 import type { Static, TSchema } from '@sinclair/typebox'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { User } from '@base-kv/access/internal'
+import type { KvError } from '@base-kv/base/internal'
 import type { CurrentClient, KeyWriter } from '@base-kv/client/internal'
 import type { KeyTraffic } from '../admin-node.ts'
 import type { EventIdsDeps } from './event-ids.ts'
@@ -19,6 +20,8 @@ export interface KeyRequest<Body> {
    * @throws KvError if the caller's grants do not allow it
    */
   authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): CurrentClient
+  /** For a stream: calls `end` when the caller's token stops being valid. @returns stops watching */
+  watchToken(end: (reason: KvError) => void): () => void
   readonly valueSizes: ValueSizes
   readonly eventIds: EventIdsDeps
   /** Set if the request has an `Idempotency-Key`. After `authorize`, it must execute the write in place of the client. */

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { Type } from '@sinclair/typebox'
 import type { User } from '@base-kv/access/internal'
-import { toKvError } from '@base-kv/base/internal'
+import { type KvError, toKvError } from '@base-kv/base/internal'
 import { type WatchPage, type WatchStatus, showText } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { problemOf } from '../problem.ts'
@@ -24,7 +24,7 @@ export const watchRoute = keyRoute({
   headers: { 'last-event-id': 'Resumes after this event, and takes precedence over `cursor` and `initial`.' },
   answers: Type.String(),
   type: EVENTS_TYPE,
-  async handle({ parameters, headers, reply, authorize, eventIds }) {
+  async handle({ parameters, headers, reply, authorize, watchToken, eventIds }) {
     const [key, { span }] = [parameters.bytes('key'), parameters]
     if (key && Object.keys(span).length > 0) throw badRequest('both a key and a span are given', 'watch one of them')
     const isAllowed = (user: User): boolean =>
@@ -37,6 +37,12 @@ export const watchRoute = keyRoute({
       if (response.headersSent) response.write(eventOf('status', { connected: status.connected, reason }))
     }
     const client = authorize(isAllowed)
+    let tokenProblem: KvError | undefined
+    const stopWatchingToken = watchToken((reason) => {
+      tokenProblem = reason
+      closed.abort()
+    })
+    response.once('close', stopWatchingToken)
     const ids = parameters.flag('full_ids') ? undefined : new EventIds(eventIds)
     const lastId = String(headers['last-event-id'] ?? '') || parameters.text('cursor')
     using watch = client.watch(key ? { key } : span, {
@@ -47,7 +53,7 @@ export const watchRoute = keyRoute({
       signal: closed.signal,
       onStatus,
     })
-    await watch.ready
+    await watch.ready.catch((thrown: unknown) => Promise.reject(tokenProblem ?? thrown))
     reply.hijack()
     for (const [name, value] of Object.entries(reply.getHeaders())) response.setHeader(name, value ?? '')
     response.writeHead(200, { 'content-type': EVENTS_TYPE, 'x-accel-buffering': 'no' }).write(RETRY_FIELD)
@@ -68,7 +74,8 @@ export const watchRoute = keyRoute({
         if (!response.write(lines)) await once(response, 'drain', { signal: closed.signal })
       }
     } catch (thrown) {
-      if (!closed.signal.aborted) response.write(eventOf('failure', problemOf(toKvError(thrown), reply.request.id)))
+      const failure = tokenProblem ?? (closed.signal.aborted ? undefined : toKvError(thrown))
+      if (failure) response.write(eventOf('failure', problemOf(failure, reply.request.id)))
     }
     response.end()
   },
