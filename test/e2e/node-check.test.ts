@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { authority } from '../../packages/foundation/rpc/test/certificates.ts'
 import { runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -22,6 +23,21 @@ test.each([
   writeFileSync(file, `node: { name: n1 }\ndataDir: data\n${line}`)
   const checked = await runCli(['node', 'check', '--strict', '--config', file], { env })
   expect(checked).toMatchObject({ code: 78, stderr: expect.stringMatching(error) })
+})
+
+test('node check --strict fails for TLS on a public address without a secret', async () => {
+  using folder = temporaryFolder()
+  const file = join(folder.path, 'node.yaml')
+  for (const [name, pem] of Object.entries(authority('test').issue()))
+    writeFileSync(join(folder.path, name), pem, { mode: 0o600 })
+  const rpc = { bind: '0.0.0.0:7701', advertise: 'localhost:7701' }
+  writeFileSync(
+    file,
+    JSON.stringify({ node: { name: 'n1' }, dataDir: 'data', rpc, tls: { ca: 'ca', cert: 'cert', key: 'key' } }),
+  )
+  const check = (env = {}) => runCli(['node', 'check', '--strict', '--config', file], { env })
+  expect(await check()).toMatchObject({ code: 78, stderr: expect.stringContaining('cluster.secret is not set') })
+  expect(await check({ BASE_KV_CLUSTER_SECRET: 'a-long-random-string' })).toMatchObject({ code: 0 })
 })
 
 test('node check warns about a comma in the access file', async () => {

@@ -37,6 +37,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
   ReplicasDiffer: 'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
+  CannotConnect: 'see the logs of both nodes',
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
   NodeDegraded:
@@ -48,6 +49,8 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   ClockSkew: 'synchronize the clock of its machine with NTP',
   BrokerDown:
     'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
+  CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md',
+  AccessFilesDiffer: 'give every node the same auth.file; a node logs why it cannot reload its file',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
@@ -98,7 +101,7 @@ export function assessReports(
     ...linkProblems(observation),
     ...degradations(surveys).map(({ node, message }) => healthProblem('NodeDegraded', message, { node })),
     ...(observation.reported ?? []),
-  ])
+  ]).map(withBootstrapObstacle)
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) =>
@@ -289,6 +292,12 @@ function linkProblems({ stores }: ClusterObservation): HealthProblem[] {
       return node && peer ? healthProblem('LinkDown', `node ${node} cannot reach ${peer}`, { node }) : []
     }),
   )
+}
+
+/** More nodes do not help a bootstrap whose nodes cannot meet. */
+function withBootstrapObstacle(problem: HealthProblem, _at: number, all: readonly HealthProblem[]): HealthProblem {
+  const obstacle = problem.code === 'NotBootstrapped' && all.find(({ code }) => code === 'CannotConnect')
+  return obstacle ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
 }
 
 /** Removes duplicates, sorts by severity and applies the limit. */

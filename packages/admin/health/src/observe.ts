@@ -5,6 +5,9 @@ import type { ClusterHealth, ClusterObservation } from './health-types.ts'
 const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
   'IdentityConflict',
   'ClockSkew',
+  'CannotConnect',
+  'CertificateExpiring',
+  'AccessFilesDiffer',
   'BootstrapsAlone',
   'BalancerConflict',
 ])

@@ -80,9 +80,9 @@ export async function bestConnectedFirst(flags: ClientFlags): Promise<ClientFlag
 
 async function withEndpoints<T>(flags: ClientFlags, use: (endpoints: Endpoints) => Promise<T>): Promise<T> {
   const { endpoints: addresses, timeoutMs = 5_000, tls, token } = await clientOptions(flags)
-  const { openChannel } = await import('@base-kv/rpc/internal')
+  const { openChannel, tokenOptions } = await import('@base-kv/rpc/internal')
   const endpoints = new Endpoints(addresses, timeoutMs, (address) =>
-    openChannel(address, { ...(tls && { tls }), ...(token && { token }) }),
+    openChannel(address, { ...(tls && { tls }), ...tokenOptions(token) }),
   )
   return use(endpoints).finally(() => endpoints.close())
 }

@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
-import type { ClientOptions, CurrentClient } from '@base-kv/client/internal'
+import type { AnyClientOptions, CurrentClient } from '@base-kv/client/internal'
 import { type Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
@@ -43,6 +43,10 @@ export function addClientOptions(
     .option('--tls-ca <file>', 'CA certificate in PEM format; enables TLS (default: BASE_KV_TLS_CA)')
     .option('--tls-cert <file>', 'client certificate (default: BASE_KV_TLS_CERT)')
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
+    .option(
+      '--tls-passphrase-file <file>',
+      'file with the passphrase of that key (default: BASE_KV_TLS_PASSPHRASE_FILE)',
+    )
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
   for (const option of command.options.slice(own)) option.helpGroup('Client options:')
   return command
@@ -57,7 +61,7 @@ export function parseDuration(text = DEFAULT_TIMEOUT): number {
   })
 }
 
-export async function clientOptions(flags: ClientFlags): Promise<ClientOptions> {
+export async function clientOptions(flags: ClientFlags): Promise<AnyClientOptions> {
   const credentials = await clientCredentials(flags)
   const endpoints = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
   return {

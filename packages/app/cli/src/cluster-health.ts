@@ -7,6 +7,7 @@ import {
   type ClusterHealth,
   type ClusterView,
   clusterView,
+  type HealthProblem,
   isOutage,
   observeCluster,
 } from '@base-kv/health/internal'
@@ -37,7 +38,7 @@ interface HealthReport {
 }
 
 export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
-  const { selected, answering, context } = await firstAnswers(flags)
+  const { selected, answering, context, ofNewNodes } = await firstAnswers(flags)
   const names =
     context?.services.map(({ name }) => name) ?? (await servicesOf({ ...flags, endpoints: answering.join() }))
   const describe = async (store: string): Promise<ClusterDescription> => {
@@ -61,7 +62,7 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     listBrokers(flags, answering).catch(() => null),
   ])
   const observation = observeCluster([own, ...others], context)
-  const reported = [...(observation.reported ?? []), ...brokerProblems(mqtt?.brokers ?? [])]
+  const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
   return { health: assessHealth({ ...observation, reported }), view: clusterView(own), mqtt }
 }
 
@@ -70,7 +71,7 @@ async function firstAnswers(flags: ClientFlags) {
   try {
     const selected = await withClient(flags, (client) => client.describe(probing(flags)))
     const answering = bestInformedFirst(selected)
-    return { selected, answering, context: await firstReport(flags, answering) }
+    return { selected, answering, ...(await firstReport(flags, answering)) }
   } catch (thrown) {
     // With dead endpoints among them, the code is Unreachable.
     if (toKvError(thrown).reason !== 'serviceNotHosted') throw thrown
@@ -78,18 +79,26 @@ async function firstAnswers(flags: ClientFlags) {
     const name = flags.store ?? 'kv.store'
     if (!context || (name !== 'kv.store' && !context.services.some((one) => one.name === name))) throw thrown
     const selected: ClusterDescription = { nodes: [], ranges: [] }
-    return { selected, answering: [], context }
+    return { selected, answering: [], context, ofNewNodes: [] }
   }
 }
 
-/** Undefined if no node provides one, as with older releases. */
-async function firstReport(flags: ClientFlags, addresses: readonly string[]): Promise<ClusterHealth | undefined> {
+/**
+ * @returns `context`: undefined if no node provides a report, as with older releases. `ofNewNodes`: why the nodes that were asked
+ * before it have not joined.
+ */
+async function firstReport(
+  flags: ClientFlags,
+  addresses: readonly string[],
+): Promise<{ context: ClusterHealth | undefined; ofNewNodes: HealthProblem[] }> {
+  const ofNewNodes: HealthProblem[] = []
   for (const endpoints of addresses) {
     const report = await callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(
       () => null,
     )
     // A node that has not joined yet knows neither the other services nor the members.
-    if (report?.services.some(({ epoch }) => epoch !== '')) return report
+    if (report?.services.some(({ epoch }) => epoch !== '')) return { context: report, ofNewNodes }
+    ofNewNodes.push(...(report?.problems.filter(({ code }) => code === 'CannotConnect') ?? []))
   }
-  return undefined
+  return { context: undefined, ofNewNodes }
 }

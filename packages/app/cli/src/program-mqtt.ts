@@ -18,6 +18,7 @@ const START_FLAGS = [
   ['--tls-ca <file>', 'tls.ca', "the cluster's CA certificate; enables TLS to the nodes"],
   ['--tls-cert <file>', 'tls.cert', 'client certificate for the cluster'],
   ['--tls-key <file>', 'tls.key', 'client private key for the cluster'],
+  ['--tls-passphrase-file <file>', 'tls.passphraseFile', 'file with the passphrase of that key'],
   ['--token-file <file>', 'tokenFile', 'file with a bearer token for the cluster'],
 ] as const
 

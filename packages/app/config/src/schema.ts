@@ -150,9 +150,9 @@ export const schema: readonly SettingSpec[] = [
     key: 'tls.ca',
     type: { kind: 'path' },
     default: null,
-    about: 'PEM file of the CA that signs node and client certificates.',
+    about: 'PEM file of the root or intermediate CAs that sign node and client certificates.',
     tradeOff:
-      'Set all three `tls` keys or none. gRPC uses mutual TLS (mTLS): every caller needs a certificate from this CA, ' +
+      'Set `ca`, `cert` and `key` together. gRPC uses mutual TLS (mTLS): every caller needs a certificate from this CA, ' +
       'or a token from `auth.file`.',
   },
   {
@@ -162,6 +162,21 @@ export const schema: readonly SettingSpec[] = [
     about: "PEM file of this node's certificate. The `tls` files are reloaded when they change.",
   },
   { key: 'tls.key', type: { kind: 'path' }, default: null, about: "PEM file of this node's private key." },
+  {
+    key: 'tls.clientCert',
+    type: { kind: 'path' },
+    default: null,
+    defaultText: '`tls.cert`',
+    about: 'PEM file of the certificate with which this node connects to other nodes.',
+    tradeOff: 'Needed if your CA does not issue one certificate for both servers and clients.',
+  },
+  { key: 'tls.clientKey', type: { kind: 'path' }, default: null, about: 'PEM file of the key of `tls.clientCert`.' },
+  {
+    key: 'tls.passphraseFile',
+    type: { kind: 'path' },
+    default: null,
+    about: 'File whose first line is the passphrase of `tls.key` and `tls.clientKey`, if they are encrypted.',
+  },
   {
     key: 'auth.file',
     type: { kind: 'path' },

@@ -53,10 +53,15 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
     cluster = createCluster(node, local, () => balancing)
 
     const gate = new StartGate({ timeoutMs: config.raft.electionTimeoutMs }, { ...local, timers: realTimers })
-    const { server, grpcErrors } = await listenGrpc(node, {
-      services: createServices(node, local, cluster, { admin, balancing: () => balancing }),
-      admit: (call) => gate.refusal(call.path) ?? security.access.admitCall(call),
-    })
+    const { membership } = cluster
+    const { server, grpcErrors } = await listenGrpc(
+      node,
+      {
+        services: createServices(node, local, cluster, { admin, balancing: () => balancing }),
+        admit: (call) => gate.refusal(call.path) ?? security.access.admitCall(call),
+      },
+      () => membership.reviewFindings(),
+    )
     await joinCluster(node, local, cluster, { server, gate })
     const background = startBackgroundWork(node, local, cluster)
     balancing = background.balancing

@@ -34,6 +34,8 @@ export interface GossipServiceDeps {
   /** Undefined if the secret differs, or if only one side uses encryption. */
   decrypt(encrypted: Uint8Array): Uint8Array | undefined
   isLive(host: HostId): boolean
+  /** The node at this IP address has asked to join with another secret. */
+  onWrongSecret?(from: string): void
   /** Sends the resulting output and notifies listeners. */
   flushOutput(): void
 }
@@ -49,8 +51,9 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
       const isForeign = own !== 0n && theirs !== undefined && theirs !== String(own)
       return v1.GossipProbeReply.encode({ hostId: isForeign ? '' : host }).finish()
     },
-    [SYNC_PATH]: (request) => {
+    [SYNC_PATH]: (request, call) => {
       const table = decrypt(v1.GossipSyncRequest.decode(request).table)
+      if (!table) deps.onWrongSecret?.(call.peer.replace(/:\d+$/, ''))
       if (!table || table.length > SYNC_BYTES_MAX) {
         return v1.GossipSyncReply.encode({ refused: 'the peer uses a different cluster.secret' }).finish()
       }

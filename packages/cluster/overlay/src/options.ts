@@ -40,6 +40,8 @@ export interface OverlayDeps {
   retired?(stores: readonly LandscapeStore[]): readonly StoreId[]
   /** Called when the membership or the landscape has changed. */
   onChange?(): void
+  /** `faults` may have a new result. Nothing is called when a fault merely ends. */
+  onFaults?(): void
   /** Called when an override has changed, on any node. */
   onChoices?(): void
   /** Called if the bootstrap state cannot be persisted. The process must exit. */

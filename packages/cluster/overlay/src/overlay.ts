@@ -6,13 +6,14 @@
  */
 import { type HostId, KvError, type Log, withResolvers, WorkThrottle } from '@base-kv/base/internal'
 import { HybridClock } from '@base-kv/hlc/internal'
-import { openChannel, type ServiceTable } from '@base-kv/rpc/internal'
+import { isRefusal, openChannel, type ServiceTable } from '@base-kv/rpc/internal'
 import type { Member } from '@base-kv/swim/internal'
 import { type BalancerState, balancerStates, stateEntryKey } from './balancer-states.ts'
 import { type OverrideOutcome, Overrides } from './overrides.ts'
 import { type Datagrams, openDatagrams } from './datagrams.ts'
 import { FirstRanges, type FirstRangesOptions } from './first-ranges.ts'
 import { GossipCore } from './gossip-core.ts'
+import { type GossipFault, GossipFaults } from './gossip-faults.ts'
 import { gossipService } from './gossip-service.ts'
 import { HostNames } from './host-names.ts'
 import { LandscapeWriter } from './landscape-entries.ts'
@@ -50,6 +51,7 @@ export class Overlay {
   readonly #overridesFile: OverridesFile | undefined
   readonly #overrides: Overrides
   readonly #memberLog: MemberLog
+  readonly #faults: GossipFaults
   readonly #nodeNames = new NodeNames()
   readonly #builder = new LandscapeBuilder()
   readonly #reportThrottle = new WorkThrottle({ factor: REPORT_SHARE, minMs: REPORT_MS })
@@ -85,6 +87,7 @@ export class Overlay {
     this.#deps = deps
     this.#log = deps.log.child({ part: 'gossip' })
     this.#memberLog = new MemberLog(this.#log)
+    this.#faults = new GossipFaults(deps.clock, () => deps.onFaults?.())
     const { host, address, cluster, timing, deadKeptMs } = options
     const clock = new HybridClock({}, { clock: deps.clock })
     this.#core = new GossipCore(
@@ -141,6 +144,7 @@ export class Overlay {
       traffic: this.traffic,
       decrypt: (encrypted) => this.#decrypt(encrypted),
       isLive: (host) => this.#isLive(host),
+      onWrongSecret: (address) => this.#faults.add({ address, cause: 'secret' }),
       flushOutput: () => this.#flushOutput(),
     })
   }
@@ -271,6 +275,15 @@ export class Overlay {
     return new Map([...this.#core.replicator.registers.entries].map(([key, { value }]) => [key, value]))
   }
 
+  /** Why this node cannot gossip with seeds or members that are running. */
+  faults(): GossipFault[] {
+    const { swim } = this.#core
+    return [
+      ...this.#faults.recent().filter(({ address }) => swim.hostAt(address) === undefined),
+      ...swim.withoutDatagrams().map(({ address }) => ({ address, cause: 'udp' as const })),
+    ]
+  }
+
   /** Counts of dropped or anomalous packets, by reason. */
   counts(): Readonly<Record<string, number>> {
     const { counts } = this.#core.swim
@@ -399,6 +412,7 @@ export class Overlay {
     for (const { id, address, timeoutMs } of probes) {
       void this.#calls.probe(address, timeoutMs, this.epoch).then((host) => {
         this.#core.swim.probed(id, host)
+        if (this.#core.swim.withoutDatagrams().length > 0) this.#deps.onFaults?.()
         this.#flushOutput()
       })
     }
@@ -442,8 +456,12 @@ export class Overlay {
 
   async #sync(id: number, address: string, state: Uint8Array): Promise<void> {
     const outcome = await this.#calls.sync(address, state)
-    if ('failed' in outcome && outcome.failed.includes('cluster.secret'))
+    if ('failed' in outcome && outcome.failed.includes('cluster.secret')) {
       this.#memberLog.refused(address, outcome.failed)
+      this.#faults.add({ address, cause: 'secret' })
+    } else if ('failed' in outcome && outcome.error && isRefusal(outcome.error)) {
+      this.#faults.add({ address, cause: 'connection', error: outcome.error })
+    } else this.#faults.delete(address)
     this.#core.swim.syncAnswered(id, outcome)
     this.#flushOutput()
   }

@@ -2,7 +2,7 @@
  * Gossip's gRPC calls. They use separate channels, so that a snapshot on a peer link cannot delay a probe. Channels
  * close soon after use, since the next call usually goes to another member.
  */
-import { type HostId, hostId, type Log } from '@base-kv/base/internal'
+import { type HostId, hostId, type KvError, type Log, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { ChannelOpener, RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
 import { CHOOSE_PATH, DELIVER_PATH, FOUND_PATH, PROBE_EPOCH, PROBE_PATH, SYNC_PATH } from './gossip-service.ts'
@@ -66,7 +66,7 @@ export class ReliableCalls {
     }
   }
 
-  async sync(address: string, table: Uint8Array): Promise<{ reply: Uint8Array } | { failed: string }> {
+  async sync(address: string, table: Uint8Array): Promise<{ reply: Uint8Array } | { failed: string; error?: KvError }> {
     try {
       const request = v1.GossipSyncRequest.encode({ table: this.#cipher.encrypt(table) }).finish()
       const bytes = await this.#ask(address, SYNC_PATH, request, SYNC_WITHIN_MS)
@@ -75,7 +75,7 @@ export class ReliableCalls {
       const reply = this.#cipher.decrypt(encrypted)
       return reply ? { reply } : { failed: 'the peer uses a different cluster.secret' }
     } catch (thrown) {
-      return { failed: thrown instanceof Error ? thrown.message : String(thrown) }
+      return { failed: thrown instanceof Error ? thrown.message : String(thrown), error: toKvError(thrown) }
     }
   }
 

@@ -13,6 +13,9 @@ import type { Body } from './wire.ts'
 /** Maximum concurrent ping-reqs served for other members. Further ones are dropped; the requester has other helpers. */
 const RELAYS_MAX = 256
 
+/** After this many probes in a row that only the reliable channel answered, packet loss no longer explains it. */
+const FALLBACKS_UNTIL_BLOCKED = 6
+
 export interface ProbingDeps {
   readonly random: Random
   readonly health: LocalHealth
@@ -57,6 +60,8 @@ export class Probing {
   /** Maps `helpersSeq` to the probe's sequence number. */
   readonly #seqByHelpersSeq = new Map<number, number>()
   readonly #relays = new Map<number, Relay>()
+  /** By member: the probes since its last ack that only the reliable channel answered. */
+  readonly #fallbacks = new Map<HostId, number>()
   #seq: number
 
   constructor(timing: SwimTiming, deps: ProbingDeps) {
@@ -118,6 +123,7 @@ export class Probing {
   }
 
   acked(seq: number, from: HostId): void {
+    this.#fallbacks.delete(from)
     const relay = this.#relays.get(seq)
     if (relay?.target === from) {
       this.#relays.delete(seq)
@@ -163,7 +169,16 @@ export class Probing {
       return
     }
     this.#deps.counts.fallbackOnly++
+    this.#fallbacks.set(host, (this.#fallbacks.get(host) ?? 0) + 1)
     this.#end(seq, probe)
+  }
+
+  /** The live members that answer over the reliable channel, but never with a datagram. */
+  withoutDatagrams(): Member[] {
+    if (this.#fallbacks.size === 0) return []
+    const live = this.#deps.live()
+    for (const host of this.#fallbacks.keys()) if (!live.some((one) => one.host === host)) this.#fallbacks.delete(host)
+    return live.filter(({ host }) => (this.#fallbacks.get(host) ?? 0) >= FALLBACKS_UNTIL_BLOCKED)
   }
 
   /** Abandons all probes after a process pause, since their acks may be waiting unread. */

@@ -173,6 +173,11 @@ export class Swim {
     }
   }
 
+  /** The live members that answer over the reliable channel, but never with a datagram. */
+  withoutDatagrams(): Member[] {
+    return this.#probing.withoutDatagrams()
+  }
+
   /** Sets the seed addresses, which are retried indefinitely. */
   join(addresses: readonly string[]): void {
     this.#seeds.set(addresses, this.#nowMs)

@@ -1,7 +1,7 @@
 /** `backup create`, `backup verify` and `restore`. */
 import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup/internal'
 import { KvError, showBytes } from '@base-kv/base/internal'
-import { openChannel } from '@base-kv/rpc/internal'
+import { openChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -20,7 +20,7 @@ export async function create(directory: string, { store, allowPartial, ...flags 
   const services = store === undefined ? undefined : [...new Set([store].flat())]
   const onUnrecorded = (): void => printWarning('no node recorded the backup, so the metrics do not show it')
   const { endpoints, tls, token } = await clientOptions(flags)
-  const credentials = { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
+  const credentials = { ...(tls ? { tls } : {}), ...tokenOptions(token) }
   await run(directory, flags, `backup written to ${directory}`, (signal) =>
     createBackup(
       { directory, endpoints, timeoutMs: parseDuration(flags.timeout), services, allowPartial },

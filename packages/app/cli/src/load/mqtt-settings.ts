@@ -2,7 +2,9 @@
 import { readFile } from 'node:fs/promises'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { KvError } from '@base-kv/base/internal'
+import { trustStoreOf } from '@base-kv/rpc/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { passphraseFileOf } from '../security/client-credentials.ts'
 import { passwordOf } from '../security/read-password.ts'
 
 /** Where `cluster up --mqtt` starts them. */
@@ -86,10 +88,16 @@ async function secureContextOf(flags: MqttFlags): Promise<SecureContext> {
     flags.mqttCa ?? flags.tlsCa ?? env.BASE_KV_TLS_CA,
     flags.tlsCert ?? env.BASE_KV_TLS_CERT,
     flags.tlsKey ?? env.BASE_KV_TLS_KEY,
+    passphraseFileOf(flags),
   ]
-  const [ca, cert, key] = await Promise.all(files.map(async (file) => (file ? read(file) : undefined)))
+  const [ca, cert, key, passphrase] = await Promise.all(files.map(async (file) => (file ? read(file) : undefined)))
   try {
-    return createSecureContext({ ca, cert, key })
+    return createSecureContext({
+      ca: ca && trustStoreOf(ca),
+      cert,
+      key,
+      passphrase: passphrase?.toString().split(/\r?\n/)[0],
+    })
   } catch (cause) {
     throw new KvError('BadConfig', `cannot use the TLS files: ${(cause as Error).message}`, {
       hint: 'give a certificate and its key in PEM format',

@@ -1,30 +1,42 @@
 /** The CLI's credentials, from flags or else from the environment. */
-import { readFile } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import { KvError } from '@base-kv/base/internal'
-import type { ClientOptions } from '@base-kv/client/internal'
+import type { AnyClientOptions } from '@base-kv/client/internal'
 
 export interface CredentialFlags {
   readonly tlsCa?: string
   readonly tlsCert?: string
   readonly tlsKey?: string
+  readonly tlsPassphraseFile?: string
   readonly tokenFile?: string
 }
 
-export async function clientCredentials(flags: CredentialFlags): Promise<Pick<ClientOptions, 'tls' | 'token'>> {
+export async function clientCredentials(flags: CredentialFlags): Promise<Pick<AnyClientOptions, 'tls' | 'token'>> {
   const { env } = process
   const ca = flags.tlsCa ?? env.BASE_KV_TLS_CA
   const cert = flags.tlsCert ?? env.BASE_KV_TLS_CERT
   const key = flags.tlsKey ?? env.BASE_KV_TLS_KEY
   const tokenFile = flags.tokenFile ?? (env.BASE_KV_TOKEN ? undefined : env.BASE_KV_TOKEN_FILE || undefined)
-  const token = tokenFile === undefined ? await tokenOfEnvironment() : await readToken(tokenFile)
+  const token = tokenFile === undefined ? await tokenOfEnvironment() : await followToken(tokenFile)
   const isComplete = cert || key ? ca && cert && key : !ca || token
   if (!isComplete) {
     throw new KvError('BadRequest', 'TLS requires three files, or a CA and a token', {
       hint: 'give --tls-ca, --tls-cert and --tls-key, or --tls-ca and --token-file',
     })
   }
-  const tls = ca && (await (await import('@base-kv/rpc/internal')).readTls(cert && key ? { ca, cert, key } : { ca }))
+  const passphraseFile = passphraseFileOf(flags)
+  const files = cert && key ? { cert, key, passphraseFile } : {}
+  const tls = ca && (await (await import('@base-kv/rpc/internal')).readTls({ ca, ...files }))
   return { ...(tls ? { tls } : {}), ...(token ? { token } : {}) }
+}
+
+export const passphraseFileOf = (flags: CredentialFlags): string | undefined =>
+  flags.tlsPassphraseFile ?? (process.env.BASE_KV_TLS_PASSPHRASE_FILE || undefined)
+
+/** A JSON Web Token expires, so a command that runs for long follows its file. A pipe can be read only once. */
+async function followToken(file: string): Promise<AnyClientOptions['token']> {
+  const token = await readToken(file)
+  return token.includes('.') && (await stat(file)).isFile() ? () => readToken(file) : token
 }
 
 async function tokenOfEnvironment(): Promise<string | undefined> {

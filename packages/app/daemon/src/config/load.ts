@@ -46,7 +46,10 @@ function assemble({ get, origin }: Settings, limitBytes: number | null): NodeCon
       zombieProbeDelayMs: get(`${section}.balanceConfig.zombieProbeDelayMs`),
     },
   })
-  const paths = (['ca', 'cert', 'key'] as const).map((name) => [name, get<string | null>(`tls.${name}`)])
+  const paths = ['ca', 'cert', 'key', 'clientCert', 'clientKey', 'passphraseFile'].map((name) => [
+    name,
+    get<string | null>(`tls.${name}`),
+  ])
   return {
     node: { name: get('node.name'), zone: get('node.zone'), machine },
     cluster: {

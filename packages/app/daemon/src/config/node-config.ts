@@ -74,4 +74,7 @@ export interface TlsPaths {
   readonly ca: string
   readonly cert: string
   readonly key: string
+  readonly clientCert?: string | undefined
+  readonly clientKey?: string | undefined
+  readonly passphraseFile?: string | undefined
 }

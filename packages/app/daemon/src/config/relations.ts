@@ -86,29 +86,32 @@ function checkBootstrap(config: NodeConfig, origin: (key: string) => Origin, exp
   )
 }
 
-/** Requires all three paths or none, and each file to be readable. @throws KvError BadConfig */
+/** Requires the three main paths with any other, and each file to be readable. @throws KvError BadConfig */
 export function checkTls(
   paths: { readonly [Name in keyof TlsPaths]: string | null },
   origin: (key: string) => Origin,
 ): TlsPaths | null {
-  const { ca, cert, key } = paths
-  if (ca === null && cert === null && key === null) return null
-  if (ca === null || cert === null || key === null) {
-    const names = ['ca', 'cert', 'key'] as const
-    const missing = names.filter((name) => paths[name] === null).map((name) => `tls.${name}`)
-    const present = names.filter((name) => paths[name] !== null).map((name) => `tls.${name}`)
+  const given = Object.entries(paths).filter((entry): entry is [string, string] => typeof entry[1] === 'string')
+  const present = given.map(([name]) => `tls.${name}`)
+  if (present.length === 0) return null
+  const requireAll = (names: readonly (keyof TlsPaths)[], requirement: string, needing: readonly string[]): void => {
+    const missing = names.filter((name) => !paths[name]).map((name) => `tls.${name}`)
+    if (missing.length === 0 || needing.length === 0) return
     throw configError(
-      origin(present[0] as string),
-      `${missing.join(' and ')} ${missing.length > 1 ? 'are' : 'is'} missing: tls requires ca, cert and key`,
-      `set ${missing.join(' and ')}, or remove ${present.join(' and ')}`,
+      origin(needing[0] as string),
+      `${missing.join(' and ')} ${missing.length > 1 ? 'are' : 'is'} missing: ${requirement}`,
+      `set ${missing.join(' and ')}, or remove ${needing.join(' and ')}`,
     )
   }
-  for (const [name, path] of Object.entries({ ca, cert, key })) {
+  requireAll(['ca', 'cert', 'key'], 'tls requires ca, cert and key', present)
+  const ofClient = present.filter((key) => key.startsWith('tls.client'))
+  requireAll(['clientCert', 'clientKey'], 'a client certificate requires both files', ofClient)
+  for (const [name, path] of given) {
     const fault = fileFault(path)
-    if (fault)
-      throw configError(origin(`tls.${name}`), `tls.${name} is "${path}": ${fault}`, 'name a readable PEM file')
+    const hint = name === 'passphraseFile' ? 'name a readable file' : 'name a readable PEM file'
+    if (fault) throw configError(origin(`tls.${name}`), `tls.${name} is "${path}": ${fault}`, hint)
   }
-  return { ca, cert, key }
+  return Object.fromEntries(given) as unknown as TlsPaths
 }
 
 /** The origin of the first key that was set explicitly. */

@@ -1,11 +1,18 @@
 /** What membership stores in gossip: one report per node, and registers for node lifecycles, retired services and upgrades. */
 import { createHash } from 'node:crypto'
-import type { ClusterMember } from '@base-kv/health/internal'
+import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
 import { isEpoch } from '@base-kv/identity/internal'
 import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
 
+/** Both are absent in earlier releases. */
+export interface OwnFindings {
+  readonly problems?: readonly HealthProblem[] | undefined
+  /** Identifies the access file in use, and is empty without one. Absent on a node without TLS and access control. */
+  readonly accessDigest?: string | undefined
+}
+
 /** What only the reporting node knows. */
-export interface NodeReport {
+export interface NodeReport extends OwnFindings {
   /** Stores it remembers that gossip does not show as live. A new node learns their names from this. */
   readonly absent: readonly ClusterMember[]
   readonly conflicts: readonly string[]
@@ -37,25 +44,42 @@ const LIFECYCLE_REGISTERS_MAX = 256
 /** These keep a report below the size limit of a gossip entry. */
 const ABSENT_MAX = 400
 const CONFLICTS_MAX = 10
+const PROBLEMS_MAX = 6
+const MESSAGE_CHARS_MAX = 400
 
-export const encodeReport = ({ absent, conflicts, bootstrapsAlone, epochs }: NodeReport): Uint8Array =>
+export const encodeReport = ({
+  absent,
+  conflicts,
+  bootstrapsAlone,
+  epochs,
+  problems = [],
+  accessDigest,
+}: NodeReport): Uint8Array =>
   Buffer.from(
     JSON.stringify({
       absent: absent.slice(-ABSENT_MAX).map(({ id, service, node, address }) => ({ id, service, node, address })),
       conflicts: conflicts.slice(-CONFLICTS_MAX),
       bootstrapsAlone,
       epochs,
+      ...(problems.length > 0 && {
+        problems: problems
+          .slice(0, PROBLEMS_MAX)
+          .map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_CHARS_MAX) })),
+      }),
+      accessDigest,
     }),
   )
 
 /** Ignores malformed parts. */
 export function decodeReport(bytes: Uint8Array): NodeReport {
-  const { absent, conflicts, bootstrapsAlone, epochs } = parseObject(bytes)
+  const { absent, conflicts, bootstrapsAlone, epochs, problems, accessDigest } = parseObject(bytes)
   return {
     absent: listOf(absent).filter(isMember),
     conflicts: listOf(conflicts).filter(isText),
     bootstrapsAlone: bootstrapsAlone === true,
     epochs: Object.fromEntries(Object.entries(epochs ?? {}).filter(([, epoch]) => isEpoch(epoch))),
+    ...(problems !== undefined && { problems: listOf(problems).filter(isProblem) }),
+    ...(isText(accessDigest) && { accessDigest }),
   }
 }
 
@@ -154,6 +178,12 @@ function parseObject(bytes: Uint8Array): Record<string, unknown> {
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : [])
 const isText = (value: unknown): value is string => typeof value === 'string'
+
+function isProblem(value: unknown): value is HealthProblem {
+  const { code, severity, message, hint, node } = (value ?? {}) as Record<string, unknown>
+  const isKnown = isText(code) && Object.hasOwn(healthSeverities, code)
+  return isKnown && (severity === 'warning' || severity === 'info') && [message, hint, node].every(isText)
+}
 
 function isMember(value: unknown): value is ClusterMember {
   const { id, service, node, address } = (value ?? {}) as Record<string, unknown>

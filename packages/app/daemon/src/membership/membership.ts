@@ -4,12 +4,12 @@ import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/heal
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
-import { encodeReport } from './gossip-records.ts'
+import { encodeReport, type OwnFindings } from './gossip-records.ts'
 import { Roster } from './roster.ts'
 
 /** Changes arrive in bursts, and one pass covers them all. */
 const RECONCILE_DELAY_MS = 200
-/** Conflicts expire without an event, so they are polled while there are any. */
+/** Conflicts and problems end without an event, so they are polled while there are any. */
 const CONFLICT_POLL_MS = 5_000
 
 interface MembershipDeps {
@@ -19,6 +19,7 @@ interface MembershipDeps {
   readonly timers: Timers
   readonly log: Log
   onReconciled(): void
+  findings(): OwnFindings
 }
 
 export class Membership {
@@ -34,6 +35,7 @@ export class Membership {
   #stores: readonly ClusterMember[] = []
   #cancelReconcile: (() => void) | null = null
   #cancelPoll = (): void => {}
+  #reportedFindings = ''
   #hasWarned = false
   #isStopped = false
 
@@ -55,6 +57,11 @@ export class Membership {
       this.#cancelReconcile = null
       this.reconcile()
     })
+  }
+
+  /** Call it when `findings` may have a new result. */
+  reviewFindings(): void {
+    if (JSON.stringify(this.#deps.findings()) !== this.#reportedFindings) this.changed()
   }
 
   reconcile(): void {
@@ -138,9 +145,12 @@ export class Membership {
     }
     const absent = identity.members.filter(({ id }) => !live.has(id))
     const conflicts = identity.conflicts()
+    const findings = this.#deps.findings()
+    this.#reportedFindings = JSON.stringify(findings)
     this.#cancelPoll()
-    if (conflicts.length > 0) this.#cancelPoll = this.#deps.timers.after(CONFLICT_POLL_MS, () => this.changed())
+    if (conflicts.length > 0 || findings.problems?.length)
+      this.#cancelPoll = this.#deps.timers.after(CONFLICT_POLL_MS, () => this.changed())
     const epochs = Object.fromEntries(absent.flatMap(({ service, epoch }) => (epoch ? [[service, epoch]] : [])))
-    overlay.reportNode(encodeReport({ absent, conflicts, bootstrapsAlone, epochs }))
+    overlay.reportNode(encodeReport({ absent, conflicts, bootstrapsAlone, epochs, ...findings }))
   }
 }

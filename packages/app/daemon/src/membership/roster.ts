@@ -82,13 +82,14 @@ export class Roster {
   }
 
   reportedProblems(): HealthProblem[] {
-    return [...this.#reports()].flatMap(([host, { conflicts, bootstrapsAlone }]) => {
-      const node = this.#overlay.nodeName(host)
-      const problems = conflicts.map((conflict) => healthProblem('IdentityConflict', conflict))
+    const reports = [...this.#reports()].map(([host, report]) => ({ ...report, node: this.#overlay.nodeName(host) }))
+    const ofNodes = reports.flatMap(({ node, conflicts, bootstrapsAlone, problems: own = [] }) => {
+      const problems = [...own, ...conflicts.map((conflict) => healthProblem('IdentityConflict', conflict))]
       if (!bootstrapsAlone) return problems
       const message = `node ${node} has bootstrap.expect 1 and can bootstrap a second cluster if it loses its disk`
       return [...problems, healthProblem('BootstrapsAlone', message, { node })]
     })
+    return [...ofNodes, ...accessDifferences(reports)]
   }
 
   #reports(): Map<HostId, NodeReport> {
@@ -100,6 +101,18 @@ export class Roster {
       }),
     )
   }
+}
+
+function accessDifferences(reports: readonly (NodeReport & { readonly node: string })[]): HealthProblem[] {
+  const nodesByDigest = new Map<string, string[]>()
+  for (const { node, accessDigest } of reports.toSorted((a, b) => (a.node < b.node ? -1 : 1))) {
+    if (accessDigest !== undefined) nodesByDigest.set(accessDigest, [...(nodesByDigest.get(accessDigest) ?? []), node])
+  }
+  if (nodesByDigest.size < 2) return []
+  const groups = [...nodesByDigest].map(
+    ([digest, nodes]) => `${digest ? 'one version' : 'none'} on ${nodes.join(', ')}`,
+  )
+  return [healthProblem('AccessFilesDiffer', `the nodes use different access files: ${groups.join('; ')}`)]
 }
 
 const liveMembers = (stores: readonly LandscapeStore[]): ClusterMember[] =>

@@ -1,91 +1,120 @@
 /** A node's certificates and access policy: loaded at start, and reloaded when their files change. */
+import type { X509Certificate } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { AccessControl, parsePolicy, type Policy, yamlWarnings } from '@base-kv/access/internal'
+import {
+  AccessControl,
+  certificateUser,
+  checkKeyFiles,
+  parsePolicy,
+  type Policy,
+  policyDigest,
+  type TokenVerifier,
+  yamlWarnings,
+} from '@base-kv/access/internal'
 import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
 import { watchCertificate, watchFiles } from '@base-kv/config/internal'
-import { certificateProblem, parseAddress, parseCertificates, readTls, type TlsOptions } from '@base-kv/rpc/internal'
+import {
+  certificateProblem,
+  chainOf,
+  describeCertificate,
+  isLoopback,
+  namesOf,
+  parseAddress,
+  parseCertificates,
+  readTls,
+  type TlsOptions,
+} from '@base-kv/rpc/internal'
 import type { NodeConfig } from '../config/index.ts'
 
 const CLOCK_SKEW_MS = 60_000
 
-type SecurityConfig = Required<Pick<NodeConfig, 'tls' | 'auth' | 'rpc'>>
+type SecurityConfig = Required<Pick<NodeConfig, 'tls' | 'auth' | 'rpc' | 'cluster'>>
 
 interface SecurityDeps {
   readonly clock: Clock
   readonly timers: Timers
   readonly log: Log
+  /** Absent when the configuration is only checked. */
+  readonly tokens?: TokenVerifier
+}
+
+interface AccessFile {
+  readonly policy: Policy
+  readonly digest: string
+  readonly warnings: readonly string[]
+}
+
+interface ChainInUse {
+  /** The setting that names its first certificate. */
+  readonly setting: string
+  readonly links: readonly X509Certificate[]
 }
 
 export class NodeSecurity {
   /** Always yields the current certificates. */
   readonly tls: TlsOptions | undefined
   readonly access: AccessControl
+  chains: readonly ChainInUse[]
   readonly #config: SecurityConfig
   readonly #deps: SecurityDeps
-  #certificates: TlsOptions | undefined
-  #policy: Policy | null
-  #policyWarnings: readonly string[] = []
-  #stopExpiryWatch: (() => void) | undefined
+  #accessFile: AccessFile | null
+  #stopExpiryWatches: (() => void)[] | undefined
 
   /** @throws KvError BadConfig */
-  static async load({ tls, rpc, auth }: NodeConfig, deps: SecurityDeps): Promise<NodeSecurity> {
-    const config = { tls, rpc, auth: auth ?? { file: null, nodeToken: null } }
+  static async load({ tls, rpc, auth, cluster }: NodeConfig, deps: SecurityDeps): Promise<NodeSecurity> {
+    const config = { tls, rpc, cluster, auth: auth ?? { file: null, nodeToken: null } }
     const certificates = config.tls ? await readTls(config.tls) : undefined
-    const { file } = config.auth
-    const { policy, warnings } = file === null ? { policy: null, warnings: [] } : await readPolicy(file)
-    requireNodeRole(config, certificates, policy)
-    const security = new NodeSecurity(config, certificates, policy, deps)
-    security.#policyWarnings = warnings
-    return security
+    const accessFile = config.auth.file === null ? null : await readPolicy(config.auth.file)
+    requireNodeRole(config, certificates, accessFile?.policy)
+    return new NodeSecurity(config, certificates, accessFile, deps)
   }
 
   private constructor(
     config: SecurityConfig,
-    certificates: TlsOptions | undefined,
-    policy: Policy | null,
+    tls: TlsOptions | undefined,
+    accessFile: AccessFile | null,
     deps: SecurityDeps,
   ) {
     this.#config = config
     this.#deps = deps
-    this.#certificates = certificates
-    this.#policy = policy
-    this.access = new AccessControl({ policy, nodeToken: config.auth.nodeToken }, deps)
-    const current = () => this.#certificates as TlsOptions
-    this.tls = certificates && {
-      get ca() {
-        return current().ca
-      },
-      get cert() {
-        return current().cert
-      },
-      get key() {
-        return current().key
-      },
-    }
+    this.tls = tls
+    this.chains = tls ? chainsOf(tls) : []
+    this.#accessFile = accessFile
+    this.access = new AccessControl({ policy: accessFile?.policy ?? null, nodeToken: config.auth.nodeToken }, deps)
+  }
+
+  /** Identifies the access file in use. Empty with TLS alone, and undefined without either. */
+  get accessDigest(): string | undefined {
+    return this.#accessFile?.digest ?? (this.tls && '')
   }
 
   /** Faults that do not prevent a start. */
   async warnings(): Promise<string[]> {
-    const { tls, auth } = this.#config
-    const problem = this.#problemOf(this.#certificates)
-    const hasMode = async (path: string, bits: number) =>
-      (((await stat(path).catch(() => null))?.mode ?? 0) & bits) !== 0
+    const { tls, auth, rpc, cluster } = this.#config
+    const exposed = async (setting: string, path: string | null | undefined, bits: number, verb: string) => {
+      const mode = path ? ((await stat(path).catch(() => null))?.mode ?? 0) : 0
+      return (mode & bits) !== 0 && `${setting}: all users can ${verb} ${path}; run chmod 600 on it`
+    }
+    const isGossipOpen = tls && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)
     return [
-      problem && `tls.cert: the certificate ${problem}`,
-      tls && (await hasMode(tls.key, 0o006)) && `tls.key: all users can access ${tls.key}; run chmod 600 on it`,
-      auth.file &&
-        (await hasMode(auth.file, 0o002)) &&
-        `auth.file: all users can write ${auth.file}; run chmod 600 on it`,
-      ...this.#policyWarnings,
+      this.#problemOf(this.tls),
+      isGossipOpen &&
+        `cluster.secret is not set, and TLS does not cover gossip: anyone who can send UDP to ${rpc.bind} can disrupt the cluster; set the same cluster.secret on every node`,
+      await exposed('tls.key', tls?.key, 0o006, 'access'),
+      await exposed('tls.clientKey', tls?.clientKey, 0o006, 'access'),
+      await exposed('tls.passphraseFile', tls?.passphraseFile, 0o006, 'access'),
+      await exposed('auth.file', auth.file, 0o002, 'write'),
+      ...(this.#accessFile?.warnings ?? []),
     ].filter((warning) => typeof warning === 'string')
   }
 
   /** @returns stops watching */
-  watch(onPolicyChanged: () => void): () => void {
+  watch(onPolicyChanged: () => void, onReloaded: () => void): () => void {
     const { tls, auth } = this.#config
     const { timers, log } = this.#deps
-    const paths = [...(tls ? [tls.ca, tls.cert, tls.key] : []), ...(auth.file === null ? [] : [auth.file])]
+    const paths = [...Object.values({ ...tls }), auth.file].filter((path) => typeof path === 'string')
     if (paths.length === 0) return () => {}
     this.#watchExpiry()
     const failed = (what: string) => (thrown: unknown) => {
@@ -96,68 +125,87 @@ export class NodeSecurity {
     const stopPolling = watchFiles(paths, timers, async () => {
       await this.#reloadPolicy(onPolicyChanged).catch(failed('the access file'))
       await this.#reloadCertificates().catch(failed('the certificates'))
+      onReloaded()
     })
     return () => {
       stopPolling()
-      this.#stopExpiryWatch?.()
-      this.#stopExpiryWatch = undefined
+      this.#stopExpiryWatches?.forEach((stop) => stop())
+      this.#stopExpiryWatches = undefined
     }
   }
 
   async #reloadPolicy(onChanged: () => void): Promise<void> {
     const { file } = this.#config.auth
     if (file === null) return
-    const { policy, warnings } = await readPolicy(file)
-    if (isDeepStrictEqual(policy, this.#policy)) return
-    for (const warning of warnings) this.#deps.log.warn('configuration warning', { warning })
-    requireNodeRole(this.#config, this.#certificates, policy)
-    this.#policy = policy
-    this.access.setPolicy(policy)
+    const loaded = await readPolicy(file)
+    if (loaded.digest === this.#accessFile?.digest) return
+    for (const warning of loaded.warnings) this.#deps.log.warn('configuration warning', { warning })
+    requireNodeRole(this.#config, this.tls, loaded.policy)
+    this.#accessFile = loaded
+    this.access.setPolicy(loaded.policy)
     onChanged()
     this.#deps.log.info('reloaded the access file', { file })
   }
 
   async #reloadCertificates(): Promise<void> {
-    if (this.#config.tls === null) return
+    if (this.#config.tls === null || this.tls === undefined) return
     const certificates = await readTls(this.#config.tls)
-    if (isDeepStrictEqual(certificates, this.#certificates)) return
+    if (isDeepStrictEqual(certificates, this.tls)) return
     // A certificate issued just now by a host with a faster clock becomes valid by itself.
     const problem = this.#problemOf(certificates, CLOCK_SKEW_MS)
-    if (problem && !this.#problemOf(this.#certificates)) {
-      throw new KvError('BadConfig', `tls.cert: the certificate ${problem}`, { hint: 'see docs/security.md' })
-    }
-    requireNodeRole(this.#config, certificates, this.#policy)
-    this.#certificates = certificates
+    if (problem && !this.#problemOf(this.tls)) throw new KvError('BadConfig', problem, { hint: 'see docs/security.md' })
+    requireNodeRole(this.#config, certificates, this.#accessFile?.policy)
+    // In place, because servers and channels read the object again for each new connection.
+    Object.assign(this.tls, certificates)
+    this.chains = chainsOf(certificates)
     this.#deps.log.info('reloaded the certificates', problem ? { problem } : {})
-    if (this.#stopExpiryWatch) this.#watchExpiry()
+    if (this.#stopExpiryWatches) this.#watchExpiry()
   }
 
   #watchExpiry(): void {
-    this.#stopExpiryWatch?.()
-    this.#stopExpiryWatch = this.#certificates && watchCertificate(this.#certificates.cert, this.#deps)
+    this.#stopExpiryWatches?.forEach((stop) => stop())
+    this.#stopExpiryWatches = this.chains.map(({ setting, links }) =>
+      watchCertificate(Buffer.from(links.join('')), this.#deps, setting),
+    )
   }
 
   #problemOf(tls: TlsOptions | undefined, aheadMs = 0): string | undefined {
     if (tls === undefined) return undefined
+    const { ca, cert, clientCert } = tls
     const { host } = parseAddress(this.#config.rpc.advertise ?? this.#config.rpc.bind)
     const nowMs = this.#deps.clock.wallMs() + aheadMs
-    return certificateProblem(tls.cert, { ca: tls.ca, usages: ['serverAuth', 'clientAuth'], host, nowMs })
+    const usages = clientCert ? (['serverAuth'] as const) : (['serverAuth', 'clientAuth'] as const)
+    const asServer = certificateProblem(cert, { ca, usages, host, nowMs })
+    if (asServer) return `tls.cert: the certificate ${asServer}`
+    const asClient = clientCert && certificateProblem(clientCert, { ca, usages: ['clientAuth'], nowMs })
+    return asClient && `tls.clientCert: the certificate ${asClient}`
   }
 }
 
-async function readPolicy(file: string): Promise<{ policy: Policy; warnings: string[] }> {
+const chainsOf = ({ ca, cert, clientCert }: TlsOptions): ChainInUse[] => [
+  { setting: 'tls.cert', links: chainOf(cert, ca).links },
+  ...(clientCert ? [{ setting: 'tls.clientCert', links: chainOf(clientCert, ca).links }] : []),
+]
+
+async function readPolicy(file: string): Promise<AccessFile> {
   const yaml = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new KvError('BadConfig', `cannot read auth.file "${file}"`, { hint: 'name a readable YAML file', cause })
   })
-  return { policy: parsePolicy(yaml, file), warnings: yamlWarnings(yaml, file) }
+  const policy = parsePolicy(yaml, file)
+  await checkKeyFiles(policy.identities?.issuers ?? [], dirname(file))
+  return { policy, digest: policyDigest(yaml, file), warnings: yamlWarnings(yaml, file) }
 }
 
 /** Every node has the same file, so one that omits this node would cut it off from the cluster. */
-function requireNodeRole({ auth }: SecurityConfig, tls: TlsOptions | undefined, policy: Policy | null): void {
-  if (policy === null || tls === undefined || auth.nodeToken !== null) return
-  const name = String(parseCertificates(tls.cert)[0]?.toLegacyObject().subject?.CN ?? '')
-  if (policy.byCertificate.get(name)?.has('node')) return
+function requireNodeRole({ auth }: SecurityConfig, tls: TlsOptions | undefined, policy: Policy | undefined): void {
+  const [leaf] = tls ? parseCertificates(tls.clientCert ?? tls.cert) : []
+  if (!policy || !leaf || auth.nodeToken !== null) return
+  const names = namesOf(leaf)
+  const found = certificateUser(policy, names)
+  if (typeof found !== 'string' && found.owner.has('node')) return
+  const name = names.commonName || describeCertificate(leaf)
+  const reason = typeof found === 'string' ? found : `"${found.name}" belongs to the user ${found.owner.name}`
   throw new KvError('BadConfig', `${auth.file} does not grant the role node to this node's certificate "${name}"`, {
-    hint: 'list the common name of every node certificate under a user with the role node',
+    hint: `${reason}; list a name of every node certificate under a user with the role node`,
   })
 }

@@ -9,8 +9,11 @@ import { countTenant } from '@base-kv/serving/internal'
 import { type Balancing, withPlacementVersion } from '../balancing.ts'
 import { ClusterLevel } from '../cluster-level.ts'
 import { LandscapeDirectory } from '../landscape-directory.ts'
+import { ConnectionChecks } from '../membership/connection-checks.ts'
+import type { OwnFindings } from '../membership/gossip-records.ts'
 import { LocalLifecycle } from '../membership/local-lifecycle.ts'
 import { Membership } from '../membership/membership.ts'
+import { connectionProblem, expiryProblems, gossipProblem } from '../membership/own-problems.ts'
 import { RecoveryRecords } from '../membership/recovery-records.ts'
 import { MeteredGateway } from '../metrics/metered-gateway.ts'
 import { MqttView } from '../mqtt-view.ts'
@@ -98,19 +101,37 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
         membership.changed()
         balancing()?.registersChanged()
       },
+      onFaults: () => membership.reviewFindings(),
       onBroken: node.onPoison,
     },
   )
   shareEpoch()
-  const membership = new Membership(
+  const connectionChecks: ConnectionChecks = new ConnectionChecks({
+    overlay,
+    peers,
+    timers: realTimers,
+    openChannel: (address) => node.openChannel(address, node.tlsOption),
+    onChecked: () => membership.reviewFindings(),
+  })
+  if (node.security.tls) connectionChecks.start()
+  const membership: Membership = new Membership(
     { bootstrapsAlone: config.bootstrap.expect === 1, stores: [...stores.values()].map(({ id }) => id) },
-    { overlay, identity, peers, log, timers: realTimers, onReconciled: () => view.serving?.monitor.checkJoined() },
+    {
+      overlay,
+      identity,
+      peers,
+      log,
+      timers: realTimers,
+      onReconciled: () => view.serving?.monitor.checkJoined(),
+      findings: () => ownFindings(node, overlay, connectionChecks),
+    },
   )
   const level = new ClusterLevel({ stores, identity, overlay, roster: membership.roster, timers: realTimers, log })
   stopSteps.add('feature level', () => level.stop())
   const lifecycle = new LocalLifecycle({ node: config.node.name }, { overlay, stores, log, timers: realTimers })
   const recoveryRecords = new RecoveryRecords({ overlay, stores, log })
   const stopMembership = (): void => {
+    connectionChecks.stop()
     membership.stop()
     lifecycle.stop()
   }
@@ -141,6 +162,16 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
       overlay.changed()
     },
   }
+}
+
+function ownFindings({ config, security }: NodeContext, overlay: Overlay, checks: ConnectionChecks): OwnFindings {
+  const { name } = config.node
+  const problems = [
+    ...security.chains.flatMap(({ setting, links }) => expiryProblems(name, setting, links, realClock.wallMs())),
+    ...checks.failed().map((failure) => connectionProblem(name, failure)),
+    ...overlay.faults().map((fault) => gossipProblem(name, fault)),
+  ]
+  return { problems, accessDigest: security.accessDigest }
 }
 
 function overlayOptions(node: NodeContext, local: Local, bootstrap: ClusterLevel['bootstrap']): OverlayOptions {

@@ -1,4 +1,4 @@
-/** What all phases of a start share. Nothing here needs to be closed. */
+/** What all phases of a start share. */
 import { randomUUID } from 'node:crypto'
 import { type HostId, hostId, type KvError, type Log } from '@base-kv/base/internal'
 import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
@@ -9,6 +9,7 @@ import type { NodeConfig } from '../config/index.ts'
 import { type MemoryPlan, memoryPlan } from '../config/memory-plan.ts'
 import type { NodeIoDeps } from '../node-io.ts'
 import { NodeSecurity } from '../security/node-security.ts'
+import { openTokenVerifier } from '../security/open-token-verifier.ts'
 import { StopSteps } from '../stop-steps.ts'
 
 export interface NodeDeps {
@@ -46,7 +47,11 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
   const log = deps.log.child({ node: config.node.name })
   const host = hostId(randomUUID())
   const address = config.rpc.advertise ?? config.rpc.bind
-  const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log })
+  const balancers = await chooseBalancers(config, log)
+  const tokens = openTokenVerifier(config, io, log)
+  const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log, tokens })
+  const stopSteps = new StopSteps()
+  stopSteps.add('token verification', () => tokens.stop())
   for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
   const tlsOption = security.tls ? { tls: security.tls } : {}
   const token = config.auth?.nodeToken ?? null
@@ -62,12 +67,12 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
     security,
     tlsOption,
     openChannel: (to, options) => io.openChannel(to, token ? { ...options, token } : options),
-    balancers: await chooseBalancers(config, log),
+    balancers,
     plan: config.limits.memoryBytes ? memoryPlan(config.limits.memoryBytes) : null,
     view: new AdminView(
       { cluster: config.cluster.name, host, address, token, ...tlsOption },
       { clock: realClock, timers: realTimers, random: realRandom, openChannel: io.openChannel },
     ),
-    stopSteps: new StopSteps(),
+    stopSteps,
   }
 }

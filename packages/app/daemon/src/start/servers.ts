@@ -78,11 +78,15 @@ export function createServices(
 export async function listenGrpc(
   { config, io, log, plan, security, tlsOption, stopSteps }: NodeContext,
   options: Pick<RpcServerOptions, 'services' | 'admit'>,
+  onReloaded: () => void,
 ): Promise<{ readonly server: RpcServer; readonly grpcErrors: ErrorCounts }> {
   const grpcErrors = new ErrorCounts()
   const server = await io
     .startRpcServer({
       ...options,
+      ...(security.access.isEnabled && {
+        verify: (call) => security.access.verify(call.transport, call.get('authorization')),
+      }),
       bind: config.rpc.bind,
       ...(plan && { limits: { unreadBytesMax: plan.unreadBytes, bufferedRequestBytesMax: plan.requestBytes } }),
       clientCertificate: security.access.isEnabled ? 'optional' : 'required',
@@ -92,7 +96,7 @@ export async function listenGrpc(
     })
     .catch(explainTakenPort('rpc.bind'))
   stopSteps.add('calls and connections', () => server.close(CALLS_END_MS))
-  const stopWatching = security.watch(() => server.recheckPermits?.())
+  const stopWatching = security.watch(() => server.recheckPermits?.(), onReloaded)
   stopSteps.add('security file watcher', stopWatching)
   return { server, grpcErrors }
 }

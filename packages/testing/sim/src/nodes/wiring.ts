@@ -38,6 +38,8 @@ export interface Caller {
 export class Wiring {
   /** Further addresses of machines: from each to the address that it stands for. */
   readonly aliases = new Map<string, string>()
+  /** The numbers of the machines whose firewall passes only TCP. */
+  readonly withoutUdp = new Set<number>()
   readonly #world: World
   readonly #prng: Prng
   readonly #callers = new Map<string, Caller>()
@@ -152,7 +154,7 @@ export class Wiring {
   }
 
   #datagram(from: Machine, to: number, bytes: Uint8Array): void {
-    if (to === from.number) return
+    if (to === from.number || this.withoutUdp.has(to) || this.withoutUdp.has(from.number)) return
     const { plan, network } = this.#world
     if (!network.isCalm(from.number, to) && plan.faults.has('corrupt') && this.#prng.chance(0.01)) {
       const at = this.#prng.below(bytes.length)

@@ -1,0 +1,21 @@
+import { createHash } from 'node:crypto'
+import { dirname, join } from 'node:path'
+import { TokenVerifier } from '@base-kv/access/internal'
+import type { Log } from '@base-kv/base/internal'
+import { realClock, realTimers } from '@base-kv/config/internal'
+import type { DurableFile } from '@base-kv/overlay/internal'
+import type { NodeConfig } from '../config/index.ts'
+import type { NodeIoDeps } from '../node-io.ts'
+
+/** Saves the keys from each JWKS server in the data directory. */
+export function openTokenVerifier({ auth, dataDir }: NodeConfig, io: NodeIoDeps, log: Log): TokenVerifier {
+  const fileOf = (url: string): DurableFile =>
+    io.keptFile(join(dataDir, `jwks-${createHash('sha256').update(url).digest('hex').slice(0, 16)}.json`))
+  return new TokenVerifier({
+    clock: realClock,
+    timers: realTimers,
+    log,
+    directory: dirname(auth?.file ?? ''),
+    savedKeys: { read: (url) => fileOf(url).read(), write: (url, text) => fileOf(url).write(text) },
+  })
+}

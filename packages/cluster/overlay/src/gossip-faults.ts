@@ -1,0 +1,41 @@
+/** The reasons, other than being down, why this node cannot gossip with an address. */
+import type { Clock, KvError } from '@base-kv/base/internal'
+
+/** Longer than the pause between two attempts to reach a seed. */
+const KEPT_MS = 25_000
+const FAULTS_MAX = 100
+
+export type GossipFault = { readonly address: string } & (
+  | { readonly cause: 'secret' | 'udp' }
+  /** The connection or the call was refused. */
+  | { readonly cause: 'connection'; readonly error: KvError }
+)
+
+export class GossipFaults {
+  readonly #clock: Clock
+  readonly #onChange: () => void
+  readonly #faults = new Map<string, { readonly fault: GossipFault; readonly atMs: number }>()
+
+  constructor(clock: Clock, onChange: () => void) {
+    this.#clock = clock
+    this.#onChange = onChange
+  }
+
+  add(fault: GossipFault): void {
+    const { address } = fault
+    const isNew = !this.recent().some((one) => one.address === address && one.cause === fault.cause)
+    if (isNew && this.#faults.size >= FAULTS_MAX) return
+    this.#faults.set(address, { fault, atMs: this.#clock.monotonicMs() })
+    if (isNew) this.#onChange()
+  }
+
+  delete(address: string): void {
+    if (this.#faults.delete(address)) this.#onChange()
+  }
+
+  recent(): GossipFault[] {
+    for (const [address, { atMs }] of this.#faults)
+      if (this.#clock.monotonicMs() - atMs > KEPT_MS) this.#faults.delete(address)
+    return [...this.#faults.values()].map(({ fault }) => fault)
+  }
+}
