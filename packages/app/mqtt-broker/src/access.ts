@@ -2,22 +2,36 @@
  * Authentication and topic permissions.
  *
  * Subscribe permissions are checked twice: for each filter, also when a session is restored, and for each message on its way
- * to a client. The second check covers the queue of a session that another user, or wider permissions, filled.
+ * to a client. The second check covers denied topics, and the queue of a session that another user, or wider permissions, filled.
  */
+import type { TokenVerifier } from '@base-kv/access/internal'
+import { KvError } from '@base-kv/base/internal'
 import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import type { CertificateNames } from '@base-kv/rpc/internal'
 import { DECOY_HASH } from './password-hash.ts'
 import { PasswordChecks } from './password-checks.ts'
 import type { Permissions, ServerClient } from './server/server-types.ts'
 import { TopicSet } from './topic-set.ts'
-import type { Account, Users } from './users.ts'
+import type { Proof, Users } from './users.ts'
 
 interface Login {
-  readonly passwordHash: string | undefined
+  readonly proof: Proof
+  /** The verified name. Undefined for an anonymous client. */
+  readonly name: string | undefined
   readonly publish: TopicSet
   readonly subscribe: TopicSet
 }
 
+export interface AccessDeps {
+  readonly tokens: TokenVerifier
+  /** The names in the client's verified certificate. */
+  certificateOf(client: ServerClient): CertificateNames | undefined
+  /** The client must be disconnected. */
+  onRevoked(client: ServerClient, reason: string): void
+}
+
 export class Access implements Permissions {
+  readonly #deps: AccessDeps
   readonly #passwords = new PasswordChecks()
   readonly #logins = new WeakMap<ServerClient, Login>()
   /** The authenticated clients whose connections are open. */
@@ -25,12 +39,19 @@ export class Access implements Permissions {
   /** Null: every client may use every topic. */
   #users: Users | null
 
-  constructor(users: Users | null) {
+  constructor(users: Users | null, deps: AccessDeps) {
     this.#users = users
+    this.#deps = deps
+    deps.tokens.setIssuers(users?.identities?.issuers ?? [])
   }
 
-  get needsPassword(): boolean {
+  get refusesAnonymous(): boolean {
     return this.#users !== null && this.#users.anonymous === null
+  }
+
+  /** The verified name, or else the one that the client gave. */
+  nameOf(client: ServerClient): string | undefined {
+    return this.#logins.get(client)?.name ?? client.user
   }
 
   mayPublish(client: ServerClient, topic: string): boolean {
@@ -41,63 +62,90 @@ export class Access implements Permissions {
     return this.#users === null || (this.#logins.get(client)?.subscribe.hasTopic(topic) ?? false)
   }
 
-  maySubscribe(client: ServerClient, filter: string): boolean {
-    return this.#users === null || (this.#logins.get(client)?.subscribe.hasFilter(filter) ?? false)
+  /** A group's message for a member that may not receive it would be lost to the group. */
+  maySubscribe(client: ServerClient, filter: string, isShared: boolean): boolean {
+    if (this.#users === null) return true
+    const topics = this.#logins.get(client)?.subscribe
+    return topics !== undefined && topics.hasFilter(filter) && !(isShared && topics.deniesPartOf(filter))
   }
 
-  /** Applies new users to open connections too. @returns the clients that lost something and must be disconnected */
-  setUsers(users: Users): ServerClient[] {
+  /** Applies new users to open connections too, and reports the clients that lost something. */
+  setUsers(users: Users): void {
     this.#users = users
-    return [...this.#open].filter((client) => {
-      const [before, account] = [this.#logins.get(client), this.#accountOf(client, users)]
-      const now = account && users.mayUse(account, client.id) ? this.#loginOf(client, account) : undefined
-      if (!before || !now || now.passwordHash !== before.passwordHash) {
-        this.#logins.delete(client)
-        return true
-      }
-      this.#logins.set(client, now)
-      return !now.publish.includes(before.publish) || !now.subscribe.includes(before.subscribe)
-    })
+    this.#deps.tokens.setIssuers(users.identities?.issuers ?? [])
+    for (const client of [...this.#open]) {
+      const before = this.#logins.get(client)
+      const now = before && loginOf(users, before.proof, client.id)
+      const isSame = before && now && !(now instanceof Error) && now.name === before.name
+      if (isSame) this.#logins.set(client, now)
+      if (isSame && now.publish.includes(before.publish) && now.subscribe.includes(before.subscribe)) continue
+      // Without a login, its will is not published.
+      if (!isSame) this.#logins.delete(client)
+      this.#deps.onRevoked(client, 'access was revoked')
+    }
   }
 
   async authenticate(client: ServerClient, password: Uint8Array): Promise<void> {
-    const { user } = client
-    if (this.#users) {
-      const provenHash = user === undefined ? undefined : await this.#prove(client, user, password)
+    const proof = this.#users && (await this.#prove(client, password, this.#users))
+    if (proof && this.#users) {
       // The file may have been reloaded meanwhile.
-      const account = this.#accountOf(client, this.#users)
-      if (!account) throw reasonError(Reason.notAuthorized, 'a user name and password are required')
-      if (account.passwordHash !== provenHash)
-        throw reasonError(Reason.serverUnavailable, 'the password has just changed')
-      if (!this.#users.mayUse(account, client.id))
-        throw reasonError(Reason.clientIdInvalid, 'the user may not use this client ID')
-      this.#logins.set(client, this.#loginOf(client, account))
+      const login = loginOf(this.#users, proof, client.id)
+      if (login instanceof Error) throw login
+      this.#logins.set(client, login)
     }
     if (client.closed) return
+    const stopWatching =
+      proof?.kind === 'token'
+        ? this.#deps.tokens.watch(proof.token, ({ message }) => this.#deps.onRevoked(client, message))
+        : undefined
     this.#open.add(client)
-    client.stream.once('close', () => this.#open.delete(client))
+    client.stream.once('close', () => {
+      this.#open.delete(client)
+      stopWatching?.()
+    })
   }
 
-  /** @returns the hash that the password matches */
-  async #prove(client: ServerClient, user: string, password: Uint8Array): Promise<string> {
-    const hash = this.#users?.byName.get(user)?.passwordHash ?? DECOY_HASH
-    const result = await this.#passwords.check(password, hash, () => Boolean(client.closed))
-    if (result === 'busy') throw reasonError(Reason.serverUnavailable, 'too many logins are waiting')
-    if (result === 'wrong') throw reasonError(Reason.badCredentials, 'wrong user name or password')
-    return hash
-  }
-
-  #accountOf(client: ServerClient, users: Users): (Account & { readonly passwordHash?: string }) | null {
+  /** A certificate that belongs to a user goes first, because many devices also send a user name of no meaning. */
+  async #prove(client: ServerClient, password: Uint8Array, users: Users): Promise<Proof> {
     const { user } = client
-    return user === undefined ? users.anonymous : (users.byName.get(user) ?? null)
+    const names = this.#deps.certificateOf(client)
+    const owner = names && users.identities?.ofCertificate(names)
+    if (names && typeof owner === 'object') return { kind: 'certificate', names }
+    const hash = user === undefined ? undefined : users.byName.get(user)?.passwordHash
+    const text = hash === undefined ? Buffer.from(password).toString('latin1').trim() : ''
+    if (this.#deps.tokens.handles(text)) return this.#proveToken(text)
+    const hasNoOtherProof = user === undefined ? users.anonymous === null : hash === undefined && password.length === 0
+    if (typeof owner === 'string' && hasNoOtherProof) throw reasonError(Reason.notAuthorized, owner)
+    if (user === undefined) return { kind: 'anonymous' }
+    // The decoy hides which names exist. It is not worth its cost if none has a password.
+    const result = users.hasPasswords
+      ? await this.#passwords.check(password, hash ?? DECOY_HASH, () => Boolean(client.closed))
+      : 'wrong'
+    if (result === 'busy') throw reasonError(Reason.serverUnavailable, 'too many logins are waiting')
+    if (result === 'correct' && hash !== undefined) return { kind: 'password', user, hash }
+    const orToken = users.identities?.issuers.length ? ', or a malformed JSON Web Token' : ''
+    throw reasonError(Reason.badCredentials, `wrong user name or password${orToken}`)
   }
 
-  #loginOf(client: ServerClient, account: Account & { readonly passwordHash?: string }): Login {
-    const names = { user: client.user, clientId: client.id }
-    return {
-      passwordHash: account.passwordHash,
-      publish: new TopicSet(account.publish, names),
-      subscribe: new TopicSet(account.subscribe, names),
-    }
+  async #proveToken(text: string): Promise<Proof> {
+    const token = await this.#deps.tokens.verify(text)
+    if (!(token instanceof KvError)) return { kind: 'token', token }
+    throw reasonError(token.retry ? Reason.serverUnavailable : Reason.badCredentials, token.message)
   }
+}
+
+/** @returns an error with the reason code for CONNACK if the proof admits no account with this client ID */
+function loginOf(users: Users, proof: Proof, clientId: string): Login | Error {
+  const holder = users.holderOf(proof)
+  if (holder instanceof Error) return holder
+  const { name, accounts } = holder
+  if (!accounts.some((account) => users.mayUse(account, clientId, name)))
+    return reasonError(Reason.clientIdInvalid, 'the user may not use this client ID')
+  const topics = (action: 'publish' | 'subscribe'): TopicSet =>
+    new TopicSet(
+      accounts.flatMap((account) => account[action]),
+      { user: name, clientId },
+      accounts.flatMap(({ deny }) => deny[action]),
+    )
+  return { proof, name, publish: topics('publish'), subscribe: topics('subscribe') }
 }

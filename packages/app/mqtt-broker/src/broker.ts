@@ -1,11 +1,14 @@
 /** Puts a broker together, and starts and stops it. */
 import type { Server, Socket } from 'node:net'
+import { dirname } from 'node:path'
 import type { Duplex } from 'node:stream'
+import { TokenVerifier } from '@base-kv/access/internal'
 import type { Log } from '@base-kv/base/internal'
 import { type BrokerState, openBrokerState } from '@base-kv/broker-state/internal'
-import { processLimits } from '@base-kv/config/internal'
+import { processLimits, realClock, realTimers } from '@base-kv/config/internal'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { expiryMsOf, parseCertificates, transportOf } from '@base-kv/rpc/internal'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'
@@ -39,10 +42,11 @@ export class Broker {
   readonly #cluster: BrokerState
   readonly #emitter: ClusterEmitter
   readonly #probe: ClusterProbe
+  readonly #tokens: TokenVerifier
   readonly #access: Access
   readonly #admission: Admission
   readonly #listeners: Server[] = []
-  readonly #peers = new WeakMap<Duplex, string | undefined>()
+  readonly #peers = new WeakMap<Duplex, { readonly address: string | undefined; readonly socket: Socket }>()
   /** Null until the broker has its ID to itself. */
   #server: MqttServer | null = null
   #state: 'starting' | 'serving' | 'stopping' = 'starting'
@@ -59,7 +63,20 @@ export class Broker {
       this.#metrics.dropped.inc({ reason })
       this.#clientLog.warn('closed a connection before CONNECT', { reason })
     })
-    this.#access = new Access(deps.credentials.users)
+    const directory = dirname(config.usersFile ?? '')
+    this.#tokens = new TokenVerifier({ clock: realClock, timers: realTimers, log: deps.log, directory })
+    this.#access = new Access(deps.credentials.users, {
+      tokens: this.#tokens,
+      certificateOf: ({ stream }) => {
+        const socket = config.clientCertificate && this.#peers.get(stream)?.socket
+        const { commonName, dnsNames = [], uris = [] } = socket ? transportOf(socket) : {}
+        return commonName === undefined ? undefined : { commonName, dnsNames, uris }
+      },
+      onRevoked: (client, reason) => {
+        this.#clientLog.warn('disconnected a client whose access was revoked', { ...this.#describe(client), reason })
+        client.close(reasonError(Reason.notAuthorized, reason))
+      },
+    })
     const cluster = { endpoints: config.endpoints, ...deps.credentials.cluster }
     this.#cluster = openBrokerState(cluster)
     this.#emitter = new ClusterEmitter({ ...cluster, tenant: config.tenant })
@@ -74,12 +91,7 @@ export class Broker {
     await this.#listen(admin, 'mqtt.admin.bind', config.adminBind)
     this.#stopWatching = credentials.watch({
       reloaded: (setting, isLoaded) => this.#metrics.filesLoaded.set({ setting }, Number(isLoaded)),
-      usersChanged: (users) => {
-        for (const client of this.#access.setUsers(users)) {
-          this.#clientLog.warn('disconnected a client whose access was revoked', this.#describe(client))
-          client.close(reasonError(Reason.notAuthorized, 'access was revoked'))
-        }
-      },
+      usersChanged: (users) => this.#access.setUsers(users),
     })
     const usesTls = config.clusterTls !== null
     await untilClusterAnswers(() => this.#probe.write(), log, usesTls)
@@ -90,6 +102,7 @@ export class Broker {
       const server = createListener(protocol, {
         log,
         certificate: credentials.certificate,
+        clientCertificate: config.clientCertificate,
         accept: (socket) => this.#admission.accept(socket),
         serve: (stream, transport) => this.#serve(stream, transport),
         allowsOrigin: (origin, host) => this.#allowsOrigin(origin, host),
@@ -108,6 +121,7 @@ export class Broker {
     this.#state = 'stopping'
     const reported = this.#reportStopped()
     this.#stopWatching()
+    this.#tokens.stop()
     for (const server of this.#listeners) server.close()
     this.#admission.closePending()
     await Promise.all([this.#server?.close(), reported])
@@ -130,17 +144,17 @@ export class Broker {
   }
 
   #serve(stream: Duplex, transport: Socket): void {
-    this.#peers.set(stream, transport.remoteAddress)
+    this.#peers.set(stream, { address: transport.remoteAddress, socket: transport })
     this.#server?.handle(stream)
     this.#admission.awaitConnect(stream, transport)
   }
 
-  /** Without passwords, any web page that the operator opens could otherwise use a broker on loopback. */
+  /** Any web page could otherwise use a broker that needs no password, or the client certificate of the visitor's browser. */
   #allowsOrigin(origin: string, host: string | undefined): boolean {
-    const { origins } = this.#config
+    const { origins, clientCertificate } = this.#config
     const isAllowed = origins
       ? origins.includes('*') || origins.includes(origin.toLowerCase())
-      : this.#access.needsPassword || isLocalOrigin(origin, host)
+      : (this.#access.refusesAnonymous && !clientCertificate) || isLocalOrigin(origin, host)
     if (!isAllowed) this.#clientLog.warn('refused a WebSocket origin; see mqtt.origins', { origin })
     return isAllowed
   }
@@ -181,8 +195,12 @@ export class Broker {
     }
   }
 
-  #describe({ id, user, stream }: ServerClient) {
-    return { client: id || undefined, user, peer: this.#peers.get(stream) }
+  #describe(client: ServerClient) {
+    return {
+      client: client.id || undefined,
+      user: this.#access.nameOf(client),
+      peer: this.#peers.get(client.stream)?.address,
+    }
   }
 
   async #problem(): Promise<string | null> {
@@ -191,10 +209,12 @@ export class Broker {
   }
 
   async #scrape(): Promise<{ type: string; body: string }> {
-    const { registry, ready, connections, clients, cpuSeconds, residentBytes } = this.#metrics
+    const { registry, ready, connections, clients, cpuSeconds, residentBytes, certificateExpiry } = this.#metrics
     ready.set(Number((await this.#problem()) === null))
     connections.set(this.#admission.connections)
     clients.set(this.#server?.clients ?? 0)
+    for (const [certificate, pem] of this.#deps.credentials.chains())
+      certificateExpiry.set({ certificate }, Math.min(...parseCertificates(pem).map(expiryMsOf)) / 1_000)
     const { user, system } = process.cpuUsage()
     cpuSeconds.reset()
     cpuSeconds.inc((user + system) / 1e6)

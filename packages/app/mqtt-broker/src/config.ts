@@ -25,6 +25,12 @@ export interface ListenerConfig {
 export interface KeyPairPaths {
   readonly cert: string
   readonly key: string
+  readonly passphraseFile?: string
+}
+
+export interface ListenerTlsPaths extends KeyPairPaths {
+  /** Signs the clients' certificates. Without it, none is requested. */
+  readonly ca?: string
 }
 
 export interface BrokerConfig {
@@ -37,7 +43,9 @@ export interface BrokerConfig {
   /** At least one. */
   readonly listeners: readonly ListenerConfig[]
   /** Null if no listener uses TLS. */
-  readonly listenerTls: KeyPairPaths | null
+  readonly listenerTls: ListenerTlsPaths | null
+  /** Whether a TLS client must have a certificate. Absent if none is requested. */
+  readonly clientCertificate?: 'required' | 'optional'
   readonly origins: readonly string[] | null
   readonly usersFile: string | null
   readonly adminBind: string
@@ -84,6 +92,7 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
     tenant: get('mqtt.tenant'),
     listeners,
     listenerTls: listenerTls(settings, listeners),
+    ...clientCertificate(settings),
     origins: get('mqtt.origins'),
     usersFile: get('mqtt.usersFile'),
     adminBind: get<string | null>('mqtt.admin.bind') ?? defaultAdminBind(settings, port),
@@ -120,12 +129,29 @@ function required({ get, origin }: Settings, key: string, by: string): string {
   throw configError(origin(by), `${by} requires ${key}`, `set ${key}, or remove ${by}`)
 }
 
+function optionalPath({ get }: Settings, section: string, name: string): Record<string, string> {
+  const path = get<string | null>(`${section}.${name}`)
+  return path === null ? {} : { [name]: path }
+}
+
+function clientCertificate(settings: Settings): Pick<BrokerConfig, 'clientCertificate'> {
+  const key = 'mqtt.tls.clientCertificate'
+  if (settings.get('mqtt.tls.ca') === null && settings.origin(key).kind === 'default') return {}
+  required(settings, 'mqtt.tls.ca', key)
+  return { clientCertificate: settings.get<'required' | 'optional'>(key) }
+}
+
 function clusterTls(settings: Settings): BrokerConfig['clusterTls'] {
   const isSet = (key: string): boolean => settings.get(key) !== null
-  const by = ['tls.cert', 'tls.key'].find(isSet)
+  const by = ['tls.cert', 'tls.key', 'tls.passphraseFile'].find(isSet)
   if (by !== undefined) {
     const path = (key: string): string => required(settings, key, by)
-    return { ca: path('tls.ca'), cert: path('tls.cert'), key: path('tls.key') }
+    return {
+      ca: path('tls.ca'),
+      cert: path('tls.cert'),
+      key: path('tls.key'),
+      ...optionalPath(settings, 'tls', 'passphraseFile'),
+    }
   }
   if (!isSet('tls.ca')) return null
   if (isSet('token') || isSet('tokenFile')) return { ca: settings.get('tls.ca') }
@@ -136,14 +162,21 @@ function clusterTls(settings: Settings): BrokerConfig['clusterTls'] {
   )
 }
 
-function listenerTls(settings: Settings, listeners: readonly ListenerConfig[]): KeyPairPaths | null {
+function listenerTls(settings: Settings, listeners: readonly ListenerConfig[]): ListenerTlsPaths | null {
   const secure = listeners.find(usesTls)
   if (secure) {
     const by = `mqtt.${secure.protocol}.bind`
-    return { cert: required(settings, 'mqtt.tls.cert', by), key: required(settings, 'mqtt.tls.key', by) }
+    return {
+      cert: required(settings, 'mqtt.tls.cert', by),
+      key: required(settings, 'mqtt.tls.key', by),
+      ...optionalPath(settings, 'mqtt.tls', 'passphraseFile'),
+      ...optionalPath(settings, 'mqtt.tls', 'ca'),
+    }
   }
   // Ignoring the certificate would serve plain text to someone who expects TLS.
-  const unused = ['mqtt.tls.cert', 'mqtt.tls.key'].find((key) => settings.get(key) !== null)
+  const unused = ['mqtt.tls.cert', 'mqtt.tls.key', 'mqtt.tls.ca', 'mqtt.tls.passphraseFile'].find(
+    (key) => settings.get(key) !== null,
+  )
   if (unused === undefined) return null
   throw configError(
     settings.origin(unused),

@@ -18,16 +18,22 @@ export interface ListenerDeps extends WebSocketDeps {
   readonly log: Log
   /** Required for `tls` and `wss`. */
   readonly certificate: TlsOptions | undefined
+  /** Undefined: none is requested, since that would make browsers prompt for one. */
+  readonly clientCertificate?: 'required' | 'optional' | undefined
   accept(socket: Socket): void
 }
 
 export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
   const serve = (socket: Socket): void => void (socket.destroyed || deps.serve(socket, socket))
-  // Clients authenticate with passwords, and a request for a certificate would make browsers prompt for one.
-  const secure = <T extends tls.Server>(create: (options: tls.TlsOptions) => T): T =>
-    createTlsServer(deps.certificate as TlsOptions, deps.log, (options) =>
-      create({ ...options, ...SOCKET_OPTIONS, requestCert: false }),
+  const secure = <T extends tls.Server>(create: (options: tls.TlsOptions) => T): T => {
+    const { certificate, clientCertificate, log } = deps
+    return createTlsServer(
+      certificate as TlsOptions,
+      log,
+      (options) => create({ ...options, ...SOCKET_OPTIONS, requestCert: clientCertificate !== undefined }),
+      clientCertificate,
     )
+  }
   const accepting = <T extends Server>(server: T): T => server.on('connection', (socket: Socket) => deps.accept(socket))
   if (protocol === 'tcp') return accepting(net.createServer(SOCKET_OPTIONS)).on('connection', serve)
   if (protocol === 'tls') return accepting(secure((options) => tls.createServer(options, serve)))

@@ -36,6 +36,9 @@ export function createMetrics() {
     connections: gauge('base_kv_mqtt_connections', 'Open sockets on all listeners'),
     clients: gauge('base_kv_mqtt_clients', 'Connected MQTT clients'),
     filesLoaded: gauge('base_kv_mqtt_files_loaded', '0 while changed files cannot be loaded', ['setting']),
+    certificateExpiry: gauge('base_kv_certificate_expiry_timestamp_seconds', 'First expiry in a chain, in Unix time', [
+      'certificate',
+    ]),
     connects: counter('base_kv_mqtt_connects_total', 'CONNACK packets sent', 'result', CONNECT_RESULTS),
     dropped: counter('base_kv_mqtt_dropped_connections_total', 'Sockets closed before CONNECT', 'reason', DROP_REASONS),
     published: counter('base_kv_mqtt_published_total', 'Messages published for clients'),

@@ -41,6 +41,7 @@ export const brokerSchema: readonly SettingSpec[] = [
   path('tls.ca', "PEM file of the cluster's CA. Enables TLS to the nodes, with a certificate or a token."),
   path('tls.cert', "PEM file of the broker's client certificate for the cluster."),
   path('tls.key', 'PEM file of the key of `tls.cert`.'),
+  path('tls.passphraseFile', 'File whose first line is the passphrase of `tls.key`, if that is encrypted.'),
   {
     key: 'token',
     type: { kind: 'text', pattern: /^\s*[!-~]+\s*$/, allowed: 'printable ASCII characters without spaces' },
@@ -48,7 +49,7 @@ export const brokerSchema: readonly SettingSpec[] = [
     secret: true,
     about: 'Bearer token for a cluster with access control.',
   },
-  path('tokenFile', 'File that holds the token, used if `token` is not set.'),
+  path('tokenFile', 'File that holds the token, used if `token` is not set. It is reloaded when it changes.'),
   {
     key: 'mqtt.id',
     type: name,
@@ -68,6 +69,17 @@ export const brokerSchema: readonly SettingSpec[] = [
   bind('mqtt.wss.bind', 'Listen address for MQTT over WebSocket with TLS.'),
   path('mqtt.tls.cert', 'PEM file of the certificate chain for the `tls` and `wss` listeners.'),
   path('mqtt.tls.key', 'PEM file of the key of `mqtt.tls.cert`.'),
+  path('mqtt.tls.passphraseFile', 'File whose first line is the passphrase of `mqtt.tls.key`, if that is encrypted.'),
+  path(
+    'mqtt.tls.ca',
+    "PEM file of the CAs that sign the clients' certificates. The `tls` and `wss` listeners then ask for one.",
+  ),
+  {
+    key: 'mqtt.tls.clientCertificate',
+    type: { kind: 'choice', of: ['required', 'optional'] },
+    default: 'required',
+    about: 'With `mqtt.tls.ca`: whether a client may connect without a certificate, for example with a password.',
+  },
   {
     key: 'mqtt.origins',
     type: {
@@ -76,7 +88,7 @@ export const brokerSchema: readonly SettingSpec[] = [
       allowed: 'a list of lower-case origins without a path, such as https://app.example.com, or "*"',
     },
     default: null,
-    defaultText: 'any if every client needs a password, else local pages',
+    defaultText: 'any if every client needs a password or token, else local pages',
     about: 'Web pages that may open a WebSocket connection.',
   },
   path('mqtt.usersFile', 'YAML file of users and their permissions. Without it, every client may use every topic.'),

@@ -13,35 +13,59 @@ export interface ClientNames {
 const PLAIN_LEVEL = /^(?!\$)[^/+#]+$/
 
 export class TopicSet {
-  readonly #filters: readonly Levels[]
+  readonly #allowed: readonly Levels[]
+  readonly #denied: readonly Levels[]
 
-  /** The levels `%u` and `%c` stand for the user name and the client ID. A filter is void if its name is no plain level. */
-  constructor(filters: readonly string[], { user = '', clientId }: ClientNames) {
+  /**
+   * The levels `%u` and `%c` stand for the user name and the client ID. If the name is no plain level, an allowing filter is
+   * void, and a denying one covers everything from that level on.
+   */
+  constructor(allowed: readonly string[], { user = '', clientId }: ClientNames, denied: readonly string[] = []) {
     const plain = (name: string): string | null => (PLAIN_LEVEL.test(name) ? name : null)
-    const expand = (level: string): string | null =>
-      level === '%u' ? plain(user) : level === '%c' ? plain(clientId) : level
-    this.#filters = filters
-      .map((filter) => filter.split('/').map(expand))
-      .filter((levels): levels is string[] => !levels.includes(null))
+    const expand = (filter: string): (string | null)[] =>
+      filter.split('/').map((level) => (level === '%u' ? plain(user) : level === '%c' ? plain(clientId) : level))
+    this.#allowed = allowed.map(expand).filter((levels): levels is string[] => !levels.includes(null))
+    this.#denied = denied
+      .map(expand)
+      .map((levels) => (levels.includes(null) ? [...levels.slice(0, levels.indexOf(null)), '#'] : levels) as string[])
   }
 
   hasTopic(topic: string): boolean {
     const levels = topic.split('/')
-    return this.#filters.some((filter) => matches(filter, levels))
+    const isMatch = (filter: Levels): boolean => matches(filter, levels)
+    return this.#allowed.some(isMatch) && !this.#denied.some(isMatch)
   }
 
-  /** Whether one permission matches every topic that the filter does. */
+  /** Whether one permission matches every topic that the filter does, and no denial does. */
   hasFilter(filter: string): boolean {
-    return this.#covers(filter.split('/'))
+    const levels = filter.split('/')
+    return someCovers(this.#allowed, levels) && !someCovers(this.#denied, levels)
+  }
+
+  deniesPartOf(filter: string): boolean {
+    const levels = filter.split('/')
+    return this.#denied.some((denial) => overlap(denial, levels))
   }
 
   includes(other: TopicSet): boolean {
-    return other.#filters.every((filter) => this.#covers(filter))
+    const isHarmless = (denial: Levels): boolean =>
+      someCovers(other.#denied, denial) || !other.#allowed.some((filter) => overlap(filter, denial))
+    return other.#allowed.every((filter) => someCovers(this.#allowed, filter)) && this.#denied.every(isHarmless)
   }
+}
 
-  #covers(filter: Levels): boolean {
-    return this.#filters.some((permission) => covers(permission, filter))
+const someCovers = (permissions: readonly Levels[], filter: Levels): boolean =>
+  permissions.some((permission) => covers(permission, filter))
+
+/** Whether some topic matches both filters. */
+function overlap(a: Levels, b: Levels): boolean {
+  if (a[0] !== b[0] && (isHidden(a[0] ?? '') || isHidden(b[0] ?? ''))) return false
+  for (let at = 0; at < Math.max(a.length, b.length); at++) {
+    const [one, other] = [a[at], b[at]]
+    if (one === '#' || other === '#') return true
+    if (one === undefined || other === undefined || (one !== other && one !== '+' && other !== '+')) return false
   }
+  return true
 }
 
 function covers(permission: Levels, filter: Levels): boolean {

@@ -1,16 +1,17 @@
 /** The users file. Parsing is strict, because an ignored key could widen access. */
 import { isDeepStrictEqual } from 'node:util'
-import { isBlank, strictYaml, yamlWarnings } from '@base-kv/access/internal'
+import { Identities, isBlank, strictYaml, yamlWarnings } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import { type Document, isMap, isScalar, type Node } from 'yaml'
 import { isPasswordHash } from './password-hash.ts'
 import { PAGE } from './schema.ts'
-import { type Account, type User, Users } from './users.ts'
+import { type Account, type TopicRules, type User, Users } from './users.ts'
 
-const { invalid, parse, contents, mapping, section, list, text } = strictYaml(PAGE)
+const reader = strictYaml(PAGE)
+const { invalid, parse, contents, mapping, section, list, text } = reader
 
-const ACCOUNT_KEYS = ['publish', 'subscribe', 'clientIds']
+const ACCOUNT_KEYS = ['publish', 'subscribe', 'deny', 'clientIds']
 const QUOTE_HINT = 'write a filter that starts with # in quotes'
 const EDIT_HINT = 'edit the file; `base-kv mqtt hash-password` prints a hash'
 const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user\`; see ${PAGE}`
@@ -20,20 +21,25 @@ export function parseUsers(yaml: string, file: string): Users {
   const root = contents(parse(yaml, file), file, -1)
   if (!(root instanceof Map)) throw invalid(file, describeNonMapping(yaml, root), CREATE_HINT)
   // YAML reads this # as a comment, which would leave the list empty.
-  const unquoted = /^[ \t]*(publish|subscribe):[ \t]+#[ \t]*$/m.exec(yaml)
+  const unquoted = /^[ \t]*(publish|subscribe|deny):[ \t]+#[ \t]*$/m.exec(yaml)
   if (unquoted) throw invalid(`${file}:`, `"${unquoted[1]}: #" must be a non-empty string or a list`, QUOTE_HINT)
-  const top = mapping(root, file, ['users', 'anonymous'])
+  const top = mapping(root, file, ['users', 'anonymous', 'issuers'])
+  const identities = new Identities<User>(top.get('issuers'), file, reader)
   const users = new Map<string, User>()
   for (const [name, entry] of section(top.get('users'), `${file}: users`)) {
     const at = `${file}: users.${name}`
     if (name === '') throw invalid(`${file}: users`, 'has an empty user name')
-    const given = mapping(entry, at, ['password', ...ACCOUNT_KEYS])
-    users.set(name, { ...account(given, at), passwordHash: passwordHash(given.get('password'), `${at}.password`) })
+    const given = mapping(entry, at, ['password', 'certificates', 'jwt', ...ACCOUNT_KEYS])
+    const hasPassword = given.has('password') || !(given.has('certificates') || given.has('jwt'))
+    const hash = hasPassword ? passwordHash(given.get('password'), `${at}.password`) : undefined
+    const user = { ...account(given, at), passwordHash: hash }
+    users.set(name, user)
+    identities.add(name, user, given, at)
   }
   const at = `${file}: anonymous`
   // Commenting out what anonymous clients may do must not leave them able to connect and take over sessions.
   const anonymous = top.get('anonymous')
-  return new Users(users, isBlank(anonymous) ? null : account(mapping(anonymous, at, ACCOUNT_KEYS), at))
+  return new Users(users, isBlank(anonymous) ? null : account(mapping(anonymous, at, ACCOUNT_KEYS), at), identities)
 }
 
 /** Describes what is valid, but probably not meant. @param users the result of `parseUsers` for this text */
@@ -109,10 +115,15 @@ function describeNonMapping(yaml: string, root: unknown): string {
   return /^[^:\n]+:\$[67]\$/m.test(yaml) ? 'is a Mosquitto password file, which is not supported' : 'must be a mapping'
 }
 
+const topicRules = (given: ReadonlyMap<string, unknown>, at: string): TopicRules => ({
+  publish: list(given.get('publish'), `${at}.publish`, filter),
+  subscribe: list(given.get('subscribe'), `${at}.subscribe`, filter),
+})
+
 function account(given: ReadonlyMap<string, unknown>, at: string): Account {
   return {
-    publish: list(given.get('publish'), `${at}.publish`, filter),
-    subscribe: list(given.get('subscribe'), `${at}.subscribe`, filter),
+    ...topicRules(given, at),
+    deny: topicRules(section(given.get('deny'), `${at}.deny`, ['publish', 'subscribe']), `${at}.deny`),
     // A blank list allows no ID. Only omitting the key allows the unlisted ones.
     clientIds: given.has('clientIds') ? list(given.get('clientIds'), `${at}.clientIds`, clientIdPattern) : null,
   }

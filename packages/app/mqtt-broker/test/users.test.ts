@@ -25,6 +25,27 @@ test('a filter is allowed only if the permission matches every topic that it doe
     }),
   )
   expect(wrong).toEqual([])
+
+  const misjudged = filters.flatMap((denial, d) => {
+    const set = new TopicSet(['#', '$s/#'], names, [denial])
+    const overlaps = (f: number) => [...matched[f]!].some((topic) => matched[d]!.has(topic))
+    return [
+      ...topics.filter((topic) => set.hasTopic(topic) === matched[d]!.has(topic)),
+      ...filters.filter((filter, f) => set.deniesPartOf(filter) !== overlaps(f)),
+    ].map((one) => `${denial} ${one}`)
+  })
+  expect(misjudged).toEqual([])
+})
+
+test('a name that is no plain level cannot escape a denial', () => {
+  const set = new TopicSet(['#'], { user: 'a/b', clientId: '' }, ['users/%u/secret'])
+  expect(['users/a/b/secret', 'other'].filter((topic) => set.hasTopic(topic))).toEqual(['other'])
+})
+
+test('a new denial takes something away only if it overlaps a permission', () => {
+  const before = new TopicSet(['a/#'], names, ['a/x/#'])
+  const keepsAll = (denial: string) => new TopicSet(['a/#'], names, [denial]).includes(before)
+  expect(['a/x/y', 'b/#', 'a/y', '+/x'].filter(keepsAll)).toEqual(['a/x/y', 'b/#'])
 })
 
 test('placeholders stand for one level, and a name cannot widen them', () => {
@@ -82,7 +103,7 @@ test('adding a user keeps comments, other users and lists that are not named', a
   expect(text).toContain('# ours')
   const { byName } = parseUsers(text, 'f')
   expect([...byName.keys()]).toEqual(['007', '__proto__', 'a: b\n#'])
-  expect(byName.get('007')).toEqual({ passwordHash, publish: ['#'], subscribe: ['b'], clientIds: null })
+  expect(byName.get('007')).toMatchObject({ passwordHash, publish: ['#'], subscribe: ['b'], clientIds: null })
   expect(() => withUser(text, 'f', { name: 'c', passwordHash, publish: ['a#'] })).toThrow('users.c.publish[0]')
 })
 

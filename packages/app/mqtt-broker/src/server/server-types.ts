@@ -34,7 +34,7 @@ export interface Permissions {
   /** @throws an error with the reason code for CONNACK */
   authenticate(client: ServerClient, password: Uint8Array): Promise<void>
   mayPublish(client: ServerClient, topic: string): boolean
-  maySubscribe(client: ServerClient, filter: string): boolean
+  maySubscribe(client: ServerClient, filter: string, isShared: boolean): boolean
   mayReceive(client: ServerClient, topic: string): boolean
 }
 

@@ -73,7 +73,7 @@ export class Subscriptions {
     const forbidden: Membership[] = []
     const restore = async (subscription: Subscription): Promise<void> => {
       const member = membershipOf(this.#link.id, subscription.topic)
-      if (this.#isAllowed(member?.filter ?? subscription.topic)) await this.#listen(subscription)
+      if (this.#isAllowed(member?.filter ?? subscription.topic, Boolean(member))) await this.#listen(subscription)
       else if (member) forbidden.push(member)
     }
     const stored = this.#connection.session?.subscriptions ?? []
@@ -184,12 +184,12 @@ export class Subscriptions {
     if (bad) return refusal(Reason.filterInvalid, bad)
     const plain = member?.filter ?? filter
     // No client may subscribe to another member's topic.
-    if (!isMembersTopic(plain) && this.#isAllowed(plain)) return null
+    if (!isMembersTopic(plain) && this.#isAllowed(plain, Boolean(member))) return null
     return reasonError(Reason.notAuthorized, 'not authorized to subscribe to this filter')
   }
 
-  #isAllowed(filter: string): boolean {
-    const isAllowed = this.#deps.permissions.maySubscribe(this.#link, filter)
+  #isAllowed(filter: string, isShared: boolean): boolean {
+    const isAllowed = this.#deps.permissions.maySubscribe(this.#link, filter, isShared)
     if (!isAllowed) this.#deps.events.denied('subscribe', this.#link, filter)
     return isAllowed
   }
