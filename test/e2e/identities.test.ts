@@ -124,6 +124,31 @@ describe('nodes', () => {
     expect(String(Buffer.from((await next).value.value))).toBe('later')
   })
 
+  test('a failure of the token function is not reported as an unreachable cluster', async () => {
+    const token = () => Promise.reject(new Error('no login'))
+    const failure = { code: 'TryLater', message: expect.stringContaining('no login') }
+    await expect(cluster.client({ tls: { ca: team.pem }, token, timeoutMs: 2_000 }).get('a')).rejects.toMatchObject(
+      failure,
+    )
+  })
+
+  test('a stream moves to a renewed token without interruption, but not to that of another holder', async () => {
+    const exp = inSeconds(3)
+    const open = (later) => {
+      const tokens = [key.token({ exp, sub: 'b1', groups: 'brokers' })]
+      const currentToken = () => tokens.shift() ?? key.token({ groups: 'brokers', ...later })
+      const channel = openChannel(cluster.rpcAddress('n1'), { tls: { ca: team.pem }, currentToken })
+      const stream = { channel, end: undefined }
+      channel.bidi('/basekv.v1.KV/Pipeline', { onMessage() {}, onEnd: (error) => (stream.end = error) })
+      return stream
+    }
+    const [same, other] = [open({ sub: 'b1' }), open({ sub: 'b2' })]
+    await until('the stream of another holder ends', () => other.end?.reason === 'tokenExpired')
+    await same.channel.unary('/basekv.v1.Cluster/Members', Buffer.alloc(0))
+    expect(same.end).toBeUndefined()
+    for (const { channel } of [same, other]) channel.close()
+  })
+
   test('a user with a prefix learns no other key from describe', async () => {
     await Promise.all(Array.from({ length: 400 }, (_, i) => admin.put(`salary/${i}`, 'x'.repeat(4_000))))
     const described = async (options) => {
@@ -136,11 +161,15 @@ describe('nodes', () => {
     expect(await revealsKey({ tls: { ca: team.pem }, token: key.token() })).toBe(false)
   })
 
-  test('status warns of different access files', async () => {
+  test('status warns of different and invalid access files', async () => {
     writeAccess('n2', { extra: {} })
     await reported('AccessFilesDiffer', /on n1; .* on n2/)
     writeAccess('n2')
     await cleared('AccessFilesDiffer')
+    write('n2.yaml', 'users: [')
+    await reported('CannotReload', /node n2 cannot load the access file/)
+    writeAccess('n2')
+    await cleared('CannotReload')
   })
 
   test('status warns of a CA that expires soon, and of a node that the other could not reconnect to', async () => {
@@ -151,8 +180,31 @@ describe('nodes', () => {
     await admin.put('shop/a', 'still served')
     const { stdout } = await cluster.run(['status', ...adminFlags])
     expect(stdout).toMatch(/CannotConnect/)
+    const checked = await cluster.run(['node', 'check', '--config', join(cluster.nodeFolder('n2'), 'node.yaml')])
+    expect(checked.stderr).toContain('the CA "CN=unannounced"')
     writeIdentity('n2')
     await Promise.all([cleared('CannotConnect'), cleared('CertificateExpiring')])
+  })
+
+  test('status names the cause if a new node is missing from the access file', async () => {
+    const stranger = await TestCluster.reserve({ nodes: 1 })
+    const { cert, key: own } = workload('stranger', { withIp: true })
+    const tls = { ca: at('ca'), cert: write('stranger.crt', cert), key: write('stranger.key', own) }
+    const settings = {
+      node: { name: 'n9' },
+      cluster: { name: `test-${cluster.basePort}`, seeds: cluster.endpoints },
+      bootstrap: { expect: 0 },
+      tls,
+    }
+    stranger.startNode('n1', { settings })
+    const status = ['status', ...adminFlags, '--endpoints', [...cluster.endpoints, ...stranger.endpoints].join()]
+    try {
+      await until('the cause', async () =>
+        /node n9 cannot connect .*no user has the certificate/.test((await cluster.run(status)).stdout),
+      )
+    } finally {
+      await stranger.close()
+    }
   })
 
   test('a node that restarts while the JWKS server is down accepts the known keys', async () => {

@@ -1,7 +1,14 @@
 /** The one place where a node decides whether a call is allowed. */
 import { isDeepStrictEqual } from 'node:util'
 import { KvError, type Log } from '@base-kv/base/internal'
-import { type CallContext, type Permit, throttledWarn, type Transport } from '@base-kv/rpc/internal'
+import {
+  type CallContext,
+  type Permit,
+  RENEWAL_METADATA,
+  RENEWAL_PATH,
+  throttledWarn,
+  type Transport,
+} from '@base-kv/rpc/internal'
 import { Authenticator, type Caller, type Credentials, credentialsOf } from './authenticator.ts'
 import { allowsOperation } from './kv-requests.ts'
 import type { Policy } from './policy.ts'
@@ -84,6 +91,10 @@ export class AccessControl {
     const audit = rule && 'audit' in rule ? rule.audit : undefined
     if (this.#authenticator === null && audit === undefined) return undefined
     const credentials = credentialsOf(call)
+    if (call.path === RENEWAL_PATH && call.get(RENEWAL_METADATA)) {
+      const refusal = this.#authenticator?.renew(credentials)
+      return refusal && this.#deny('token renewal', credentials, refusal)
+    }
     const caller = this.#decide(call.path, credentials, () => call.storeName())
     if (caller instanceof KvError) return caller
     const user = caller?.user

@@ -1,4 +1,5 @@
 /** Decides who is calling a node, from a certificate, a token or a JSON Web Token. */
+import { isDeepStrictEqual } from 'node:util'
 import { KvError } from '@base-kv/base/internal'
 import type { CallContext, Transport } from '@base-kv/rpc/internal'
 import type { VerifiedToken } from './check-token.ts'
@@ -30,6 +31,12 @@ export interface Caller {
   readonly token?: VerifiedToken
 }
 
+interface Stream {
+  readonly credentials: Credentials
+  readonly end: (reason: KvError) => void
+  stopWatching(): void
+}
+
 export class Authenticator {
   #policy: Policy
   readonly #nodeTokenHash: string | undefined
@@ -38,6 +45,8 @@ export class Authenticator {
   #lastCallers = new WeakMap<Transport, Map<string | undefined, Caller>>()
   /** A stream outlives the verifier's memory of its token. */
   readonly #tokensInUse = new WeakMap<Credentials, VerifiedToken>()
+  /** The open streams of a connection that rely on a JSON Web Token. */
+  readonly #streams = new WeakMap<Transport, Set<Stream>>()
 
   constructor(policy: Policy, nodeToken: string | null | undefined, tokens: TokenVerifier | undefined) {
     this.#policy = policy
@@ -64,6 +73,8 @@ export class Authenticator {
   /** A token takes precedence over a certificate, so that a proxy can forward its clients' tokens. */
   authenticate(credentials: Credentials): Caller | KvError {
     const { transport, authorization } = credentials
+    const inUse = this.#tokensInUse.get(credentials)
+    if (inUse) return this.#holderOf(inUse)
     const known = this.#recall(transport, authorization)
     const caller =
       known ??
@@ -77,7 +88,31 @@ export class Authenticator {
   /** Calls `end` when the JSON Web Token of authenticated credentials stops being valid. @returns stops watching */
   watch(credentials: Credentials, end: (reason: KvError) => void): () => void {
     const token = this.#tokensInUse.get(credentials)
-    return token && this.#tokens ? this.#tokens.watch(token, end) : () => {}
+    if (!token || !this.#tokens) return () => {}
+    const stream = { credentials, end, stopWatching: this.#tokens.watch(token, end) }
+    const streams = this.#streams.get(credentials.transport) ?? new Set()
+    this.#streams.set(credentials.transport, streams.add(stream))
+    return () => {
+      streams.delete(stream)
+      stream.stopWatching()
+    }
+  }
+
+  /** Moves the streams of the connection to this token, if it lasts longer and has the same holder and grants. */
+  renew(credentials: Credentials): KvError | undefined {
+    const next = this.authenticate(credentials)
+    if (next instanceof KvError) return next
+    const { token } = next
+    if (!token || !this.#tokens) return undefined
+    for (const stream of this.#streams.get(credentials.transport) ?? []) {
+      const now = this.authenticate(stream.credentials)
+      if (now instanceof KvError || now.token?.issuer !== token.issuer || now.token.name !== token.name) continue
+      if (now.token.expiresMs >= token.expiresMs || !isDeepStrictEqual(now.user.grants, next.user.grants)) continue
+      stream.stopWatching()
+      stream.stopWatching = this.#tokens.watch(token, stream.end)
+      this.#tokensInUse.set(stream.credentials, token)
+    }
+    return undefined
   }
 
   #recall(transport: Transport, authorization: string | undefined): Caller | undefined {
@@ -99,13 +134,15 @@ export class Authenticator {
     const user = hash === this.#nodeTokenHash ? NODE_USER : this.#policy.byToken.get(hash)
     if (user) return { user }
     if (!this.#tokens?.handles(token)) return unauthenticated('the token is not valid')
-    const verified = this.#tokensInUse.get(credentials) ?? this.#tokens.recall(token)
+    const verified = this.#tokens.recall(token)
     if (verified === undefined) return new KvError('TryLater', 'the token must be verified again')
-    return verified instanceof KvError ? verified : (this.#tokens.problemOf(verified) ?? this.#holderOf(verified))
+    return verified instanceof KvError ? verified : this.#holderOf(verified)
   }
 
   /** The holder has the grants of every user that the token matches, as with several groups. */
   #holderOf(token: VerifiedToken): Caller | KvError {
+    const problem = this.#tokens?.problemOf(token)
+    if (problem) return problem
     const users = this.#policy.identities?.ofToken(token) ?? []
     if (users.length === 0) return unauthenticated(`no user matches the claims of the token of "${token.name}"`)
     const grants = users.flatMap((user) => user.grants)

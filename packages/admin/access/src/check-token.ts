@@ -5,6 +5,8 @@ import type { Issuer } from './issuers.ts'
 import type { KeySet } from './key-set.ts'
 
 const TOKEN_CHARS_MAX = 16 * 1024
+/** Beyond the year 30000. Such a token would never expire, which its issuer cannot have meant. */
+const EXPIRY_SECONDS_MAX = 1e12
 const QUOTED_CHARS_MAX = 200
 /** How far the issuer's clock may be ahead. A token's expiry has no such tolerance. */
 const CLOCK_SKEW_SECONDS = 60
@@ -33,8 +35,10 @@ export interface CheckDeps {
 const refusal = (problem: string): KvError => new KvError('Unauthenticated', `the token ${problem}`)
 const quoted = (value: unknown): string => (JSON.stringify(value) ?? 'none').slice(0, QUOTED_CHARS_MAX)
 
-export function expiredError(expiresMs: number): KvError {
-  const message = `the token expired at ${new Date(Math.max(expiresMs, 0)).toISOString()}`
+/** @param name of the holder, if the token was verified */
+export function expiredError(expiresMs: number, name?: string): KvError {
+  const holder = name === undefined ? '' : ` (issued to ${quoted(name)})`
+  const message = `the token expired at ${new Date(Math.max(expiresMs, 0)).toISOString()}${holder}`
   return new KvError('Unauthenticated', message, { hint: 'get a new token from its issuer', reason: 'tokenExpired' })
 }
 
@@ -48,10 +52,12 @@ export async function checkToken(token: string, deps: CheckDeps): Promise<Verifi
   if (!issuer.algorithms.includes(header.alg as string))
     throw refusal(`has the algorithm ${quoted(header.alg)}, which is not allowed for its issuer`)
   if (typeof claims.exp !== 'number') throw refusal('has no expiry time (the claim exp)')
+  if (claims.exp > EXPIRY_SECONDS_MAX)
+    throw refusal('has an expiry time in milliseconds; the claim exp must be in seconds')
   const expiresMs = claims.exp * 1_000
   if (expiresMs <= deps.nowMs()) throw expiredError(expiresMs)
   const name = claims[issuer.nameClaim]
-  if (typeof name !== 'string' || name === '') throw refusal(`has no name (the claim ${issuer.nameClaim})`)
+  if (typeof name !== 'string' || name === '') throw refusal(`has no name (the claim ${issuer.nameClaim} must be text)`)
 
   await keySet.restored
   const { keys } = keySet

@@ -92,7 +92,7 @@ export class KeySet {
     } catch (thrown) {
       const error = failureOf(thrown)
       if (error !== this.failure)
-        log.warn('cannot load the keys of a token issuer; keeping the known ones', { ...source, error })
+        log.warn('cannot load the keys of a token issuer', { ...source, error, knownKeys: this.keys.size })
       this.failure = error
     }
     this.#loadedMs = clock.monotonicMs()

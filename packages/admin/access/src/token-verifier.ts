@@ -42,6 +42,13 @@ export class TokenVerifier {
     this.#refused.clear()
   }
 
+  /** The issuers whose keys could not be loaded at the last attempt. */
+  failures(): { readonly name: string; readonly reason: string; readonly hasKeys: boolean }[] {
+    return this.#issuers.flatMap(({ issuer: { name }, keySet: { failure, keys } }) =>
+      failure ? { name, reason: failure, hasKeys: keys.size > 0 } : [],
+    )
+  }
+
   /** Whether there are issuers, and the text has the form of a JSON Web Token. */
   handles(token: string): boolean {
     return this.#issuers.length > 0 && /^[\w=-]+\.[\w=-]*\.[\w=-]*$/.test(token)
@@ -67,8 +74,8 @@ export class TokenVerifier {
   }
 
   /** Why a token that was valid can no longer be relied on. */
-  problemOf({ issuer, keySet, key, expiresMs }: VerifiedToken): KvError | undefined {
-    if (this.#deps.clock.wallMs() >= expiresMs) return expiredError(expiresMs)
+  problemOf({ issuer, keySet, key, expiresMs, name }: VerifiedToken): KvError | undefined {
+    if (this.#deps.clock.wallMs() >= expiresMs) return expiredError(expiresMs, name)
     if (keySet.keys.has(key) && this.#issuers.some((now) => now.issuer === issuer)) return undefined
     return new KvError('TryLater', "the keys or settings of the token's issuer have changed", { hint: 'try again' })
   }

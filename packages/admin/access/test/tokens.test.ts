@@ -65,6 +65,7 @@ test('a faulty token is refused with its reason', async () => {
     [first.token({ aud: undefined }), 'another audience'],
     [first.token({ exp: undefined }), 'no expiry'],
     [first.token({ exp: nowSeconds - 1 }), 'expired at'],
+    [first.token({ exp: Date.now() }), 'in milliseconds'],
     [first.token({ exp: -1e300 }), 'expired at'],
     [first.token({ nbf: nowSeconds + 600 }), 'not valid yet'],
     [first.token({ sub: 7 }), 'no name'],

@@ -50,7 +50,8 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   BrokerDown:
     'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
   CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md',
-  AccessFilesDiffer: 'give every node the same auth.file; a node logs why it cannot reload its file',
+  AccessFilesDiffer: 'give every node the same auth.file',
+  CannotReload: 'the node keeps what it has loaded before; repair the file or the JWKS server before you restart it',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',

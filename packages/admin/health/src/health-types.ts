@@ -19,6 +19,7 @@ export const healthSeverities = {
   BrokerDown: 'warning',
   CertificateExpiring: 'warning',
   AccessFilesDiffer: 'warning',
+  CannotReload: 'warning',
   BootstrapsAlone: 'info',
   SharedMachine: 'info',
   BalancerConflict: 'info',

@@ -8,6 +8,7 @@ const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
   'CannotConnect',
   'CertificateExpiring',
   'AccessFilesDiffer',
+  'CannotReload',
   'BootstrapsAlone',
   'BalancerConflict',
 ])

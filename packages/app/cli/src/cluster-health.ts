@@ -71,7 +71,7 @@ async function firstAnswers(flags: ClientFlags) {
   try {
     const selected = await withClient(flags, (client) => client.describe(probing(flags)))
     const answering = bestInformedFirst(selected)
-    return { selected, answering, ...(await firstReport(flags, answering)) }
+    return { selected, answering, ...(await firstReport(flags, answering, selected)) }
   } catch (thrown) {
     // With dead endpoints among them, the code is Unreachable.
     if (toKvError(thrown).reason !== 'serviceNotHosted') throw thrown
@@ -84,21 +84,32 @@ async function firstAnswers(flags: ClientFlags) {
 }
 
 /**
- * @returns `context`: undefined if no node provides a report, as with older releases. `ofNewNodes`: why the nodes that were asked
- * before it have not joined.
+ * @returns `context`: undefined if no node provides a report, as with older releases. `ofNewNodes`: why the nodes that answer, but
+ * that are not part of that report's cluster, cannot join.
  */
 async function firstReport(
   flags: ClientFlags,
   addresses: readonly string[],
+  { nodes }: ClusterDescription,
 ): Promise<{ context: ClusterHealth | undefined; ofNewNodes: HealthProblem[] }> {
-  const ofNewNodes: HealthProblem[] = []
-  for (const endpoints of addresses) {
-    const report = await callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(
-      () => null,
-    )
-    // A node that has not joined yet knows neither the other services nor the members.
-    if (report?.services.some(({ epoch }) => epoch !== '')) return { context: report, ofNewNodes }
-    ofNewNodes.push(...(report?.problems.filter(({ code }) => code === 'CannotConnect') ?? []))
+  const reports = new Map<string, Promise<ClusterHealth | undefined>>()
+  const reportOf = (endpoints: string): Promise<ClusterHealth | undefined> => {
+    const report =
+      reports.get(endpoints) ??
+      callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' }).catch(() => undefined)
+    reports.set(endpoints, report)
+    return report
   }
-  return { context: undefined, ofNewNodes }
+  let context: ClusterHealth | undefined
+  for (const address of addresses) {
+    const report = await reportOf(address)
+    // A node that has not joined yet knows neither the other services nor the members.
+    if (!report?.services.some(({ epoch }) => epoch !== '')) continue
+    context = report
+    break
+  }
+  const joined = new Set(context?.nodes.flatMap(({ name, state }) => (state === 'up' ? name : [])))
+  const outside = nodes.flatMap(({ address, store }) => (store && !joined.has(store.node ?? '') ? address : []))
+  const problems = (await Promise.all(outside.map(reportOf))).flatMap((report) => report?.problems ?? [])
+  return { context, ofNewNodes: problems.filter(({ code }) => code === 'CannotConnect') }
 }

@@ -5,12 +5,17 @@ import { KvError, silentLog } from '@base-kv/base/internal'
 import { type GivenBalancer, realClock, realTimers, schema, type SettingSpec } from '@base-kv/config/internal'
 import { chooseBalancers } from './choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
+import { expiryProblems } from './membership/own-problems.ts'
 import { NodeSecurity } from './security/node-security.ts'
 
 /** Loads certificates, the access file, plugins and balancer rules. @throws KvError BadConfig */
 export async function checkNode(config: NodeConfig, onWarning: (message: string) => void): Promise<void> {
   const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log: silentLog })
   for (const warning of await security.warnings()) onWarning(warning)
+  const expiring = security.chains.flatMap(({ setting, links }) =>
+    expiryProblems(config.node.name, setting, links, realClock.wallMs()),
+  )
+  for (const { severity, message } of expiring) if (severity === 'warning') onWarning(message)
   await chooseBalancers(config, silentLog)
 
   let existing = config.dataDir

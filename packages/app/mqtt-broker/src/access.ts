@@ -112,7 +112,13 @@ export class Access implements Permissions {
     const owner = names && users.identities?.ofCertificate(names)
     if (names && typeof owner === 'object') return { kind: 'certificate', names }
     const hash = user === undefined ? undefined : users.byName.get(user)?.passwordHash
-    const text = hash === undefined ? Buffer.from(password).toString('latin1').trim() : ''
+    const text =
+      hash === undefined
+        ? Buffer.from(password)
+            .toString('latin1')
+            .trim()
+            .replace(/^Bearer +/i, '')
+        : ''
     if (this.#deps.tokens.handles(text)) return this.#proveToken(text)
     const hasNoOtherProof = user === undefined ? users.anonymous === null : hash === undefined && password.length === 0
     if (typeof owner === 'string' && hasNoOtherProof) throw reasonError(Reason.notAuthorized, owner)
@@ -140,7 +146,10 @@ function loginOf(users: Users, proof: Proof, clientId: string): Login | Error {
   if (holder instanceof Error) return holder
   const { name, accounts } = holder
   if (!accounts.some((account) => users.mayUse(account, clientId, name)))
-    return reasonError(Reason.clientIdInvalid, 'the user may not use this client ID')
+    return reasonError(
+      Reason.clientIdInvalid,
+      `the user${name === undefined ? '' : ` "${name}"`} may not use this client ID`,
+    )
   const topics = (action: 'publish' | 'subscribe'): TopicSet =>
     new TopicSet(
       accounts.flatMap((account) => account[action]),

@@ -215,6 +215,7 @@ export class Broker {
     clients.set(this.#server?.clients ?? 0)
     for (const [certificate, pem] of this.#deps.credentials.chains())
       certificateExpiry.set({ certificate }, Math.min(...parseCertificates(pem).map(expiryMsOf)) / 1_000)
+    this.#metrics.filesLoaded.set({ setting: 'issuers' }, Number(this.#tokens.failures().length === 0))
     const { user, system } = process.cpuUsage()
     cpuSeconds.reset()
     cpuSeconds.inc((user + system) / 1e6)

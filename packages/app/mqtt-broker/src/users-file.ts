@@ -69,6 +69,8 @@ export function withUser(yaml: string, file: string, { name, passwordHash: passw
     if (isMap(users) && users.has(name) && !isMap(users.get(name))) {
       throw invalid(`${file}: users.${name}`, 'is an alias', EDIT_HINT)
     }
+    if (document.hasIn(['users', name]) && !document.hasIn(['users', name, 'password']))
+      throw invalid(`${file}: users.${name}`, 'logs in without a password', EDIT_HINT)
     document.setIn(['users', name, 'password'], password)
     for (const [key, items] of Object.entries(lists)) {
       if (items) replace(document, ['users', name, key], document.createNode(items, { flow: true }))

@@ -12,13 +12,13 @@ export const isPermanentRefusal = (error: KvError | undefined): boolean =>
   error !== undefined && error.applied === 'no' && !error.retry
 
 /**
- * The error for a request that no node accepts: any node's BadRequest, or else a permanent refusal by all of them, or
+ * The error for a request that no node accepts: any node's BadRequest or a failure of the token function, or else a permanent refusal by all of them, or
  * else Unreachable.
  */
 export function noNodeError(failures: readonly Failure[]): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
   const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no response yet'))].join('; ')
-  const wrong = failures.find(({ error }) => error?.code === 'BadRequest')?.error
+  const wrong = failures.find(({ error }) => error?.code === 'BadRequest' || error?.reason === 'noToken')?.error
   if (wrong) return wrong
   const refusal = failures.every(({ error }) => isPermanentRefusal(error)) ? failures[0]?.error : undefined
   const reason = failures.find(({ error }) => error?.reason === 'serviceNotHosted')?.error?.reason

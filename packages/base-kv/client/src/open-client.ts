@@ -37,6 +37,7 @@ import {
   type CallOptions,
   type ClientDeps,
   type AnyClientOptions,
+  type ClientOptions,
   readSettings,
   type ReadOptions,
   realDeps,
@@ -84,6 +85,9 @@ import { encodeJson, jsonOf, textOf } from './values.ts'
 import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 /** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
+export function openClient(options: AnyClientOptions, deps?: ClientDeps): SnapshotClient
+/** The released signature comes last, because `Parameters<typeof openClient>` takes that one. */
+export function openClient(options: ClientOptions, deps?: ClientDeps): SnapshotClient
 export function openClient(options: AnyClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
   return new ClusterClient(readSettings(options), deps)
 }

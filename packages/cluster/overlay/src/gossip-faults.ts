@@ -6,7 +6,9 @@ const KEPT_MS = 25_000
 const FAULTS_MAX = 100
 
 export type GossipFault = { readonly address: string } & (
-  | { readonly cause: 'secret' | 'udp' }
+  | { readonly cause: 'udp' }
+  /** Of a caller, only the IP address is known. */
+  | { readonly cause: 'secret'; readonly isCaller?: boolean }
   /** The connection or the call was refused. */
   | { readonly cause: 'connection'; readonly error: KvError }
 )

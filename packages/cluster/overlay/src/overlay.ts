@@ -144,7 +144,7 @@ export class Overlay {
       traffic: this.traffic,
       decrypt: (encrypted) => this.#decrypt(encrypted),
       isLive: (host) => this.#isLive(host),
-      onWrongSecret: (address) => this.#faults.add({ address, cause: 'secret' }),
+      onWrongSecret: (address) => this.#faults.add({ address, cause: 'secret', isCaller: true }),
       flushOutput: () => this.#flushOutput(),
     })
   }
@@ -278,8 +278,11 @@ export class Overlay {
   /** Why this node cannot gossip with seeds or members that are running. */
   faults(): GossipFault[] {
     const { swim } = this.#core
+    const recent = this.#faults.recent().filter(({ address }) => swim.hostAt(address) === undefined)
+    // This node's own attempts say more than a caller's, and are more recent.
+    const dialled = recent.filter((fault) => !(fault.cause === 'secret' && fault.isCaller))
     return [
-      ...this.#faults.recent().filter(({ address }) => swim.hostAt(address) === undefined),
+      ...(dialled.length > 0 ? dialled : recent),
       ...swim.withoutDatagrams().map(({ address }) => ({ address, cause: 'udp' as const })),
     ]
   }

@@ -38,9 +38,9 @@ export const dialReasons = Object.keys(dialTexts) as DialReason[]
 export const dialReason = (text: string): DialReason | undefined =>
   dialReasons.find((reason) => text.includes(dialTexts[reason]))
 
-/** `tokenExpired` has no released text. The last three arise only on the caller's side. */
+/** `tokenExpired` has no released text. The last four arise only on the caller's side. */
 export type ErrorReason =
-  SentReason | DialReason | 'tokenExpired' | 'handshakeFailed' | 'batchTooLarge' | 'foreignCluster'
+  SentReason | DialReason | 'tokenExpired' | 'noToken' | 'handshakeFailed' | 'batchTooLarge' | 'foreignCluster'
 
 const sentReasons = Object.keys(releasedTexts) as SentReason[]
 

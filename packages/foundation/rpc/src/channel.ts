@@ -6,9 +6,11 @@ import { ClientCall } from './client-call.ts'
 import { ClientConnection } from './client-connection.ts'
 import { StreamChannel } from './stream-channel.ts'
 import { askForToken, retryableWithNewToken } from './token-function.ts'
+import { RENEWAL_METADATA, RENEWAL_PATH, TokenRenewal } from './token-renewal.ts'
 
 const BACKOFF_MIN_MS = 20
 const BACKOFF_MAX_MS = 500
+const RENEW_WITHIN_MS = 5_000
 
 export function openChannel(address: string, options: ChannelOptions = {}): RpcChannel {
   return new GrpcChannel(address, options)
@@ -19,6 +21,7 @@ class GrpcChannel extends StreamChannel {
   readonly #options: ChannelOptions
   /** The current connection, and older ones that still have calls. */
   readonly #connections = new Set<ClientConnection>()
+  readonly #renewal: TokenRenewal | undefined
   #current: ClientConnection | undefined
   #isClosed = false
   /** After a failed connection attempt, calls fail at once with its error until `#redialAt`. */
@@ -30,6 +33,14 @@ class GrpcChannel extends StreamChannel {
     super()
     this.address = address
     this.#options = options
+    const { currentToken } = options
+    this.#renewal =
+      currentToken &&
+      new TokenRenewal({
+        currentToken,
+        hasOpenCalls: () => this.#current?.hasOpenCalls ?? false,
+        present: (token) => this.#present(token),
+      })
   }
 
   override bidi(path: string, events: BidiEvents, options: CallOptions = {}): ClientBidi {
@@ -39,8 +50,11 @@ class GrpcChannel extends StreamChannel {
       { ...options, address: this.address, path },
       asking ? retryableWithNewToken(events, currentToken, asking) : events,
     )
-    const start = (given: string | KvError | undefined): void =>
-      given instanceof KvError ? call.start(given) : call.start(this.#connection(), given)
+    const start = (given: string | KvError | undefined): void => {
+      if (given instanceof KvError) return call.start(given)
+      if (given !== undefined) this.#renewal?.sent(given)
+      call.start(this.#connection(), given)
+    }
     // No event may fire before the caller holds the call.
     if (asking) void asking.then(start)
     else queueMicrotask(() => start(token))
@@ -49,7 +63,22 @@ class GrpcChannel extends StreamChannel {
 
   override close(): void {
     this.#isClosed = true
+    this.#renewal?.stop()
     for (const connection of this.#connections) connection.destroy('the channel was closed')
+  }
+
+  /** @returns whether the server has moved the open streams to this token */
+  #present(token: string): Promise<boolean> {
+    const options = { path: RENEWAL_PATH, metadata: { [RENEWAL_METADATA]: '1' }, deadlineMs: RENEW_WITHIN_MS }
+    return new Promise((resolve) => {
+      const call = new ClientCall(
+        { ...options, address: this.address },
+        { onMessage() {}, onEnd: (error) => resolve(!error) },
+      )
+      call.write(new Uint8Array(0))
+      call.end()
+      call.start(this.#connection(), token)
+    })
   }
 
   #connection(): ClientConnection | KvError {

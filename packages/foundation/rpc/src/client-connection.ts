@@ -74,6 +74,10 @@ export class ClientConnection {
     return !this.#isRetired
   }
 
+  get hasOpenCalls(): boolean {
+    return this.#calls.size > 0
+  }
+
   add(call: OpenCall): void {
     this.#calls.add(call)
     if (++this.#callCount >= CALLS_MAX) this.#retire()

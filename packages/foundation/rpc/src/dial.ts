@@ -116,6 +116,7 @@ class SocketCredentials extends grpc.ChannelCredentials {
       ...name,
       ca: trustStoreOf(tls.ca),
       ...clientKeyPair(tls),
+      passphrase: tls.passphrase,
       ALPNProtocols: ['h2'],
       minVersion: 'TLSv1.2',
       checkServerIdentity: (dialled: string, peer: PeerCertificate) =>

@@ -15,7 +15,11 @@ export interface TlsOptions {
 }
 
 /** A client that authenticates with a token needs only the CA. */
-export type ClientTlsOptions = Pick<TlsOptions, 'ca'> & Partial<TlsOptions>
+export type ClientTlsOptions = Pick<TlsOptions, 'ca'> &
+  Partial<TlsOptions> & {
+    /** Of an encrypted `key`. */
+    readonly passphrase?: string | undefined
+  }
 
 /** What this side presents as a client. */
 export const clientKeyPair = (tls: ClientTlsOptions): { cert: Buffer | undefined; key: Buffer | undefined } =>
@@ -81,7 +85,7 @@ function decrypted(
   { setting, section }: { readonly setting: string; readonly section: string },
 ): Buffer {
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.toString())) return pem
-  const hint = `put its passphrase on the first line of a file, and name that file in ${section}.passphraseFile`
+  const hint = `put its passphrase on the first line of a file, and name that file in ${section}.passphraseFile${section === 'tls' ? ' or --tls-passphrase-file' : ''}`
   if (passphrase === undefined) throw new KvError('BadConfig', `${setting} is encrypted`, { hint })
   try {
     const key = createPrivateKey({ key: pem, passphrase: passphrase.split(/\r?\n/)[0] })

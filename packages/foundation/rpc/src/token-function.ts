@@ -19,18 +19,18 @@ export const tokenOptions = (
 
 /** A failure of the function may pass, as when its identity provider is down. */
 export async function askForToken(current: TokenFunction, deadlineMs = Infinity): Promise<string | KvError> {
-  const hint = 'check the function in the option token'
+  const options = { hint: 'check the function in the option token', reason: 'noToken' } as const
   const timeoutMs = Math.min(deadlineMs, ANSWER_WITHIN_MS)
   try {
     const asking = (async () => ({ token: (await current()) as unknown }))()
     const answer = await withTimeout(timers, timeoutMs, asking)
-    if (!answer) return new KvError('TryLater', `the token function did not answer within ${timeoutMs} ms`, { hint })
+    if (!answer) return new KvError('TryLater', `the token function did not answer within ${timeoutMs} ms`, options)
     const token = typeof answer.token === 'string' ? answer.token.trim() : ''
     if (/^[!-~]+$/.test(token)) return token
-    return new KvError('BadConfig', 'the token function must return a string of printable ASCII', { hint })
+    return new KvError('BadConfig', 'the token function must return a string of printable ASCII', options)
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    return new KvError('TryLater', `the token function failed: ${reason}`, { hint, cause })
+    return new KvError('TryLater', `the token function failed: ${reason}`, { ...options, cause })
   }
 }
 

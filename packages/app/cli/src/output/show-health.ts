@@ -10,7 +10,9 @@ export function showHealth({ summary, problems, nodes }: ClusterHealth): string 
     const group = problems.filter((problem) => problem.code === code)
     lines.push(...group.slice(0, SHOWN_MAX).map(({ severity, message }) => `  ${severity}: ${message}`))
     if (group.length > SHOWN_MAX) lines.push('  … and more; see -o json')
-    lines.push(`    hint: ${group[0]?.hint}`)
+    // Its problems have different causes.
+    const hints = code === 'CannotConnect' ? new Set(group.map(({ hint }) => hint)) : [group[0]?.hint]
+    for (const hint of hints) lines.push(`    hint: ${hint}`)
   }
   for (const { name, lifecycle, replicas, leaders } of nodes) {
     if (lifecycle !== 'active')

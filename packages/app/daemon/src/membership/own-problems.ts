@@ -5,6 +5,7 @@ import { EXPIRY_NEAR_MS } from '@base-kv/config/internal'
 import { type HealthProblem, healthProblem } from '@base-kv/health/internal'
 import type { GossipFault } from '@base-kv/overlay/internal'
 import { describeCertificate, expiryMsOf, firstToExpire } from '@base-kv/rpc/internal'
+import type { LoadFailure } from '../security/node-security.ts'
 import type { FailedConnection } from './connection-checks.ts'
 
 /** A CA that was created together with its certificate expires a moment before it. */
@@ -31,6 +32,12 @@ export function expiryProblems(
   const when = `${expiryMs <= nowMs ? 'expired' : 'expires'} at ${new Date(expiryMs).toISOString()}`
   return [healthProblem('CertificateExpiring', `node ${node}: ${what} in ${setting} ${when}`, { node, severity })]
 }
+
+export const loadProblem = (node: string, { what, reason, isHarmless }: LoadFailure): HealthProblem =>
+  healthProblem('CannotReload', `node ${node} cannot load ${what}: ${reason}`, {
+    node,
+    severity: isHarmless ? 'info' : 'warning',
+  })
 
 export function connectionProblem(node: string, { node: peer, error, isConnected }: FailedConnection): HealthProblem {
   const message = isConnected
@@ -62,7 +69,7 @@ export function gossipProblem(node: string, fault: GossipFault): HealthProblem {
   }
 }
 
-const hintOf = ({ code, hint }: KvError): string =>
+const hintOf = ({ code }: KvError): string =>
   code === 'Unreachable'
     ? 'check that both nodes use TLS and trust the CA of the other certificate, and check the firewall; the log of the other node says why it refuses a certificate'
-    : hint
+    : 'every node needs a valid certificate from a CA that the others have in tls.ca, and with access control the role node in their auth.file'

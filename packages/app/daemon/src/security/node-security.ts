@@ -52,6 +52,13 @@ interface ChainInUse {
   readonly links: readonly X509Certificate[]
 }
 
+export interface LoadFailure {
+  readonly what: string
+  readonly reason: string
+  /** The node has what it needs for now, also after a restart. */
+  readonly isHarmless?: boolean
+}
+
 export class NodeSecurity {
   /** Always yields the current certificates. */
   readonly tls: TlsOptions | undefined
@@ -60,6 +67,7 @@ export class NodeSecurity {
   readonly #config: SecurityConfig
   readonly #deps: SecurityDeps
   #accessFile: AccessFile | null
+  #reloadFailures: readonly LoadFailure[] = []
   #stopExpiryWatches: (() => void)[] | undefined
 
   /** @throws KvError BadConfig */
@@ -88,6 +96,15 @@ export class NodeSecurity {
   /** Identifies the access file in use. Empty with TLS alone, and undefined without either. */
   get accessDigest(): string | undefined {
     return this.#accessFile?.digest ?? (this.tls && '')
+  }
+
+  loadFailures(): LoadFailure[] {
+    const ofIssuers = (this.#deps.tokens?.failures() ?? []).map(({ name, reason, hasKeys }) => ({
+      what: `the keys of the issuer ${name}`,
+      reason,
+      isHarmless: hasKeys,
+    }))
+    return [...this.#reloadFailures, ...ofIssuers]
   }
 
   /** Faults that do not prevent a start. */
@@ -120,11 +137,15 @@ export class NodeSecurity {
     const failed = (what: string) => (thrown: unknown) => {
       const { message, hint } = toKvError(thrown)
       log.error(`cannot reload ${what}; keeping the previous version`, { error: message, hint })
+      return { what, reason: message }
     }
     // Independently, so that a faulty certificate does not hold up a revocation.
     const stopPolling = watchFiles(paths, timers, async () => {
-      await this.#reloadPolicy(onPolicyChanged).catch(failed('the access file'))
-      await this.#reloadCertificates().catch(failed('the certificates'))
+      const failures = [
+        await this.#reloadPolicy(onPolicyChanged).catch(failed('the access file')),
+        await this.#reloadCertificates().catch(failed('the certificates')),
+      ]
+      this.#reloadFailures = failures.filter((failure) => failure !== undefined)
       onReloaded()
     })
     return () => {

@@ -13,7 +13,7 @@ import { ConnectionChecks } from '../membership/connection-checks.ts'
 import type { OwnFindings } from '../membership/gossip-records.ts'
 import { LocalLifecycle } from '../membership/local-lifecycle.ts'
 import { Membership } from '../membership/membership.ts'
-import { connectionProblem, expiryProblems, gossipProblem } from '../membership/own-problems.ts'
+import { connectionProblem, expiryProblems, gossipProblem, loadProblem } from '../membership/own-problems.ts'
 import { RecoveryRecords } from '../membership/recovery-records.ts'
 import { MeteredGateway } from '../metrics/metered-gateway.ts'
 import { MqttView } from '../mqtt-view.ts'
@@ -168,6 +168,7 @@ function ownFindings({ config, security }: NodeContext, overlay: Overlay, checks
   const { name } = config.node
   const problems = [
     ...security.chains.flatMap(({ setting, links }) => expiryProblems(name, setting, links, realClock.wallMs())),
+    ...security.loadFailures().map((failure) => loadProblem(name, failure)),
     ...checks.failed().map((failure) => connectionProblem(name, failure)),
     ...overlay.faults().map((fault) => gossipProblem(name, fault)),
   ]

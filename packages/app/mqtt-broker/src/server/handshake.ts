@@ -87,7 +87,9 @@ export class Handshake {
       link.clean = connection.session?.isClean ?? true
       await this.#deps.restore(link, connection)
     } catch (cause) {
-      throw withReason(Reason.serverUnavailable, new Error((cause as Error).message, { cause }))
+      const { code, message } = cause as NodeJS.ErrnoException
+      const text = code === 'Unauthenticated' ? `the cluster refuses the broker's credentials: ${message}` : message
+      throw withReason(Reason.serverUnavailable, new Error(text, { cause }))
     }
     if (link.closed) return
     const keepAlive = this.#keepAliveOf(packet)
