@@ -29,6 +29,7 @@ export const slowUnitFiles: readonly string[] = [
     'balancing',
     'displayed-load',
     'inherited-load',
+    'join-obstacles',
     'links',
     'load-splits',
     'slow-disks',
