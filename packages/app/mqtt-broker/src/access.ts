@@ -112,13 +112,7 @@ export class Access implements Permissions {
     const owner = names && users.identities?.ofCertificate(names)
     if (names && typeof owner === 'object') return { kind: 'certificate', names }
     const hash = user === undefined ? undefined : users.byName.get(user)?.passwordHash
-    const text =
-      hash === undefined
-        ? Buffer.from(password)
-            .toString('latin1')
-            .trim()
-            .replace(/^Bearer +/i, '')
-        : ''
+    const text = hash === undefined ? tokenTextOf(password) : ''
     if (this.#deps.tokens.handles(text)) return this.#proveToken(text)
     const hasNoOtherProof = user === undefined ? users.anonymous === null : hash === undefined && password.length === 0
     if (typeof owner === 'string' && hasNoOtherProof) throw reasonError(Reason.notAuthorized, owner)
@@ -138,6 +132,11 @@ export class Access implements Permissions {
     if (!(token instanceof KvError)) return { kind: 'token', token }
     throw reasonError(token.retry ? Reason.serverUnavailable : Reason.badCredentials, token.message)
   }
+}
+
+function tokenTextOf(password: Uint8Array): string {
+  const text = Buffer.from(password).toString('latin1')
+  return text.trim().replace(/^Bearer +/i, '')
 }
 
 /** @returns an error with the reason code for CONNACK if the proof admits no account with this client ID */
