@@ -1,5 +1,6 @@
 export { AccessControl } from './access-control.ts'
 export { type Credentials, credentialsOf } from './authenticator.ts'
+export { CheckQueue } from './check-queue.ts'
 export type { VerifiedToken } from './check-token.ts'
 export { Identities } from './identities.ts'
 export type { SavedKeys } from './key-set.ts'

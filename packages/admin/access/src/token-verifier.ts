@@ -1,6 +1,7 @@
 /** Verifies JSON Web Tokens, remembers the results, and reports when a token in use stops being valid. */
 import { isDeepStrictEqual } from 'node:util'
 import { KvError, toKvError } from '@base-kv/base/internal'
+import { CheckQueue } from './check-queue.ts'
 import { checkToken, expiredError, type TrustedIssuer, type VerifiedToken } from './check-token.ts'
 import type { Issuer } from './issuers.ts'
 import { KeySet, type KeySetDeps } from './key-set.ts'
@@ -8,7 +9,6 @@ import { hashToken } from './token-text.ts'
 
 const REMEMBERED_MAX = 10_000
 const REFUSAL_KEPT_MS = 2_000
-/** Signatures are checked in the thread pool, where they delay disk operations. */
 const RUNNING_MAX = 16
 const WAITING_MAX = 4_096
 
@@ -21,8 +21,7 @@ export class TokenVerifier {
   readonly #valid = new Map<string, VerifiedToken>()
   readonly #refused = new Map<string, { readonly error: KvError; readonly untilMs: number }>()
   readonly #pending = new Map<string, Promise<VerifiedToken | KvError>>()
-  readonly #waiting: (() => void)[] = []
-  #running = 0
+  readonly #queue = new CheckQueue(RUNNING_MAX, WAITING_MAX)
   readonly #watches = new Set<{ readonly token: VerifiedToken; end(reason: KvError): void }>()
   #cancelSweep: (() => void) | undefined
 
@@ -115,16 +114,8 @@ export class TokenVerifier {
   }
 
   async #inTurn<T>(check: () => Promise<T>): Promise<T> {
-    if (this.#waiting.length >= WAITING_MAX) throw new KvError('TryLater', 'too many tokens are waiting to be verified')
-    if (this.#running < RUNNING_MAX) this.#running++
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
-      return await check()
-    } finally {
-      const next = this.#waiting.shift()
-      if (next) next()
-      else this.#running--
-    }
+    if (this.#queue.isFull) throw new KvError('TryLater', 'too many tokens are waiting to be verified')
+    return this.#queue.run(check)
   }
 
   /** Tokens expire at whole seconds. One poll also notices removed keys and a step of the clock. */

@@ -3,6 +3,7 @@
  * reconnects is cheap and a flood of other logins does not delay known clients.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { CheckQueue } from '@base-kv/access/internal'
 import { verifyPassword } from './password-hash.ts'
 
 /** Half of the thread pool, which also serves DNS and file reads. */
@@ -17,8 +18,7 @@ export class PasswordChecks {
   readonly #key = randomBytes(32)
   /** A keyed digest of the correct password, by its hash. */
   readonly #remembered = new Map<string, Buffer>()
-  readonly #waiting: (() => void)[] = []
-  #running = 0
+  readonly #queue = new CheckQueue(RUNNING_MAX, WAITING_MAX)
 
   constructor(verify = verifyPassword) {
     this.#verify = verify
@@ -28,21 +28,15 @@ export class PasswordChecks {
   async check(password: Uint8Array, hash: string, isAbandoned: () => boolean): Promise<CheckResult> {
     const digest = createHmac('sha256', this.#key).update(hash).update(password).digest()
     if (this.#recognizes(hash, digest)) return 'correct'
-    if (this.#waiting.length >= WAITING_MAX) return 'busy'
-    if (this.#running < RUNNING_MAX) this.#running++
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
+    if (this.#queue.isFull) return 'busy'
+    return this.#queue.run(async () => {
       if (isAbandoned()) return 'busy'
       if (this.#recognizes(hash, digest)) return 'correct'
       if (!(await this.#verify(password, hash))) return 'wrong'
       if (this.#remembered.size >= REMEMBERED_MAX) this.#remembered.clear()
       this.#remembered.set(hash, digest)
       return 'correct'
-    } finally {
-      const next = this.#waiting.shift()
-      if (next) next()
-      else this.#running--
-    }
+    })
   }
 
   #recognizes(hash: string, digest: Buffer): boolean {
