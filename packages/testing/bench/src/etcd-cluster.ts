@@ -1,4 +1,4 @@
-/** Three etcd processes with default settings except for the disk quota, queried through their JSON gateway. */
+/** etcd processes, three by default, with default settings except for the disk quota, queried through their JSON gateway. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
@@ -16,11 +16,11 @@ interface Status {
   readonly leader?: string
 }
 
-export async function startEtcd(children: Children): Promise<System> {
+export async function startEtcd(children: Children, count = 3): Promise<System> {
   const version =
     /etcd Version: (\S+)/.exec(execFileSync('etcd', ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown'
-  const ports = await freePorts(6)
-  const members = [0, 1, 2].map((at) => ({
+  const ports = await freePorts(2 * count)
+  const members = Array.from({ length: count }, (_, at) => ({
     name: `etcd${at + 1}`,
     url: `http://127.0.0.1:${ports[2 * at]}`,
     peerUrl: `http://127.0.0.1:${ports[2 * at + 1]}`,

@@ -1,5 +1,6 @@
 /** `--suite growth`: the same workloads on a small data set and on one ten times its size. */
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
+import type { Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
 import { DEFAULT_KEYS, keyOf, valueFor } from './load/data-set.ts'
 import { runLoad } from './load/generator.ts'
@@ -65,8 +66,8 @@ export async function runGrowthBench(
       const { side, nodes } = system
       const memory = Math.max(...nodes.map(({ pid }) => rssBytes(pid)))
       const ranges = isOurs(system) ? (await rangesOf(system)).length : undefined
-      await kill(system)
-      const diskBytes = Math.max(...nodes.map(({ name }) => folderBytes(`${children.folder}/${name}`)))
+      await killAll(system)
+      const disk = diskBytes(system, children)
       const startMs = performance.now()
       await untilServing((systems[at] = system.startAgain()), keys)
       const restartSeconds = (performance.now() - startMs) / 1_000
@@ -77,7 +78,7 @@ export async function runGrowthBench(
         put: put[at] as Measurement,
         get: get[at] as Measurement,
         rssBytes: memory,
-        diskBytes,
+        diskBytes: disk,
         restartSeconds,
       })
     }
@@ -85,9 +86,9 @@ export async function runGrowthBench(
   return { startedAt, machine, seconds, rounds, rows }
 }
 
-const isOurs = (system: System): system is OurSystem => system.side === 'ours'
+export const isOurs = (system: System): system is OurSystem => system.side === 'ours'
 
-async function kill(system: System): Promise<void> {
+export async function killAll(system: System): Promise<void> {
   await system.close()
   for (const { pid } of system.nodes) process.kill(pid, 'SIGKILL')
   await until(
@@ -106,8 +107,12 @@ async function untilServing(system: System, keys: number): Promise<void> {
   })
 }
 
-const folderBytes = (path: string): number =>
-  1_024 * Number.parseInt(execFileSync('du', ['-sk', path], { encoding: 'utf8' }))
+/** Of the largest node. `du` fails if a compaction deletes a file meanwhile, but still prints the sum. */
+export function diskBytes({ nodes }: System, { folder }: Children): number {
+  const kibOf = (name: string): number =>
+    Number.parseInt(spawnSync('du', ['-sk', `${folder}/${name}`], { encoding: 'utf8' }).stdout)
+  return 1_024 * Math.max(...nodes.map(({ name }) => kibOf(name)))
+}
 
 function growthTable({ rows }: Pick<GrowthResults, 'rows'>): Table {
   const rate = (row: GrowthRow, kind: 'put' | 'get'): string => {

@@ -9,6 +9,7 @@ import { runScaleBench } from './capped/scale-suite.ts'
 import { dataTable, runDataBench } from './data/data-suite.ts'
 import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
+import { fillTable, runFillBench } from './fill-suite.ts'
 import { growthTables, runGrowthBench } from './growth-suite.ts'
 import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
@@ -67,6 +68,8 @@ async function measure(
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
     case 'growth':
+      if (options.fill)
+        return pair(await runFillBench(options, deps), (results) => columns(fillTable(results)).join('\n'))
       return pair(await runGrowthBench(options, deps), (results) =>
         growthTables(results)
           .map((table) => columns(table).join('\n'))

@@ -35,6 +35,8 @@ export interface BenchOptions {
   readonly capCores: number
   /** Of the suite `growth`: turns splits off. */
   readonly oneRange?: true
+  /** Of the suite `growth`: measures the fill curve instead. */
+  readonly fill?: { readonly gigabytes: number; readonly nodes: number }
   /** `--two-ranges` was given. The suites read `rangeCounts`. */
   readonly twoRanges?: true
   /** Idle ranges of the suite `ranges`. */
@@ -91,9 +93,12 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding and --suite entry also measure this built checkout, alternately, and print the ratios;
-                   --suite elastic measures it instead
+                   --suite elastic measures it instead; --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node of --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
+  --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
+                   (writes bench/growth-fill-NODES.json)
+  --nodes N        of --fill (default 1; 1 to 3)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
@@ -123,7 +128,9 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth'],
+  ['fill', 'growth'],
+  ['nodes', 'growth'],
   ['cpu-cap', 'scale', 'elastic'],
   ['one-range', 'growth'],
 ] as const
@@ -147,9 +154,18 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     throw usage(`--${flag} applies only to --suite ${readers.join(' or ')}`)
   }
   const oneRange = values['one-range']
-  const file = oneRange ? 'growth-one-range' : (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
+  const fill = values.fill !== undefined && {
+    gigabytes: wholeNumber('--fill', values.fill, 10_000),
+    nodes: wholeNumber('--nodes', values.nodes ?? '1', 3),
+  }
+  if (fill && oneRange) throw usage('--fill and --one-range exclude each other')
+  if (alone === 'growth' && !fill && (values.nodes ?? values.baseline) !== undefined)
+    throw usage('in --suite growth, --nodes and --baseline need --fill')
+  const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
+  const file = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
   return {
     ...(oneRange && { oneRange }),
+    ...(fill && { fill }),
     ...(twoRanges && { twoRanges }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
@@ -208,6 +224,8 @@ function parse(args: readonly string[]) {
         baseline: { type: 'string' },
         'cpu-cap': { type: 'string' },
         'one-range': { type: 'boolean' },
+        fill: { type: 'string' },
+        nodes: { type: 'string' },
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },

@@ -65,7 +65,7 @@ export async function startOurs(
   const { folder } = children
   for (const [at, name] of names.entries()) {
     const own = { name, rpc: addresses[at] as string, admin: admins[at] as string }
-    writeNodeConfig(folder, { ...own, seeds: addresses.slice(0, 3), expect: 3 })
+    writeNodeConfig(folder, { ...own, seeds: addresses.slice(0, 3), expect: Math.min(3, count) })
     updateConfig(folder, name, () => settings)
   }
   // Not the CLI's `spawnNode`: a baseline checkout must start through its own launcher, which chooses its V8 flags.

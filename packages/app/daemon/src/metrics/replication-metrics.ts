@@ -16,6 +16,11 @@ export function replicationMetrics(stores: ReadonlyMap<string, Store>): MetricFa
         ({ counters }) => counters.electionsWon,
       ],
       [
+        'base_kv_election_timeouts_total',
+        'Times that a replica on this node heard from no leader for an election timeout',
+        ({ counters }) => counters.electionTimeouts,
+      ],
+      [
         'base_kv_snapshots_sent_total',
         'Snapshot transfers started from this node',
         ({ counters }) => counters.snapshotsSent,

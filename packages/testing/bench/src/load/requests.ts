@@ -33,6 +33,11 @@ export function put(side: Side, index: number): Request {
   return { path: PATHS[side].put, message, replyBytesMin: MESSAGE_HEADER_BYTES }
 }
 
+export function putPair(side: Side, key: Uint8Array, value: Uint8Array): Request {
+  const message = protobuf.Writer.create().uint32(TAG.first).bytes(key).uint32(TAG.second).bytes(value).finish()
+  return { path: PATHS[side].put, message, replyBytesMin: MESSAGE_HEADER_BYTES }
+}
+
 function get(side: Side, index: number): Request {
   const message = protobuf.Writer.create().uint32(TAG.first).bytes(keyOf(index)).finish()
   return { path: PATHS[side].get, message, replyBytesMin: VALUE_BYTES }

@@ -1,0 +1,98 @@
+/** The load of the fill curve: new random keys at full speed, and one small put at a time beside them. */
+import { createHash, randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { KvError } from '@base-kv/base/internal'
+import { openClient } from '@base-kv/client/internal'
+import { Connection } from './load/connection.ts'
+import { uniform } from './load/data-set.ts'
+import { putPair } from './load/requests.ts'
+import type { System } from './system.ts'
+
+const KEY_BYTES = 16
+const VALUE_BYTES = 2_048
+export const PAIR_BYTES = KEY_BYTES + VALUE_BYTES
+const IN_FLIGHT = 512
+const SMALL_PUT_PAUSE_MS = 50
+const ATTEMPTS_MAX = 50
+const READS_IN_FLIGHT = 64
+/** Far larger than a LevelDB block, so that values do not compress. */
+const noise = randomBytes(16 * 1024 * 1024)
+
+const keyOf = (index: number): Buffer => createHash('md5').update(String(index)).digest()
+
+function valueOf(key: Buffer): Buffer {
+  const from = key.readUInt32BE() % (noise.length - VALUE_BYTES)
+  return noise.subarray(from, from + VALUE_BYTES)
+}
+
+export interface FillStep {
+  readonly seconds: number
+  /** From a pair's first attempt until it was stored. */
+  readonly slowestPutMs: number
+  readonly slowestSmallPutMs: number
+  readonly failedCalls: number
+}
+
+/** Stores the pairs `from` to `to` (exclusive). base-kv gets them from its client library, with the default timeout. */
+export async function fillPairs(system: System, from: number, to: number): Promise<FillStep> {
+  using writer = openWriter(system)
+  let failedCalls = 0
+  const timed = async (put: () => Promise<unknown>): Promise<number> => {
+    const sentMs = performance.now()
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await put()
+        return performance.now() - sentMs
+      } catch (thrown) {
+        failedCalls++
+        if (attempt === ATTEMPTS_MAX) throw thrown
+        for (const node of system.nodes) node.check()
+        await sleep(100)
+      }
+    }
+  }
+  let [next, slowestPutMs, slowestSmallPutMs] = [from, 0, 0]
+  const putLarge = async (): Promise<void> => {
+    while (next < to) {
+      const key = keyOf(next++)
+      const ms = await timed(() => writer.put(key, valueOf(key)))
+      slowestPutMs = Math.max(slowestPutMs, ms)
+    }
+  }
+  const putSmall = async (): Promise<void> => {
+    for (; next < to; await sleep(SMALL_PUT_PAUSE_MS)) {
+      const key = Buffer.from([uniform(256), 0])
+      slowestSmallPutMs = Math.max(slowestSmallPutMs, await timed(() => system.put(key, key)))
+    }
+  }
+  const startMs = performance.now()
+  await Promise.all([putSmall(), ...Array.from({ length: IN_FLIGHT }, putLarge)])
+  return { seconds: (performance.now() - startMs) / 1_000, slowestPutMs, slowestSmallPutMs, failedCalls }
+}
+
+/** Reads random ones of the first `pairs` pairs. @throws KvError Corrupt if one is wrong */
+export async function checkPairs(system: System, pairs: number, reads: number): Promise<void> {
+  let left = reads
+  const read = async (): Promise<void> => {
+    while (left-- > 0) {
+      const key = keyOf(uniform(pairs))
+      if (!(await system.get(key))?.equals(valueOf(key)))
+        throw new KvError('Corrupt', `key ${key.toString('hex')} is wrong`)
+    }
+  }
+  await Promise.all(Array.from({ length: READS_IN_FLIGHT }, read))
+}
+
+function openWriter({ side, endpoints }: System): Disposable & { put(key: Buffer, value: Buffer): Promise<unknown> } {
+  if (side === 'ours') {
+    const client = openClient({ endpoints })
+    return { put: (key, value) => client.put(key, value), [Symbol.dispose]: () => client.close() }
+  }
+  const connection = new Connection(endpoints[0] as string)
+  return {
+    async put(key, value) {
+      if (!(await connection.call(putPair(side, key, value)))) throw new KvError('TryLater', 'etcd rejected a put')
+    },
+    [Symbol.dispose]: () => connection.close(),
+  }
+}
