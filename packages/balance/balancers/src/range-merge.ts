@@ -8,6 +8,7 @@ import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from 
 import { leaderWorkOf, notNegative, rangeUsage } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { SplitDefaults } from './split-defaults.ts'
 import { type Pair, WarmMerges } from './warm-merge.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
@@ -15,7 +16,8 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     key: 'maxSizeToMerge',
     initial: 16 * 1_048_576,
     ...notNegative,
-    about: 'Largest combined size, in bytes, of two adjacent ranges that are merged.',
+    about:
+      'Largest combined size, in bytes, of two adjacent ranges that are merged. On nodes with over 4 GiB of data, the default is half the size at which ranges split.',
   },
   {
     key: 'coldForMs',
@@ -46,6 +48,8 @@ export const rangeMerge: Balancer<CoolDownState> = {
       markOf: (entry) => (activity(entry, view) ? 'active' : `${entry.range.ver.high}`) + (warm?.markOf(entry) ?? ''),
       longestMs,
     })
+    const isDefault = view.hasDefaultSplits && view.defaultedRules?.has('maxSizeToMerge')
+    const largeLimit = isDefault && pairs.length > 0 ? new SplitDefaults(view).largeLimit : 0
     const moves: Move[] = []
     for (let at = 0; at < pairs.length; at++) {
       const pair = pairs[at] as Pair
@@ -53,7 +57,7 @@ export const rangeMerge: Balancer<CoolDownState> = {
       const verdict =
         fixedObstacle(pair, view) ??
         warm?.judge(pair, longestMs - coolDowns.leftMs(left.range.id, longestMs)) ??
-        judgeCold(pair, view, coolDowns)
+        judgeCold(pair, view, coolDowns, largeLimit)
       const obstacle = isFinding(verdict)
         ? verdict
         : (findings.changing(left.range) ??
@@ -115,8 +119,12 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
   }
 }
 
-function judgeCold({ left, right }: Pair, view: View, coolDowns: CoolDowns): Evidence | Finding {
-  const size = combinedSize(left, right, view)
+/** @param largeLimit the size at which ranges split, if it has grown with the data and left the older ranges small; or 0 */
+function judgeCold({ left, right }: Pair, view: View, coolDowns: CoolDowns, largeLimit: number): Evidence | Finding {
+  const size = {
+    ...combinedSize(left, right, view),
+    ...(largeLimit > 0 && { rule: 'maxSizePerRange / 2', limit: largeLimit / 2 }),
+  }
   if (size.measured > size.limit) return { ...size, status: 'ok', reason: 'the merged range would be too large' }
   const active = activity(left, view) ?? activity(right, view) ?? busyEarlier(left, view) ?? busyEarlier(right, view)
   if (active) return active

@@ -53,7 +53,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   {
     key: 'maxSizePerRange',
     initial: SIZE_MIN_BYTES,
-    initialText: '64 to 256 MiB',
+    initialText: '64 MiB to 16 GiB',
     ...notNegative,
     about:
       'Size in bytes above which a range is split; 0: never. The default depends on the nodes and their data, and applies only in upgraded clusters.',

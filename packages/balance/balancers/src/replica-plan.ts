@@ -10,7 +10,7 @@ import type { PlacementState } from './placement-state.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
-/** A membership change that takes longer is abandoned. */
+/** Other moves wait this long for a membership change. Only that of a large range may take longer. */
 export const CHANGE_MAX_MS = 600_000
 /** A leader executes only a few moves at once, and by then there is a new plan. */
 export const MOVES_PER_LEADER_MAX = 8

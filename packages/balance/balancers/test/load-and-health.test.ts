@@ -87,7 +87,7 @@ describe('splits', () => {
     [3, 4, {}, 256],
     [6, 4, {}, 64],
     [6, 16, {}, 100],
-    [6, 100, {}, 256],
+    [6, 80, {}, 256],
     [3, 4, { maxSizePerRange: 64 * 2 ** 20 }, 64],
   ])('the size limit of %d nodes with %d ranges of 100 MiB and rules %j is %d MiB', (stores, ranges, set, limitMiB) => {
     const model = cluster(stores, ranges)

@@ -6,9 +6,9 @@ export const MACHINE_ATTRIBUTE = 'node.machine'
 
 /**
  * The `placement.version` of this release. Version 2 added machines and copysets. Version 3 merges ranges that have load, weighs
- * bytes by disk size, and forms no new copysets after a loss.
+ * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB.
  */
-export const PLACEMENT_VERSION = 3
+export const PLACEMENT_VERSION = 4
 
 /**
  * Whether the balancers of all these stores know machines and copysets. Each node executes its own part of one plan, so
@@ -18,6 +18,9 @@ export const supportsPlacement = (stores: readonly StoreDescriptor[]): boolean =
 
 /** The same for the rules of version 3, whose moves an older node would undo. */
 export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 3)
+
+/** The same for version 4. An older leader would split a large range again. */
+export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>
   stores.every(({ statistics }) => (statistics['placement.version'] ?? 1) >= version)

@@ -1,0 +1,86 @@
+import { expect, test } from '@jest/globals'
+import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
+import { balancer } from './default-balancers.ts'
+
+const [MIB, GIB, GB] = [2 ** 20, 2 ** 30, 1e9]
+const VIEW = { hasDefaultSplits: true, splitSizeBytes: 64 * MIB }
+
+/** Keys are fractions from 0 to 1, written as their digits. */
+function middleOf({ start, end }: ModelRange): string {
+  const digits = Math.max(start.length, end.length) + 1
+  const valueOf = (key: string): bigint => BigInt(key.padEnd(digits, '0'))
+  return String((valueOf(start) + (end === '' ? 10n ** BigInt(digits) : valueOf(end))) / 2n).padStart(digits, '0')
+}
+
+function start(ranges = 1, rules: Record<string, number> = {}) {
+  const model = new ModelCluster(3)
+  model.addRanges(ranges, () => [1, 2, 3])
+  const evaluators = [
+    balancer('range-split', rules, VIEW),
+    balancer('range-merge', {}, { ...VIEW, hasDefaultSplits: !rules.maxSizePerRange }),
+  ]
+  const counts = { split: 0, merge: 0 }
+  /** Eleven minutes pass, so that unchanged ranges are cold. */
+  const balance = (): void => {
+    model.nowMs += 11 * 60_000
+    for (const evaluator of evaluators) {
+      for (const range of model.ranges) Object.assign(range, { level: 3, middleKey: middleOf(range) })
+      for (const { command } of evaluator.look(model).moves) {
+        const range = model.addressed(command)!
+        const next = (): ModelRange => model.ranges[model.ranges.indexOf(range) + 1]!
+        if (command.kind === 'merge') range.size += next().size
+        expect(model.carryOut(command)).toBe(true)
+        if (command.kind === 'split') next().size = range.size /= 2
+        counts[command.kind as 'split' | 'merge']++
+      }
+    }
+  }
+  const total = (): number => model.ranges.reduce((sum, { size }) => sum + size, 0)
+  return { model, balance, total, counts }
+}
+
+test.each(['everywhere', 'at the end'])('three nodes that grow %s to 500 GB never have 100 ranges', (where) => {
+  const { model, balance, total, counts } = start()
+  model.ranges[0]!.size = 200 * MIB
+  let most = 0
+  while (total() < 500 * GB) {
+    const added = Math.min(0.02 * total(), 4 * GB)
+    if (where === 'at the end') model.ranges.at(-1)!.size += added
+    else for (const range of model.ranges) range.size *= 1.02
+    balance()
+    most = Math.max(most, model.ranges.length)
+  }
+  expect(most).toBeLessThan(100)
+  expect(model.ranges.length).toBeGreaterThan(30)
+  expect(Math.max(...model.ranges.map(({ size }) => size))).toBeLessThanOrEqual(16 * GIB)
+  for (let i = 0; i < 5; i++) balance()
+  const settled = { ...counts }
+  for (let i = 0; i < 5; i++) balance()
+  expect(counts).toEqual(settled)
+})
+
+test('the many ranges of an earlier release are merged, once no node runs that release', () => {
+  const { model, balance } = start(200)
+  for (const range of model.ranges) range.size = 200 * MIB
+  model.stores.get(3)!.isOld = true
+  for (let i = 0; i < 3; i++) balance()
+  expect(model.ranges).toHaveLength(200)
+  model.stores.get(3)!.isOld = false
+  for (let i = 0; i < 10; i++) balance()
+  expect(model.ranges).toHaveLength(50)
+})
+
+test('a size that an operator has set keeps its meaning', () => {
+  const { model, balance } = start(1, { maxSizePerRange: 256 * MIB })
+  model.ranges[0]!.size = 16 * GIB
+  for (let i = 0; i < 10; i++) balance()
+  expect(model.ranges).toHaveLength(64)
+})
+
+test('ranges whose size is not known yet do not get the others split', () => {
+  const { model, balance } = start(20)
+  for (const range of model.ranges)
+    Object.assign(range, { size: 4 * GIB, statistics: range.id > 2 ? { dataSize: undefined } : {} })
+  balance()
+  expect(model.ranges).toHaveLength(20)
+})
