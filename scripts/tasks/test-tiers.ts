@@ -34,6 +34,7 @@ export const slowUnitFiles: readonly string[] = [
     'load-splits',
     'slow-disks',
     'two-clusters',
+    'write-pacing',
     'wrong-clock',
   ]),
   ...filesIn('packages/app/mqtt-broker/test', ['engine-suites', 'job-queues', 'refusals', 'will-delay']),

@@ -15,7 +15,7 @@ test(
     using project = new UserProject()
     await project.install('--omit=optional', ...(await project.pack()))
     const addons = globSync('node_modules/**/*.node', { cwd: project.path })
-    expect(addons.filter((path) => !path.includes('classic-level/prebuilds/'))).toEqual([])
+    expect(addons.filter((path) => !/classic-level(-data)?\/prebuilds\//.test(path))).toEqual([])
     await exerciseInstallation(project)
   },
   TIMEOUT_MS,

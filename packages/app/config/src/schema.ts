@@ -295,6 +295,15 @@ export const schema: readonly SettingSpec[] = [
     tradeOff: 'A higher rate finds corruption sooner, at the cost of disk reads and CPU time.',
   },
   {
+    key: 'storage.verifyAtStartBytesMax',
+    type: { kind: 'bytes', min: 1, max: 1024 * 1024 * GIB },
+    default: 256 * MIB,
+    about:
+      'A store with at most this much data verifies all of it before it serves. A larger one verifies it in the background.',
+    tradeOff:
+      'A higher value [finds corruption sooner](internals/storage.md#the-remaining-window), and makes a start take longer by a few seconds per GiB.',
+  },
+  {
     key: 'storage.logCacheBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
     default: null,

@@ -103,6 +103,16 @@ const componentMetrics = ({
       ({ proposalRounds }) => proposalRounds,
     ],
     ['base_kv_ready_cycles_total', 'Ready cycles run by replicas on this node', ({ readyCycles }) => readyCycles],
+    [
+      'base_kv_writes_delayed_total',
+      'Writes that waited because compaction was behind, on this node or on a follower',
+      ({ pacer }) => pacer.delayed,
+    ],
+    [
+      'base_kv_write_limit_bytes_per_second',
+      'The rate to which compaction on this node limits writes; 0 while it keeps up',
+      ({ pacer: { limit } }) => (limit.bytesPerSecond === Infinity ? 0 : Math.round(limit.bytesPerSecond)),
+    ],
     ['base_kv_ranges_awake', 'Replicas on this node that are not hibernating', ({ awakeCount }) => awakeCount],
   ]),
   ...ofEach(gateway.carriedOut, [

@@ -1,7 +1,7 @@
 /** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log } from '@base-kv/base/internal'
 import { openLog } from '@base-kv/config/internal'
-import { keepTablesUnmapped } from '@base-kv/storage/internal'
+import { keepTablesUnmapped, sharesCompactionThread } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { abandonStores } from './membership/eviction.ts'
@@ -36,6 +36,11 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   await keepDataPrivate(config.dataDir, log)
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
+  if (sharesCompactionThread()) {
+    log.warn('the Raft log shares a compaction thread with the data, so bulk writes can cause elections', {
+      hint: 'install base-kv with npm, which copies LevelDB instead of linking it',
+    })
+  }
   const deps: NodeDeps = {
     log,
     onPoison: (error) => {

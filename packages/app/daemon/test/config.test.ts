@@ -80,6 +80,7 @@ describe('a valid file', () => {
         ballastBytes: 64 << 20,
         logEngine: 'leveldb',
         scrubBytesPerSecond: 8 << 20,
+        verifyAtStartBytesMax: 256 << 20,
         logCacheBytes: 16 << 20,
       },
       kvStoreConfig: service,

@@ -3,7 +3,15 @@
  * No call waits for the disk, the network or another range; slow work completes by scheduling another cycle.
  */
 import type { LogIndex, StoreId, Term } from '@base-kv/base/internal'
-import { type Entry, EntryType, type Member, type Message, MessageType, sameMember } from '@base-kv/raft/internal'
+import {
+  type Config,
+  type Entry,
+  EntryType,
+  type Member,
+  type Message,
+  MessageType,
+  sameMember,
+} from '@base-kv/raft/internal'
 import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
@@ -85,6 +93,7 @@ export class RangeDriver {
     const { merge, membership, leadership, waiters } = this.#parts
     const now = context.nowMs()
     this.#reportDisk(now)
+    if (mayCampaign && raft.isElectionDue(now)) context.host.counters.electionTimeouts++
     raft.tick(now, mayCampaign, this.hasCommands)
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)
@@ -177,6 +186,11 @@ export class RangeDriver {
   /** On a follower: calls `onReady` once `index` is applied, or with an error if the range cannot serve reads then. */
   whenApplied(index: LogIndex, onReady: ReadCallback): void {
     this.#parts.reads.whenApplied(index, onReady)
+  }
+
+  /** The latest configuration in the log. */
+  get config(): Config {
+    return this.#context.raft.config
   }
 
   get term(): Term {
@@ -301,9 +315,9 @@ export class RangeDriver {
   }
 
   #compactLog(nowMs: number): void {
-    const { id, options, raft, storage, machine } = this.#context
+    const { id, options, raft, storage, machine, dataBytes } = this.#context
     if (!machine.data || this.snapshots.isPulling) return
     const { oldestIndex: pulledIndex, oldestSentIndex: sentIndex } = this.snapshots.outgoing
-    compactLog(id, options.compaction, { raft, storage, nowMs, pulledIndex, sentIndex })
+    compactLog(id, options.compaction, { raft, storage, nowMs, dataBytes, pulledIndex, sentIndex })
   }
 }

@@ -99,6 +99,11 @@ export class ReplicaContext {
     return this.state?.state === 'WaitingForMerge'
   }
 
+  /** The estimated size of the range's keys and values; too low until a range that had no saved sample is scanned. */
+  get dataBytes(): number {
+    return this.machine.data?.sample.bytes ?? 0
+  }
+
   nowMs(): number {
     return this.host.clock.monotonicMs()
   }

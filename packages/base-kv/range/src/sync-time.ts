@@ -13,11 +13,8 @@ export function diskBusySinceMs({ log, data }: Storage, nowMs: number): number |
   return Math.min(flushSinceMs, log.busySinceMs ?? nowMs)
 }
 
-/**
- * How long a sync of the log has lately taken, without any wait for a hung disk. Time in a LevelDB write stall counts
- * here, so that a leader allows for it.
- */
-export const usualSyncMs = ({ log }: Storage): number => Math.max(log.recentSyncsMs?.[0] ?? 0, log.writeStallMs ?? 0)
+/** How long a sync of the log has lately taken, without any wait for a hung disk. */
+export const usualSyncMs = ({ log }: Storage): number => log.recentSyncsMs?.[0] ?? 0
 
 /** How long the store has been waiting for its disk; 0 if it is not. */
 export const diskStalledMs = (storage: Storage, nowMs: number): number =>
@@ -29,7 +26,7 @@ export const currentSyncMs = (storage: Storage, nowMs: number): number =>
 
 /**
  * What syncs keep taking, or 0 if the disk is not slow. Operators and balancers see it, so one slow sync counts only if it is
- * very slow, and a LevelDB write stall does not count.
+ * very slow.
  * @param probedMs the age of the oldest probe in progress
  */
 export function sustainedSyncMs(storage: Storage, nowMs: number, probedMs: number): number {

@@ -80,6 +80,12 @@ describe('the log of a range', () => {
     expect(cut(log({ bytes: limits.logBytesMax }, [follower(70)]))).toBe(500)
   })
 
+  test('of a large range may grow to the size of its data', () => {
+    const dataBytes = 8 * 2 ** 30
+    expect(cut(log({ bytes: dataBytes - 1, dataBytes }, [follower(70)]))).toBe(70)
+    expect(cut(log({ bytes: dataBytes, dataBytes }, [follower(70)]))).toBe(500)
+  })
+
   test('keeps what follows a snapshot that is being sent or installed', () => {
     expect(cut(log({ pulledIndex: logIndex(30) }))).toBe(30)
     expect(cut(log({ sentIndex: logIndex(30) }, [follower(0, 0, 'snapshot')]))).toBe(30)

@@ -296,8 +296,11 @@ export class Gateway {
     })
   }
 
-  /** `untilMs` is the parking deadline: NaN until first needed, which avoids a clock read, or 0 to never park. */
-  #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, needsLeader = false): void {
+  /**
+   * `untilMs` is the parking deadline: NaN until first needed, which avoids a clock read, or 0 to never park.
+   * `hasWaited`: a read has waited for a follower in vain, or a write has waited for the pacer.
+   */
+  #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, hasWaited = false): void {
     const store = this.#stores.get(request.store)
     if (!store) {
       reply(
@@ -309,11 +312,17 @@ export class Gateway {
       return
     }
     const range = store.rangeOf(request.key)
+    if (request.write && store.pacer.isActive && range?.isLeader && !hasWaited) {
+      const proceed = (refusal: KvError | null): void =>
+        refusal ? reply(refusal) : this.#attempt(request, hops, untilMs, reply, true)
+      const timeoutMs = this.#parkTimeoutMs({ deadline: request.deadline ?? null })
+      if (store.pacer.delay(range, { bytes: request.body.length, timeoutMs, proceed })) return
+    }
     if (range && (range.isLeader || (!request.write && CONSISTENCIES[request.consistency] === 'stale'))) {
       this.#local(range, request, hops, untilMs, reply)
       return
     }
-    if (range && !needsLeader && hops === 0 && isFollowerRead(range, request)) {
+    if (range && !hasWaited && hops === 0 && isFollowerRead(range, request)) {
       const onReady = (isFresh: boolean): void => {
         // Catching up may have applied a split or merge. The read index is valid only for this range.
         if (isFresh && store.rangeOf(request.key) === range) this.#local(range, request, hops, untilMs, reply, 'stale')
@@ -423,7 +432,7 @@ export class Gateway {
     range.read(consistency, run)
   }
 
-  #parkTimeoutMs({ deadline, maxWaitMs }: GatewayRequest): number {
+  #parkTimeoutMs({ deadline, maxWaitMs }: Pick<GatewayRequest, 'deadline' | 'maxWaitMs'>): number {
     const leftMs = deadline?.remainingMs() ?? Infinity
     return Math.min(this.#options.patienceMs, maxWaitMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
   }

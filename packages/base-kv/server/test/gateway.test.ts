@@ -71,7 +71,11 @@ class Node {
       query: () => this.query(),
       isFollowerQuery: () => false,
     } as unknown as Range
-    const store = { id: SELF, rangeOf: () => (this.hasRange ? range : undefined) } as unknown as Store
+    const store = {
+      id: SELF,
+      pacer: { isActive: false },
+      rangeOf: () => (this.hasRange ? range : undefined),
+    } as unknown as Store
     const timers: Timers = {
       after: (delayMs, run) => {
         this.#due.push({ atMs: this.nowMs + delayMs, run })

@@ -192,6 +192,11 @@ export class EngineStorage implements Storage {
     return this.#parts.disk.space.newest
   }
 
+  writeLimit(): number {
+    const { log, data } = this.#parts.engines
+    return Math.min(log.writeLimit?.() ?? Infinity, data.writeLimit?.() ?? Infinity)
+  }
+
   get poison(): KvError | null {
     return this.#parts.poison.error
   }

@@ -27,6 +27,8 @@ export interface Engine {
    * it throws. @throws KvError Corrupt
    */
   checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void>
+  /** The bytes per second that keep writes from being blocked by compaction. Infinity, or absent, if any rate will do. */
+  writeLimit?(): number
   /** Waits for the write in flight. */
   close(): Promise<void>
 }
@@ -61,7 +63,9 @@ export interface RequestedEntries {
 export interface LogEngine {
   /** How many obsolete entries one batch should delete at most; absent if the number costs nothing. */
   readonly discardEntriesMax?: number
-  /** Whether writes are blocked until a compaction ends; absent if that never happens. */
+  /** As in `Engine`. */
+  writeLimit?(): number
+  /** @deprecated Is never called. */
   isStalled?(): boolean
   get(key: Uint8Array): Uint8Array | undefined
   /** @throws KvError Corrupt or StorageFailed */

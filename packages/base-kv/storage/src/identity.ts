@@ -12,7 +12,7 @@ const LEVELDB_LOG_FORMAT = 3
 /** The lowest format of a store at feature level 2. */
 const LEVEL_2_FORMAT = 2
 /** The format of a store at feature level 3, with either log engine. Only `logEngine` distinguishes them. */
-const LEVEL_3_FORMAT = 4
+export const LEVEL_3_FORMAT = 4
 const LATEST_FORMAT = LEVEL_3_FORMAT
 const FILE = 'identity.json'
 

@@ -64,8 +64,8 @@ export class LevelEngine implements Engine {
     return this.#database.isOpen ? Number(this.#database.property('approximate-memory-usage')) : 0
   }
 
-  get levelZeroTables(): number {
-    return Number(this.#database.property('num-files-at-level0'))
+  writeLimit(): number {
+    return Math.min(this.#database.writeLimit(), this.views.writeLimit())
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

@@ -195,6 +195,8 @@ export interface Storage {
   /** The latest measurement. It is refreshed by `checkSpace`, and automatically before the disk could fill up. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>
+  /** The bytes per second at which compaction keeps up with writes; Infinity while it has no debt. It takes LevelDB's mutex. */
+  writeLimit?(): number
   /** The first write error, once there was one. */
   readonly poison: KvError | null
   /** Flushes what is pending (unless poisoned), closes both databases, unlocks the folder. */
@@ -210,10 +212,14 @@ export interface StorageOptions {
   readonly onPoison: (error: KvError) => void
   /** @deprecated Has no effect. */
   readonly logCacheBytes?: number
+  /** For a new store; by default a random one. */
+  readonly storeId?: StoreId
   /** For a new store; an existing one keeps its engine. */
   readonly logEngine?: LogEngineName
   /** Rate at which tables are verified in the background; default 8 MiB. */
   readonly scrubBytesPerSecond?: number
+  /** A start verifies all tables of the data if they have at most this size, and otherwise leaves them to the scrub; default 256 MiB. */
+  readonly verifyAtStartBytesMax?: number
   /** Pause before each scrub pass; default 30 s. */
   readonly scrubPauseMs?: number
   /** Interval of the check for deleted data to reclaim; default 5 s. */

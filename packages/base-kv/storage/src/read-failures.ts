@@ -31,7 +31,7 @@ export function stopOnFailedReads(
   return {
     log: {
       ...(log.discardEntriesMax !== undefined && { discardEntriesMax: log.discardEntriesMax }),
-      ...(log.isStalled && { isStalled: () => log.isStalled?.() ?? false }),
+      writeLimit: () => log.writeLimit?.() ?? Infinity,
       get: guarded((key) => log.get(key), failLog),
       entries: guarded((logId, wanted) => log.entries(logId, wanted), failLog),
       batch: () => log.batch(),
@@ -42,6 +42,7 @@ export function stopOnFailedReads(
       get: guarded((key) => data.get(key), failData),
       readView: (slices) => guardedView(openView(slices), failData),
       batch: () => data.batch(),
+      writeLimit: () => data.writeLimit?.() ?? Infinity,
       compactRange: (start, end) => data.compactRange(start, end),
       approximateSize: (start, end) => data.approximateSize(start, end),
       checkFiles: (slices, pace) => data.checkFiles(slices, pace),

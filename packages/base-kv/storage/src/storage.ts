@@ -10,21 +10,25 @@ import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
 import { lockFolder } from './folder-lock.ts'
 import { Quarantine } from './quarantine.ts'
-import { newIdentity, readIdentity, writeIdentity } from './identity.ts'
+import { LEVEL_3_FORMAT, newIdentity, readIdentity, writeIdentity } from './identity.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { LevelLog } from './level/level-log.ts'
 import { mirrorOf } from './level/log-mirror.ts'
 import { Maintenance } from './level/maintenance.ts'
+import { ScrubRecord } from './level/scrub-record.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
 import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
 import { Journal } from './journal/journal.ts'
 import { renewLog } from './log/log-renewal.ts'
 import { MemoryBudget } from './memory-budget.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
-import { engineIn, clearCorruptionRecord, recordCorruption, verifyFiles } from './verify-files.ts'
+import { StartProgress } from './start-progress.ts'
+import { engineIn, clearCorruptionRecord, recordCorruption, type StoreFiles, verifyFiles } from './verify-files.ts'
 
 const DEFAULT_LOG_ENGINE: LogEngineName = 'leveldb'
 const MIB = 1024 * 1024
+/** Verifying this much takes about a second. */
+const VERIFY_AT_START_BYTES_MAX = 256 * MIB
 
 /**
  * @throws KvError BadConfig (locked, another cluster's, newer format), NoSpace (disk full), Corrupt (LevelDB refuses the
@@ -39,6 +43,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     ...deps,
     spareBytes: () => space.newest.freeBytes - 2 * (options.diskFreeBytesMin ?? limits.diskFreeBytesMin),
   })
+  using progress = new StartProgress(deps)
   let storage: EngineStorage | null = null
   let maintenance: Maintenance | null = null
   try {
@@ -47,15 +52,18 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     const logEngine = known
       ? (known.logEngine ?? 'journal')
       : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
-    const corruption = await verifyFiles({ directory, isNew: known === undefined, logEngine })
-    for (const name of logEngine === 'leveldb' ? ['data', 'log', mirrorOf('log')] : ['data']) {
-      const database = join(directory, name)
-      const keys = await orNoSpace(directory, () => repairKeyOrder(database))
-      if (keys > 0) deps.log.warn('repaired keys that a LevelDB compaction could have reverted', { database, keys })
-    }
+    const scrub = await ScrubRecord.read(directory)
+    const corruption = await verifyAtStart({ directory, isNew: known === undefined, logEngine }, options, {
+      scrub,
+      progress,
+    })
+    if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, logEngine, deps)
     let isOnRecord = corruption.length > 0
     const disk: Disk = {
-      identity: known ?? newIdentity(options.cluster, deps.clock, logEngine),
+      identity: known ?? {
+        ...newIdentity(options.cluster, deps.clock, logEngine),
+        ...(options.storeId && { store: options.storeId }),
+      },
       saveIdentity: (identity) => writeIdentity(directory, identity),
       isNew: known === undefined,
       space,
@@ -77,9 +85,11 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     }
     const open = (): Promise<Opened> =>
       withEngines(options, logEngine, async (engines) => {
+        progress.set('reading the Raft logs')
         const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.corruptions] : corruption
         return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
       })
+    progress.set('replaying the write-ahead logs')
     let opened = await open()
     storage = opened.storage
     if (opened.log instanceof Journal && opened.log.corruptions.length > 0 && !opened.log.lacksRecords) {
@@ -95,12 +105,44 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     await quarantine.start()
     if (known === undefined) await writeIdentity(directory, disk.identity)
     if (isOnRecord) await clearCorruptionRecord(directory)
-    maintenance = startMaintenance(opened, space, options, deps)
+    maintenance = startMaintenance(opened, { space, scrub }, options, deps)
     return storage
   } catch (thrown) {
     space.stop()
     await (storage === null ? lock.release() : storage.close())
     throw thrown
+  }
+}
+
+/** `verifyFiles`, which leaves the tables of a large store to the scrub unless its last starts have died at once. */
+async function verifyAtStart(
+  files: StoreFiles,
+  { verifyAtStartBytesMax = VERIFY_AT_START_BYTES_MAX }: StorageOptions,
+  { scrub, progress }: { readonly scrub: ScrubRecord; readonly progress: StartProgress },
+): Promise<readonly string[]> {
+  let hasSkipped = false
+  const corruption = await verifyFiles({
+    ...files,
+    data: {
+      tableBytesMax: scrub.suspectsCorruption ? Infinity : verifyAtStartBytesMax,
+      onTables: ({ doneBytes, totalBytes, skippedBytes }) => {
+        hasSkipped = skippedBytes > 0
+        progress.set(`verifying its tables: ${Math.round(doneBytes / MIB)} of ${Math.round(totalBytes / MIB)} MiB`)
+      },
+    },
+  })
+  if (hasSkipped && corruption.length === 0) scrub.earlyEnds++
+  else scrub.earlyEnds = scrub.nextTable = 0
+  await scrub.save()
+  return corruption
+}
+
+/** Only releases before 0.2.0 leave keys at risk. They refuse a store of format 4, which was repaired before it got that format. */
+async function repairKeyOrders(directory: string, logEngine: LogEngineName, { log }: StorageDeps): Promise<void> {
+  for (const name of logEngine === 'leveldb' ? ['data', 'log', mirrorOf('log')] : ['data']) {
+    const database = join(directory, name)
+    const keys = await orNoSpace(directory, () => repairKeyOrder(database))
+    if (keys > 0) log.warn('repaired keys that a LevelDB compaction could have reverted', { database, keys })
   }
 }
 
@@ -115,7 +157,7 @@ interface Opened extends DiskEngines {
 
 function startMaintenance(
   { storage, log, data }: Opened,
-  space: DiskSpaceWatch,
+  { space, scrub }: { readonly space: DiskSpaceWatch; readonly scrub: ScrubRecord },
   options: StorageOptions,
   deps: StorageDeps,
 ): Maintenance {
@@ -123,6 +165,7 @@ function startMaintenance(
   return new Maintenance(options, {
     ...deps,
     space,
+    scrub,
     data,
     raftLog: log instanceof LevelLog ? log.engine : null,
     // Ranges share tables, and LevelDB may compact the corrupt one at any time, so the whole store stops.
@@ -207,6 +250,7 @@ function openData(directory: string, budget: MemoryBudget): Promise<LevelEngine>
     cacheBytes: budget.shares.blockCacheBytes,
     budget,
     compression: true,
+    thread: 'data',
   })
 }
 

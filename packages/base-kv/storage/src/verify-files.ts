@@ -12,7 +12,7 @@ import { quarantinePath, readIfThere, removeDurably, writeDurably } from './dura
 import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'
 import type { LogEngineName } from './ports.ts'
-import { checkDatabase, namesIn } from './raw/check-database.ts'
+import { checkDatabase, type CheckOptions, namesIn } from './raw/check-database.ts'
 
 /** Failed starts with corruption on record, after which the store is abandoned. */
 const ATTEMPTS_MAX = 2
@@ -31,10 +31,12 @@ export interface StoreFiles {
   /** The store has no identity yet, so databases may be absent. */
   readonly isNew: boolean
   readonly logEngine: LogEngineName
+  /** For the data. The log is always verified completely, since a start reads all its entries anyway. */
+  readonly data?: CheckOptions
 }
 
 /** @returns the reasons why all replicas of the store are corrupt, if any. @throws KvError Corrupt, StorageFailed */
-export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): Promise<readonly string[]> {
+export async function verifyFiles({ directory, isNew, logEngine, data }: StoreFiles): Promise<readonly string[]> {
   const earlier = await readRecord(directory)
   if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
   for (const name of ['log', mirrorOf('log'), 'data']) await undoInterruptedCreation(join(directory, name))
@@ -45,7 +47,7 @@ export async function verifyFiles({ directory, isNew, logEngine }: StoreFiles): 
     const present = await engineIn(path)
     if (!isNew && present === undefined) found.add(`database ${name} is gone`)
     if (name === 'log' && logEngine === 'journal') continue
-    const faults = await checkDatabase(path)
+    const faults = await checkDatabase(path, name === 'data' ? data : {})
     for (const fault of faults) found.add(fault)
     if (faults.length > 0 || (present && earlier.quarantine?.includes(name))) quarantine.push(name)
   }

@@ -120,7 +120,10 @@ export class RangeHost implements RangeDeps {
   pullSnapshot(range: RangeId, { store, replica }: Member, request: SnapshotRequest): SnapshotStream {
     const { deps, snapshotPace } = this.#context
     const wire = { range: wireRange(range), store: wireStore(store), replica, ...requestToWire(request) }
-    return snapshotFromChunks(deps.transport.pullSnapshot(store, wire), (bytes) => snapshotPace.take(bytes))
+    return snapshotFromChunks(deps.transport.pullSnapshot(store, wire), (bytes) => {
+      const { pacer } = this.#parts
+      return pacer.isActive ? snapshotPace.take(bytes).then(() => pacer.admitSnapshot(bytes)) : snapshotPace.take(bytes)
+    })
   }
 
   mayInstall(range: Range, arriving: Boundary): boolean {

@@ -6,6 +6,7 @@ import { RecoveryFence } from './change/recovery-fence.ts'
 import { RangeRecreator } from './change/recreate-ranges.ts'
 import { RecreationFence } from './change/recreation-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
+import { WritePacer } from './pacing/write-pacer.ts'
 import { FollowerReads } from './read/follower-reads.ts'
 import { LeaderChecks } from './read/leader-checks.ts'
 import { ReplicaChecks } from './replicas/replica-checks.ts'
@@ -31,8 +32,10 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const leaderChecks = new LeaderChecks(context)
   const followerReads = new FollowerReads(context)
   const space = new SpaceGuard(context)
-  const heartbeats = new StoreHeartbeats(context)
+  const pacer = new WritePacer(context)
+  const heartbeats = new StoreHeartbeats(context, pacer)
   return {
+    pacer,
     heartbeats,
     space,
     leaderChecks,

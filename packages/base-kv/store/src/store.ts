@@ -28,6 +28,7 @@ import { LogRetention } from './replicas/log-retention.ts'
 import { requestFromWire, snapshotToChunks } from './snapshot/snapshot-wire.ts'
 import { makeRoomForView } from './snapshot/read-views.ts'
 import type { HeldEpoch, StoreDeps, StoreOptions } from './store-deps.ts'
+import type { WritePacer } from './pacing/write-pacer.ts'
 import { RangeHost } from './range-host.ts'
 import { StoreContext } from './store-context.ts'
 import type { FollowerRead } from './read/follower-reads.ts'
@@ -104,6 +105,11 @@ export class Store {
   /** Number of Ready cycles that the replicas have run. */
   get readyCycles(): number {
     return this.#context.scheduler.cycles
+  }
+
+  /** Holds writes back while compaction is behind, here or on a follower. @internal */
+  get pacer(): Pick<WritePacer, 'isActive' | 'delay' | 'delayed' | 'limit'> {
+    return this.#parts.pacer
   }
 
   get counters(): Readonly<ReplicaCounters> {
@@ -325,6 +331,7 @@ export class Store {
       return
     }
     if (this.#parts.fence.rejects(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
+    this.#parts.pacer.appended(message.from.store, message.entries)
     range.driver.step(message)
     if (message.type !== MessageType.appendResponse || range.driver.needsCycle) this.#context.scheduler.add(range)
   }
@@ -400,6 +407,7 @@ export class Store {
     this.#context.scheduler.stop()
     this.#context.ticker.stop()
     this.#context.outbox.stop()
+    this.#parts.pacer.close(new KvError('TryLater', 'this node is stopping'))
     this.#parts.leaderChecks.stop()
     this.#parts.followerReads.stop()
     await this.#parts.replicas.close('this node is stopping')
@@ -413,6 +421,7 @@ export class Store {
     this.#parts.levels.tick()
     this.#parts.space.tick(nowMs)
     this.#syncs.tick(nowMs)
+    this.#parts.pacer.tick(nowMs)
     this.#retention.tick(nowMs)
     this.#parts.heartbeats.tick(nowMs)
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
@@ -424,7 +433,8 @@ export class Store {
 
   /** Time until the next tick is needed if the store stays idle. */
   #idleMs(nowMs: number): number {
-    if (this.#context.hibernation.awakeCount > 0 || this.#parts.levels.needsTicks) return 0
+    if (this.#context.hibernation.awakeCount > 0 || this.#parts.levels.needsTicks || this.#parts.pacer.isActive)
+      return 0
     const dueMs = Math.min(
       this.#context.hibernation.nextScanMs,
       this.#parts.replicas.corrupt.size > 0 ? this.#parts.gc.nextScanMs : Number.POSITIVE_INFINITY,

@@ -31,7 +31,11 @@ const released = [
   ['readIndexReply', { requestId: 6, readIndex: 5, claim: body }, { type: 143, round: 6, index: 5, body }],
   ['spaceNotice', { space: 2 }, { type: 144, index: 2 }],
   ['heartbeats', { records: body }, { type: 146, body }],
-  ['heartbeatsReply', { records: body, syncMs: 7 }, { type: 147, hintIndex: 7, body }],
+  [
+    'heartbeatsReply',
+    { records: body, syncMs: 7, writeLimit: 9, writers: 2 },
+    { type: 147, hintIndex: 7, index: 9, round: 2, body },
+  ],
 ]
 
 /** The handler calls that a message causes. */

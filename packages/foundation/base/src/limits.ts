@@ -89,7 +89,7 @@ const current = {
   peerQueueBytesMax: 64 * MIB,
   /** One snapshot chunk. */
   snapshotChunkBytes: 256 * KIB,
-  /** Read views open at one store, and how long one may live. */
+  /** Read views open at one store, and how long one may live if its range is small (`rangeReadTimeMaxMs`). */
   readViewsMax: 4,
   readViewAgeMaxMs: 10 * 60_000,
   /**
@@ -99,7 +99,7 @@ const current = {
   flushAgeMaxMs: 1_000,
   flushBytesSoft: 8 * MIB,
   flushBytesMax: 16 * MIB,
-  /** Applied log entries retained for lagging followers. */
+  /** Applied log entries that a store retains for lagging followers, unless one of its ranges is larger. */
   logBytesMax: 256 * MIB,
   /** Service metadata in a range descriptor, and the key prefix kept in a split hint. */
   factBytesMax: 1 * KIB,
@@ -120,6 +120,12 @@ export const limits = {
   /** @deprecated Use `raftFrameBytesSoft`. */
   raftFrameBytesMuch: current.raftFrameBytesSoft,
 } as const
+
+/**
+ * How long it may take to copy or check a range of this size. A busy store reads 8 MiB/s for all its long reads together,
+ * and has up to four.
+ */
+export const rangeReadTimeMaxMs = (bytes: number): number => Math.max(limits.readViewAgeMaxMs, (1_000 * bytes) / MIB)
 
 assert(limits.valueBytesCeiling + limits.keyBytesMax < limits.requestBytesMax, 'a largest put fits in a request')
 assert(limits.valueBytesCeiling < limits.unreadBytesMax, 'a largest value can be read')

@@ -1,5 +1,6 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, pollUntil } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
@@ -22,17 +23,17 @@ import {
   writeCluster,
 } from './cluster-folder.ts'
 import { namedNode } from './named-node.ts'
-import { requireAllAlive, noteExit, readExit, showExit } from './node-exit.ts'
+import { requireAllAlive, noteExit, readExit, showExit, startProgress } from './node-exit.ts'
 import { writeNodeConfig } from './node-config-file.ts'
 import { type BrokerPorts, requireFreePorts, numberOf, portsOfBroker, portsOfNode } from './ports.ts'
 import { isAlive, isPaused, signal } from './process-identity.ts'
 import { fetchView } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
+import { STALL_TIMEOUT_MS, StallTimer } from './stall-timer.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
 
 type Say = (text: string) => void
 
-const SERVES_WITHIN_MS = 20_000
 const SUPERVISOR_ENDS_WITHIN_MS = 12_000
 const POLL_MS = 50
 
@@ -106,12 +107,15 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)
     return
   }
-  const serves = (): Promise<boolean> => {
+  const stall = new StallTimer(say)
+  for (;;) {
     requireAllAlive(folder, new Map([[name, spawned]]))
-    return answers(node)
-  }
-  if (!(await pollUntil(serves, { intervalMs: POLL_MS, timeoutMs: SERVES_WITHIN_MS }, realDeps))) {
-    throw new KvError('TryLater', `${name} did not respond within ${SERVES_WITHIN_MS / 1_000} s`, {
+    if (await answers(node)) break
+    const progress = startProgress(folder, name)
+    if (progress) stall.continues(progress)
+    await sleep(POLL_MS)
+    if (!stall.isOver()) continue
+    throw new KvError('TryLater', `${name} did not respond within ${STALL_TIMEOUT_MS / 1_000} s`, {
       hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
     })
   }

@@ -53,6 +53,8 @@ export function requireAllAlive(folder: string, spawned: ReadonlyMap<string, Spa
   }
 }
 
+/** A node repeats its progress every 3 s. */
+const START_PROGRESS_KEPT_MS = 5_000
 const TAIL_BYTES = 16 * 1024
 
 /** The newest line of a node's log in a form for people; empty when there is none. */
@@ -60,6 +62,18 @@ export function lastLogLine(folder: string, name: string): string {
   const lines = readTail(logPath(folder, name)).split('\n').filter(Boolean)
   const last = lines.at(-1)
   return last === undefined ? '' : showLogLine(last)
+}
+
+/** What a node that takes long to start has just said about it; undefined if it has not. */
+export function startProgress(folder: string, name: string): string | undefined {
+  try {
+    const line = readTail(logPath(folder, name)).trimEnd().split('\n').at(-1) ?? ''
+    const { msg, time, store, step } = JSON.parse(line) as { msg: string; time: number; store: string; step: string }
+    const isCurrent = msg === 'still opening the store' && Date.now() - time < START_PROGRESS_KEPT_MS
+    return isCurrent ? `${name} is opening ${store}: ${step}` : undefined
+  } catch {
+    return undefined
+  }
 }
 
 /** Log lines are JSON objects; others (an error before the log is open) stay as they are. */

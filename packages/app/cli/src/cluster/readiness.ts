@@ -17,16 +17,25 @@ export interface ReadinessOptions {
   readonly endpoints: readonly string[]
   /** Throws if waiting is pointless, for example because a process exited. */
   check(): void
+  /** What a node that is still starting is doing, if one says so. */
+  starting?(): string | undefined
   /** Receives progress messages during a long wait. */
   say?(text: string): void
 }
 
 /** @throws KvError TryLater if progress stalls */
-export async function untilReady({ endpoints, check, say = () => {} }: ReadinessOptions): Promise<ClusterView> {
+export async function untilReady({
+  endpoints,
+  check,
+  starting,
+  say = () => {},
+}: ReadinessOptions): Promise<ClusterView> {
   const stall = new StallTimer(say)
   let last = 'no node is reachable yet'
   while (!stall.isOver()) {
     check()
+    const progress = starting?.()
+    if (progress) stall.continues(progress)
     const view = await fetchView(endpoints, DESCRIBE_TIMEOUT_MS).catch((thrown: unknown) => {
       last = toKvError(thrown).message
       return undefined

@@ -36,11 +36,21 @@ export class StallTimer {
 
   /** Records progress: `done` units of work, described by `text`. */
   reached(done: number, text: string): void {
-    const nowMs = this.#nowMs()
     if (done > this.#furthest) {
       this.#furthest = done
       this.#waitedMs = 0
     }
+    this.#report(text)
+  }
+
+  /** Records that the work goes on, although it has nothing to count. */
+  continues(text: string): void {
+    this.#waitedMs = 0
+    this.#report(text)
+  }
+
+  #report(text: string): void {
+    const nowMs = this.#nowMs()
     if (nowMs - this.#reportedMs < REPORT_EVERY_MS) return
     this.#reportedMs = nowMs
     this.#say(`${text} …\n`)

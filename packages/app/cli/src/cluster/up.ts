@@ -24,7 +24,7 @@ import {
 import { localCluster, localClusterTable } from './cluster-status.ts'
 import { interruption, throwIfInterrupted } from './interruption.ts'
 import { writeNodeConfig } from './node-config-file.ts'
-import { requireAllAlive } from './node-exit.ts'
+import { requireAllAlive, startProgress } from './node-exit.ts'
 import {
   type BrokerPorts,
   DEFAULT_BASE_PORT,
@@ -69,12 +69,14 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   const spawned = new Map(started.spawned)
   const begun = performance.now()
   const endpoints = cluster.nodes.map((node) => node.rpc)
+  const starting = (): string | undefined =>
+    cluster.nodes.map(({ name }) => startProgress(options.folder, name)).find(Boolean)
   const check = () => {
     throwIfInterrupted(interrupted)
     requireAllAlive(options.folder, spawned)
   }
   try {
-    const view = await untilReady({ endpoints, check, say })
+    const view = await untilReady({ endpoints, check, starting, say })
     if (view.ranges.some(({ voters, votersUp }) => votersUp < voters.length)) {
       say(
         asTyped('some ranges are under-replicated: the balancers restore the missing replicas; see `base-kv status`\n'),

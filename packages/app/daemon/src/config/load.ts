@@ -86,6 +86,7 @@ function assemble({ get, origin }: Settings, limitBytes: number | null): NodeCon
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),
       scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),
+      verifyAtStartBytesMax: get('storage.verifyAtStartBytesMax'),
       logCacheBytes: get<number | null>('storage.logCacheBytes') ?? shares.logCacheBytes,
     },
     kvStoreConfig: service('kvStoreConfig'),

@@ -43,6 +43,7 @@ export interface NodeConfig {
     readonly ballastBytes: number
     readonly logEngine?: 'leveldb' | 'journal'
     readonly scrubBytesPerSecond?: number
+    readonly verifyAtStartBytesMax?: number
     /** @deprecated Has no effect. */
     readonly logCacheBytes: number
   }

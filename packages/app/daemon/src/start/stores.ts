@@ -97,6 +97,7 @@ function storageOptions({ config, onPoison }: NodeContext, name: string) {
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
     ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),
     ...(storage.scrubBytesPerSecond ? { scrubBytesPerSecond: storage.scrubBytesPerSecond } : {}),
+    ...(storage.verifyAtStartBytesMax ? { verifyAtStartBytesMax: storage.verifyAtStartBytesMax } : {}),
   }
 }
 

@@ -15,7 +15,14 @@
  * filled from another's snapshot is not independent evidence.
  */
 import { createHash } from 'node:crypto'
-import { KvError, limits, type LogIndex, logIndex, type RangeId, type StoreId } from '@base-kv/base/internal'
+import {
+  KvError,
+  type LogIndex,
+  logIndex,
+  type RangeId,
+  rangeReadTimeMaxMs,
+  type StoreId,
+} from '@base-kv/base/internal'
 import { type Config, configMembers, type Entry } from '@base-kv/raft/internal'
 import type { RangeView } from '@base-kv/storage/internal'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'
@@ -125,7 +132,7 @@ export class ReplicaCheck {
     })
     const isReading = reports.some(({ digest }) => digest === '')
     if (reports.length < members.length && waitedMs < BEGINS_WITHIN_MS) return
-    if (isReading && waitedMs < limits.readViewAgeMaxMs) return
+    if (isReading && waitedMs < rangeReadTimeMaxMs(this.#context.dataBytes)) return
     this.#pending = null
     const finished = reports.filter(({ digest }) => digest !== '')
     this.#conclude(config, finished, finished.length === members.length)
@@ -160,7 +167,7 @@ export class ReplicaCheck {
 
   async #read(view: RangeView, report: Omit<ReplicaReport, 'digest'>): Promise<void> {
     const { id, storage, host, logger } = this.#context
-    const untilMs = this.#context.nowMs() + limits.readViewAgeMaxMs
+    const untilMs = this.#context.nowMs() + rangeReadTimeMaxMs(this.#context.dataBytes)
     const pace = async (bytes: number): Promise<void> => {
       await host.reading.pace(bytes)
       if (this.#closed || this.#context.nowMs() >= untilMs) throw new KvError('TryLater', 'timed out')

@@ -3,10 +3,10 @@
  * also keeps the entries that a lagging follower needs, since replaying them is cheaper than a snapshot. Followers keep
  * what the leader keeps, because any of them may lead next.
  */
-import { limits, type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
+import { type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
 import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
-import { logBytesSoftOf } from './log-budget.ts'
+import { logBytesMaxOf, logBytesSoftOf } from './log-budget.ts'
 
 export interface CompactionOptions {
   /** Log size at which about half of it is dropped. Default 8 MiB; lower in a store with many ranges. */
@@ -26,6 +26,8 @@ export const defaultCompactionOptions: CompactionOptions = {
 export interface LogShape {
   readonly status: RaftStatus
   readonly bytes: number
+  /** The size of the range's data. */
+  readonly dataBytes?: number
   /** The applied index that is on disk. Later entries must be kept. */
   readonly flushed: LogIndex
   /** The index of the oldest snapshot being pulled from here, or null. */
@@ -46,7 +48,7 @@ export function compactionIndex(options: CompactionOptions, shape: LogShape): Lo
   if (shape.pulledIndex !== null) cut = Math.min(cut, shape.pulledIndex)
   const isPlacing = status.progress.some(({ state }) => state === 'snapshot')
   if (sentIndex !== null && isPlacing) cut = Math.min(cut, sentIndex)
-  if (bytes < limits.logBytesMax) {
+  if (bytes < logBytesMaxOf(shape.dataBytes ?? 0)) {
     if (status.role !== 'leader') cut = Math.min(cut, status.leaderLogStart - 1)
     for (const peer of status.progress) {
       if (peer.silentMs < options.patienceMs && peer.state !== 'snapshot') cut = Math.min(cut, peer.match)
@@ -63,6 +65,7 @@ export function compactLog(
     readonly raft: Partial<ReleasedRaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
     readonly storage: Storage
     readonly nowMs: number
+    readonly dataBytes?: number
     readonly pulledIndex: LogIndex | null
     readonly sentIndex: LogIndex | null
   },
@@ -74,7 +77,14 @@ export function compactLog(
   const logBytesSoft = logBytesSoftOf(options.logBytesSoft, log.count)
   if (bytes < logBytesSoft && entries < options.logEntriesSoft) return
   const status = raft.status(nowMs)
-  const shape = { status, bytes, flushed: data.flushedApplied(range), pulledIndex, sentIndex }
+  const shape = {
+    status,
+    bytes,
+    dataBytes: of.dataBytes ?? 0,
+    flushed: data.flushedApplied(range),
+    pulledIndex,
+    sentIndex,
+  }
   const index = compactionIndex({ ...options, logBytesSoft }, shape)
   if (index !== null) log.compact(range, raft.compact(index))
 }

@@ -158,6 +158,7 @@ export class Membership {
       while (!this.#admitsAll(target, deadlineMs)) await this.#parts.waiters.next()
       await changeReplicas(
         {
+          dataBytes: this.#context.dataBytes,
           status: () => this.#context.status(),
           changeMembers: (next) => {
             if (this.#parts.merge.underWay) return { ok: false, reason: 'changeUnderWay' }

@@ -5,7 +5,7 @@
  * The task runs on the leader and fails with TryLater if leadership moves. Each step is a committed configuration, so
  * an interrupted change leaves a working group.
  */
-import { KvError, type StoreId } from '@base-kv/base/internal'
+import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base/internal'
 import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
 
 export interface ReplicaTarget {
@@ -15,6 +15,8 @@ export interface ReplicaTarget {
 
 /** What the task needs of the range. */
 export interface ReplicaChangeHost {
+  /** The size of the range, which sets the time limit. */
+  readonly dataBytes?: number
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
   transferLeader(target: StoreId): void
@@ -36,7 +38,6 @@ export class NewReplicaFailed extends KvError {
 
 /** A learner is promoted when it lags by at most this many entries, and neither in time nor in bytes. */
 const PROMOTE_LAG_MAX = 1_000
-const CATCH_UP_TIMEOUT_MS = 10 * 60_000
 /**
  * Timeout for an unresponsive new member, which blocks all other changes meanwhile. A member keeps responding during a
  * slow snapshot, and a restart takes less time than this.
@@ -61,14 +62,16 @@ export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
 export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTarget): Promise<void> {
   const bad = checkReplicaTarget(target)
   if (bad) throw bad
-  const deadlineMs = host.nowMs() + CATCH_UP_TIMEOUT_MS
+  const timeoutMs = rangeReadTimeMaxMs(host.dataBytes ?? 0)
+  const deadlineMs = host.nowMs() + timeoutMs
+  const timedOut = `timed out after ${Math.round(timeoutMs / 60_000)} minutes`
   const wait = async (done: (status: RaftStatus) => boolean, what: string): Promise<void> => {
     for (;;) {
       const status = host.status()
       if (status.role !== 'leader') throw leaderMoved()
       if (done(status)) return
       if (host.nowMs() > deadlineMs) {
-        throw new KvError('TryLater', `timed out after 10 minutes waiting until ${what}`, {
+        throw new KvError('TryLater', `${timedOut} waiting until ${what}`, {
           hint: 'find the lagging store with `base-kv range list`',
         })
       }
@@ -108,7 +111,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       if (result.reason === 'changeUnderWay') {
         throw new KvError('TryLater', 'another change to this range is in progress', { hint: 'wait for it to finish' })
       }
-      if (host.nowMs() > deadlineMs) throw new KvError('TryLater', `timed out after 10 minutes waiting until ${what}`)
+      if (host.nowMs() > deadlineMs) throw new KvError('TryLater', `${timedOut} waiting until ${what}`)
       await host.nextTurn()
     }
   }

@@ -1,9 +1,10 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
-import { type Boundary, KvError, limits, type Log } from '@base-kv/base/internal'
+import { type Boundary, KvError, type Log } from '@base-kv/base/internal'
 import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Applier } from '../apply/applier.ts'
 import { commitReshapes } from '../change/logged-reshapes.ts'
+import { logBytesMaxOf } from '../log/log-budget.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { ReplicaContext } from '../replica-context.ts'
@@ -46,6 +47,7 @@ export class ReplicaSnapshots {
       return {
         view: data.readView(),
         state,
+        bytes: context.dataBytes,
         checkFiles: (pace) => data.checkFiles(pace),
         givesWay: (corruption) => !context.closed && this.#reads.givesWay(corruption),
         failed: (thrown) => this.#reads.failed(thrown),
@@ -70,7 +72,7 @@ export class ReplicaSnapshots {
   expire(nowMs: number): void {
     const { id, storage, options } = this.#context
     if (this.outgoing.count > 0) {
-      const keepsIdle = storage.log.bytes(id) < limits.logBytesMax && this.#mayBeResumed()
+      const keepsIdle = storage.log.bytes(id) < logBytesMaxOf(this.#context.dataBytes) && this.#mayBeResumed()
       this.outgoing.expire(keepsIdle ? options.compaction.patienceMs : 0)
     }
     this.incoming.giveUpWhenStalled(nowMs)

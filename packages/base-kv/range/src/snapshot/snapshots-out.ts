@@ -5,7 +5,7 @@
  * A view outlives an interrupted reader, so that a pull can resume. It is closed when it is fully read, when a read
  * fails, when it is too old, or when it is idle and another view or log compaction needs it released.
  */
-import { KvError, limits, type HostId, type LogIndex } from '@base-kv/base/internal'
+import { type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
 import type { Pace, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
 import { sendSnapshot, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
@@ -23,6 +23,8 @@ const CHECK_COST = 0.25
 export interface SnapshotSource {
   readonly view: RangeView
   readonly state: ReplicatedState
+  /** The size of the range, which sets the time limit. */
+  readonly bytes?: number
   /** Verifies the files under the view. @throws KvError Corrupt, or whatever `pace` throws */
   checkFiles(pace: Pace): Promise<void>
   /** Reports corrupt files. @returns whether another replica can supply the snapshot instead */
@@ -126,7 +128,7 @@ export class SnapshotsOut {
     const nowMs = this.#host.nowMs()
     for (const open of this.#open.values()) {
       const isIdle = open.reader === null && nowMs - open.idleSinceMs >= idleMsMax
-      if (!isIdle && nowMs - open.sinceMs < limits.readViewAgeMaxMs) continue
+      if (!isIdle && nowMs - open.sinceMs < rangeReadTimeMaxMs(open.bytes ?? 0)) continue
       void this.#abort(
         open,
         new KvError('TryLater', 'the snapshot took too long', { hint: 'the transfer will restart' }),

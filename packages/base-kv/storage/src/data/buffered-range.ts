@@ -171,6 +171,15 @@ export class BufferedRange implements RangeData {
     this.#deps.touched()
   }
 
+  completeSample(sample: SizeSample): void {
+    this.sample = sample
+    sample.isComplete = true
+    if (this.frozen || this.#stepOpen || !sample.isPrecise) return
+    // A sample is saved with the range's record, and an idle range might not write that again.
+    this.reshape(this.#stored.record, this.#stored.segments)
+    this.#deps.touched()
+  }
+
   /** Retires this handle after another range has taken over its keys. */
   end(): void {
     assert(!this.#stepOpen && !this.frozen, () => `range ${this.range} ends in the middle of a step`)

@@ -10,6 +10,7 @@ import type { Poison } from '../poison.ts'
 import type { DataStats } from './data-port.ts'
 import type { Engine, EngineBatch } from '../engine.ts'
 import { encodeRange } from './range-record.ts'
+import type { SavedSamples } from './saved-samples.ts'
 import { PairEncoder } from './value-codec.ts'
 import type { WriteBuffer } from './write-buffer.ts'
 
@@ -24,6 +25,7 @@ export interface DataFlushDeps {
   readonly ageMs: number
   readonly bytesSoft: number
   readonly bytesMax: number
+  readonly samples: SavedSamples
   /** Called when these memtables are durable. */
   readonly onFlushed: (memtables: readonly Memtable[]) => void
 }
@@ -135,7 +137,7 @@ export class DataFlush {
   }
 
   #startBatch(): void {
-    const { engine, buffer, poison, bytesSoft } = this.#deps
+    const { engine, buffer, poison, bytesSoft, samples } = this.#deps
     if (this.#stopped || poison.error !== null) return
     let memtables: readonly Memtable[] = []
     if (buffer.newestSequence !== 0 && this.#isOldestDue() && !buffer.isBlocked) {
@@ -151,6 +153,9 @@ export class DataFlush {
     if (memtables.length === 0 && extras.length === 0) return
     const batch = engine.batch()
     for (const memtable of memtables) this.#encode(batch, memtable)
+    for (const [range, stored] of new Map(memtables.flatMap(({ ranges }) => [...ranges])))
+      if (stored !== null) samples.put(batch, range, stored)
+    if (needsNumber) samples.dropUnused(batch)
     for (const extra of extras) extra.encode(batch, this.#encoder)
     this.#writing = this.#write(batch, needsNumber, memtables, extras)
   }

@@ -4,6 +4,7 @@
  *   m            meta: format version, next slot, batch number
  *   r <range>    range record: applied position, state, boundary, segments
  *   a <range>    absorbed by a merge or snapshot; its log is yet to be deleted
+ *   b <range> <part>   a bucket or the header of the range's size sample
  *   s <slot> <key>   one pair; the slot (8 bytes, never reused) belongs to user or local keys of one or more ranges
  */
 import { rangeIdToBytes, type RangeId } from '@base-kv/base/internal'
@@ -21,6 +22,9 @@ export const dataKeys = {
   number: Buffer.from('mnumber'),
   range: (range: RangeId): Uint8Array => Buffer.concat([Buffer.from('r'), rangeIdToBytes(range)]),
   absorbed: (range: RangeId): Uint8Array => Buffer.concat([Buffer.from('a'), rangeIdToBytes(range)]),
+  sample: (range: RangeId, part: number): Uint8Array =>
+    Buffer.concat([Buffer.from('b'), rangeIdToBytes(range), Uint8Array.of(part)]),
+  samples: { start: Buffer.from('b'), end: Buffer.from('c') },
   allAbsorbed: { start: Buffer.from('a'), end: Buffer.from('b') },
   ranges: { start: Buffer.from('r'), end: Buffer.from('s') },
   slots: { start: Buffer.from('s'), end: Buffer.from('t') },

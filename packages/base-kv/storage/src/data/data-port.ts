@@ -38,8 +38,10 @@ export interface LateValue {
 export interface RangeData {
   /** Live counters of changes to user keys. Installing a snapshot replaces the object. */
   readonly written: WriteCounts
-  /** Sample of user keys; follows writes, splits and merges. After a start or snapshot, a scan must complete it. */
+  /** Sample of user keys; follows writes, splits and merges. A scan must complete it if it was too small to be saved. */
   sample: SizeSample
+  /** Makes this the range's sample, once every pair has been offered to it. */
+  completeSample?(sample: SizeSample): void
   readonly range: RangeId
   /** Includes unflushed changes. */
   readonly record: RangeRecord

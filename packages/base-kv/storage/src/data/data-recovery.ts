@@ -1,10 +1,11 @@
-/** Reads database `data` at start: the range records, and which slots have pairs. */
+/** Reads database `data` at start: the range records, their size samples, and which slots have pairs. */
 import { KvError, rangeIdFromBytes, type RangeId, type ReplicaId } from '@base-kv/base/internal'
 import { dataKeys } from './data-keys.ts'
 import type { FoundData } from './data-store.ts'
 import { pairs } from '../log/log-recovery.ts'
-import type { Engine, IterateOptions } from '../engine.ts'
+import type { Engine, Pair } from '../engine.ts'
 import { decodeAbsorbed, decodeRange, type StoredRange } from './range-record.ts'
+import { decodeSamples } from './saved-samples.ts'
 import { readNextSlot, slotsOnDisk } from './slots.ts'
 
 export interface RecoveredData extends FoundData {
@@ -19,23 +20,25 @@ export async function recoverData(engine: Engine): Promise<RecoveredData> {
   const ranges = new Map<RangeId, StoredRange>()
   const absorbed = new Map<RangeId, ReplicaId>()
   const corrupt = new Map<RangeId, string>()
-  const readAll = async <T>(
-    bounds: IterateOptions,
+  const decodeInto = <T>(
     into: Map<RangeId, T>,
-    read: (range: RangeId, value: Uint8Array) => T,
-  ) => {
-    for await (const [key, value] of pairs(view, bounds)) {
-      const range = rangeIdFromBytes(key, 1)
-      try {
-        into.set(range, read(range, value))
-      } catch (thrown) {
-        if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
-        corrupt.set(range, thrown.message)
-      }
+    [key, value]: Pair,
+    decode: (range: RangeId, value: Uint8Array) => T,
+  ): void => {
+    const range = rangeIdFromBytes(key, 1)
+    try {
+      into.set(range, decode(range, value))
+    } catch (thrown) {
+      if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
+      corrupt.set(range, thrown.message)
     }
   }
-  await readAll(dataKeys.ranges, ranges, decodeRange)
-  await readAll(dataKeys.allAbsorbed, absorbed, decodeAbsorbed)
+  for await (const pair of pairs(view, dataKeys.ranges)) decodeInto(ranges, pair, decodeRange)
+  const samples: Pair[] = []
+  for await (const pair of pairs(view, { start: dataKeys.allAbsorbed.start, end: dataKeys.samples.end })) {
+    if (Buffer.compare(pair[0], dataKeys.samples.start) < 0) decodeInto(absorbed, pair, decodeAbsorbed)
+    else samples.push(pair)
+  }
   // The pairs of a range with an unreadable record would look unreferenced. Keep them for inspection.
   const slots = corrupt.size > 0 ? [] : await slotsOnDisk(view)
   const referenced = [...ranges.values()].flatMap(({ segments, localSlot }) => [
@@ -43,5 +46,5 @@ export async function recoverData(engine: Engine): Promise<RecoveredData> {
     ...segments.map((segment) => segment.slot),
   ])
   const nextSlot = Math.max(readNextSlot(engine), ...referenced.map((slot) => slot + 1))
-  return { ranges, absorbed, corrupt, nextSlot, slots }
+  return { ranges, absorbed, corrupt, nextSlot, slots, samples: decodeSamples(samples, ranges) }
 }

@@ -21,6 +21,7 @@ import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord
 import type { Engine, Pair } from '../engine.ts'
 import type { Merge, Split } from '../ports.ts'
 import { encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
+import { type FoundSamples, SavedSamples } from './saved-samples.ts'
 import { SegmentRewrite } from './segment-rewrite.ts'
 import { clipSegments, joinSegments } from './segments.ts'
 import { gaps, Slots, type SlotUse } from './slots.ts'
@@ -33,9 +34,10 @@ export interface FoundData {
   readonly slots: readonly number[]
   /** Range records that cannot be read, and why. */
   readonly corrupt: ReadonlyMap<RangeId, string>
+  readonly samples: FoundSamples
 }
 
-export interface DataStoreDeps extends Omit<DataFlushDeps, 'buffer' | 'onFlushed'> {
+export interface DataStoreDeps extends Omit<DataFlushDeps, 'buffer' | 'samples' | 'onFlushed'> {
   readonly segmentsMax: number
   readonly log: Log
 }
@@ -67,6 +69,7 @@ export class BufferedDataStore implements DataStore {
     this.#flush = new DataFlush({
       ...deps,
       buffer: this.#buffer,
+      samples: new SavedSamples(found.samples, this.#ranges),
       onFlushed: (memtables) => this.#flushed(memtables),
     })
     this.#slots = new Slots(
@@ -96,6 +99,7 @@ export class BufferedDataStore implements DataStore {
       warn: (message, fields) => deps.log.warn(message, fields),
     })
     for (const [range, stored] of found.ranges) this.#add(range, stored)
+    for (const [range, sample] of found.samples) if (sample) this.#range(range).sample = sample
     for (const range of this.#ranges.keys()) this.#rewrite.consider(range)
     const use = this.#use()
     this.#slots.clear(found.slots.filter((slot) => gaps(use.get(slot) ?? []).length > 0))
@@ -200,7 +204,8 @@ export class BufferedDataStore implements DataStore {
     for (const one of gone) this.#ranges.delete(one.range)
     if (present === undefined) this.#add(range, stored)
     else present.replace(stored)
-    this.#loads.installed(slots)
+    const sample = this.#loads.installed(slots)
+    if (sample) this.#range(range).completeSample(sample)
     this.#loads.dropSuspended(range)
     if (before !== undefined) this.#slots.clear(allSlots(before))
     for (const one of gone) this.#slots.clear(allSlots(one.stored))

@@ -12,6 +12,10 @@ const PAIRS_MAX = 1024
 /** The standard error is at most 1 / sqrt(bytes / threshold), so at most 7% from this ratio on. */
 const PRECISE_RATIO_MIN = 200
 
+/** A sample is stored in this many parts, so that a change rewrites little. At most 32, the bits of a mask. */
+export const SAMPLE_BUCKETS = 32
+const ALL_BUCKETS = -1
+
 /** Keys have one character per byte. Sizes are key and value bytes. */
 export class SizeSample {
   /** Set by the owner once every pair of the range has been offered. */
@@ -21,6 +25,23 @@ export class SizeSample {
   #bytes = 0
   #keys = 0
   #middleKey: Uint8Array | null | undefined
+  /** One bit for each bucket that has changed since `takeChangedBuckets`. */
+  #changed = ALL_BUCKETS
+
+  /** A complete sample from its stored buckets. @internal */
+  static restore(thresholdBytes: number, sizes: Iterable<readonly [string, number]>): SizeSample {
+    const sample = new SizeSample()
+    sample.isComplete = true
+    sample.#thresholdBytes = thresholdBytes
+    for (const [key, size] of sizes) sample.set(key, size)
+    sample.#changed = 0
+    return sample
+  }
+
+  /** @internal */
+  get thresholdBytes(): number {
+    return this.#thresholdBytes
+  }
 
   get bytes(): number {
     return this.#bytes
@@ -54,11 +75,11 @@ export class SizeSample {
     if (old === size) return
     if (old !== undefined) {
       this.#sizes.delete(key)
-      this.#count(old, -1)
+      this.#count(key, old, -1)
     }
     if (!this.wants(key, size)) return
     this.#sizes.set(key, size)
-    this.#count(size, 1)
+    this.#count(key, size, 1)
     if (this.#sizes.size > PAIRS_MAX) this.#thin()
   }
 
@@ -79,7 +100,17 @@ export class SizeSample {
     return merged
   }
 
-  #count(size: number, sign: 1 | -1): void {
+  /** The pairs of each bucket that has changed since the last call. @internal */
+  takeChangedBuckets(): Map<number, [key: string, size: number][]> {
+    const buckets = new Map<number, [string, number][]>()
+    for (let bucket = 0; bucket < SAMPLE_BUCKETS; bucket++) if (this.#changed & (1 << bucket)) buckets.set(bucket, [])
+    if (buckets.size > 0) for (const pair of this.#sizes) buckets.get(bucketOf(pair[0]))?.push(pair)
+    this.#changed = 0
+    return buckets
+  }
+
+  #count(key: string, size: number, sign: 1 | -1): void {
+    this.#changed |= 1 << bucketOf(key)
     const bytes = sign * Math.max(size, this.#thresholdBytes)
     this.#bytes += bytes
     this.#keys += bytes / size
@@ -91,6 +122,7 @@ export class SizeSample {
     this.#sizes.clear()
     this.#bytes = this.#keys = 0
     this.#thresholdBytes *= 2
+    this.#changed = ALL_BUCKETS
     for (const [key, size] of pairs) this.set(key, size)
   }
 
@@ -104,6 +136,9 @@ export class SizeSample {
     return null
   }
 }
+
+/** The low bits of the hash, because the sampled keys of small pairs all have the same high bits. */
+const bucketOf = (key: string): number => Math.floor(unitHash(key) * 2 ** 32) % SAMPLE_BUCKETS
 
 /** FNV-1a, with a final mix for keys that differ only in their last bytes. Never 0, so that thinning always ends. */
 function unitHash(key: string): number {

@@ -8,6 +8,7 @@ import type { DataFlush } from './data-flush.ts'
 import { keyText } from './key-text.ts'
 import type { KeySpace, LoadPosition, SnapshotLoad } from './data-port.ts'
 import { withMeta } from './pair-meta.ts'
+import { SizeSample } from './size-sample.ts'
 import type { Pair } from '../engine.ts'
 
 /** Both slots of a range, not yet in use. */
@@ -51,9 +52,11 @@ export class SnapshotLoads {
     return load.slots
   }
 
-  /** Called when a range has taken over the slots. */
-  installed(slots: FreshSlots): void {
-    for (const load of this.#loads) if (load.slots === slots) this.#loads.delete(load)
+  /** Called when a range has taken over the slots. @returns the sample of their keys, if a load has filled them */
+  installed(slots: FreshSlots): SizeSample | undefined {
+    const load = [...this.#loads].find((one) => one.slots === slots)
+    if (load) this.#loads.delete(load)
+    return load?.sample
   }
 
   dropSuspended(range: RangeId): void {
@@ -82,6 +85,7 @@ class Load implements SnapshotLoad {
   readonly range: RangeId
   readonly resumeKey: string | null
   readonly slots: FreshSlots
+  readonly sample = new SizeSample()
   readonly #deps: SnapshotLoadsDeps
   readonly #end: () => void
   position: LoadPosition | null = null
@@ -105,7 +109,9 @@ class Load implements SnapshotLoad {
     const slot = space === 'user' ? this.slots.user : this.slots.local
     await this.#deps.flush.enqueueUnnumbered((batch, encoder) => {
       for (const [key, value, meta] of pairs) {
-        encoder.encode(slot, keyText(key), withMeta(value, meta))
+        const name = keyText(key)
+        if (space === 'user') this.sample.set(name, key.length + value.length)
+        encoder.encode(slot, name, withMeta(value, meta))
         batch.put(encoder.key, encoder.value)
       }
     })

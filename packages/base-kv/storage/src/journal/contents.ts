@@ -9,8 +9,8 @@ import { readEntryList, readRecordList, type EntryVisitor, type RecordVisitor } 
 import { Segment } from './segment.ts'
 
 /**
- * A larger gap in a log's indexes can only come from corruption, so the entries before it are dropped. No log is this
- * long (`limits.logBytesMax`). Smaller gaps are normal at startup, which may read relocated early entries last.
+ * A larger gap in a log's indexes can only come from corruption, so the entries before it are dropped. No log has this
+ * many entries: a log holds hundreds of commands per entry by the time it grows to gigabytes. Smaller gaps are normal at startup, which may read relocated early entries last.
  */
 const HOLE_MAX = 16_000_000
 

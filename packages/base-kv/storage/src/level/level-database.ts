@@ -4,9 +4,10 @@
  */
 import { assert, keyAfter } from '@base-kv/base/internal'
 import type { ClassicLevel, Iterator } from 'classic-level'
-import { Level } from 'level'
 import type { EngineSlice, Pair } from '../engine.ts'
+import { parseLevels, writeLimitOf } from './compaction-debt.ts'
 import { engineError } from './level-error.ts'
+import { type CompactionThread, levelClasses } from './level-libraries.ts'
 import { SnapshotGate } from './snapshot-gate.ts'
 
 type Handle = ClassicLevel<Uint8Array, Uint8Array>
@@ -18,6 +19,8 @@ export interface DatabaseOptions {
   readonly compression: boolean
   /** Size of the tables that compactions write: 1 to 80 MiB (LevelDB multiplies it by 25 in 32 bits), by default 8 MiB. */
   readonly tableBytes?: number
+  /** Default `log`. */
+  readonly thread?: CompactionThread
 }
 
 /** The first pairs of a slice, or the last ones in reverse. */
@@ -76,14 +79,14 @@ export const restAfter = ({ start, end, reverse }: RunRequest, key: Uint8Array):
 export class LevelDatabase {
   /** Called when a read meets corruption. */
   onCorrupt: (() => void) | null = null
+  readonly #options: DatabaseOptions
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
   #compactions = 0
 
   /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
   static async open(options: DatabaseOptions): Promise<LevelDatabase> {
-    // On Node.js `Level` is ClassicLevel, but its type lists only the methods that also exist in browsers.
-    const handle: Handle = new (Level as unknown as typeof ClassicLevel)(options.directory, {
+    const handle: Handle = new levelClasses[options.thread ?? 'log'](options.directory, {
       keyEncoding: 'view',
       valueEncoding: 'view',
       writeBufferSize: options.writeBufferBytes,
@@ -96,15 +99,24 @@ export class LevelDatabase {
     } catch (thrown) {
       throw engineError(`cannot open ${options.directory}`, thrown)
     }
-    return new LevelDatabase(handle)
+    return new LevelDatabase(options, handle)
   }
 
-  private constructor(handle: Handle) {
+  private constructor(options: DatabaseOptions, handle: Handle) {
+    this.#options = options
     this.#handle = handle
   }
 
   get isOpen(): boolean {
     return this.#handle.status === 'open'
+  }
+
+  /** See `Engine.writeLimit`. */
+  writeLimit(): number {
+    if (!this.isOpen) return Infinity
+    const { writeBufferBytes: memtableBytes, cacheBytes } = this.#options
+    const bufferedBytes = Math.max(0, Number(this.property('approximate-memory-usage')) - cacheBytes)
+    return writeLimitOf({ memtableBytes, bufferedBytes, ...parseLevels(this.property('stats')) })
   }
 
   property(name: string): string {

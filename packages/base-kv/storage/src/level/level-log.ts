@@ -7,14 +7,11 @@ import { LogMirror } from './log-mirror.ts'
 const MIB = 1024 * 1024
 const WRITE_BUFFER_BYTES_MIN = 2 * MIB
 const WRITE_BUFFER_BYTES_MAX = 16 * MIB
-/** LevelDB's kL0_StopWritesTrigger. */
-const LEVEL_ZERO_TABLES_MAX = 12
 const SYNC = { sync: true }
 
 export class LevelLog implements LogEngine {
   readonly engine: LevelEngine
   readonly #mirror: LogMirror
-  readonly #writeBufferBytes: number
   /** LevelDB has no range delete: each entry costs a tombstone. */
   readonly discardEntriesMax = 1024
 
@@ -24,23 +21,20 @@ export class LevelLog implements LogEngine {
     const options = { directory, writeBufferBytes, cacheBytes: 0, compression: false }
     const engine = await openLevelDatabase(options)
     try {
-      return new LevelLog(engine, await LogMirror.open(engine), writeBufferBytes)
+      return new LevelLog(engine, await LogMirror.open(engine))
     } catch (thrown) {
       await engine.close()
       throw thrown
     }
   }
 
-  private constructor(engine: LevelEngine, mirror: LogMirror, writeBufferBytes: number) {
+  private constructor(engine: LevelEngine, mirror: LogMirror) {
     this.engine = engine
-    this.#writeBufferBytes = writeBufferBytes
     this.#mirror = mirror
   }
 
-  /** The memtable is full, and so is the previous one or level 0. There is no block cache to count. */
-  isStalled(): boolean {
-    const memtables = this.engine.memoryBytes / this.#writeBufferBytes
-    return memtables > 2 || (memtables > 1 && this.engine.levelZeroTables >= LEVEL_ZERO_TABLES_MAX)
+  writeLimit(): number {
+    return this.engine.writeLimit()
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

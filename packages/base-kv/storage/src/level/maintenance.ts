@@ -3,6 +3,7 @@ import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, StorageOptions } from '../ports.ts'
+import type { ScrubRecord } from './scrub-record.ts'
 import { Scrubber } from './scrubber.ts'
 import { type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
 
@@ -12,8 +13,12 @@ const RECLAIM = {
   log: { prefixBytes: 1, idleChecks: 12, checksMax: Infinity },
 }
 
+/** A run that lasts this long is not part of a crash loop. The scrub's position is saved as often. */
+const SAVE_SCRUB_MS = 15_000
+
 export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
   readonly data: LevelEngine
+  readonly scrub: ScrubRecord
   /** null for the journal, which verifies every read and deletes whole files. */
   readonly raftLog: LevelEngine | null
   /** Called once, for the first corrupt table. */
@@ -24,11 +29,14 @@ export class Maintenance {
   readonly #scrubber: Scrubber
   readonly #data: SpaceReclaimer
   readonly #log: SpaceReclaimer | null
+  readonly #scrub: ScrubRecord
+  #cancelSave = (): void => {}
   #reported: Promise<void> | null = null
 
   constructor(options: StorageOptions, deps: MaintenanceDeps) {
-    const { data, raftLog } = deps
-    this.#scrubber = new Scrubber(raftLog ? [raftLog.tables, data.tables] : [data.tables], options, deps)
+    const { data, raftLog, scrub } = deps
+    this.#scrub = data.tables.position = scrub
+    this.#scrubber = new Scrubber(raftLog ? [data.tables, raftLog.tables] : [data.tables], options, deps)
     const attach = (name: 'log' | 'data', engine: LevelEngine): SpaceReclaimer => {
       engine.onReadError = () => this.#scrubber.hurry()
       engine.tables.onCorrupt = (reason) => {
@@ -40,6 +48,15 @@ export class Maintenance {
     }
     this.#data = attach('data', data)
     this.#log = raftLog && attach('log', raftLog)
+    // The start has skipped tables.
+    if (scrub.earlyEnds > 0) this.#scrubber.begin()
+    const saveLater = (): void => {
+      this.#cancelSave = deps.timers.after(SAVE_SCRUB_MS, () => {
+        void this.#saveScrub()
+        saveLater()
+      })
+    }
+    saveLater()
   }
 
   compact(slices: readonly EngineSlice[]): Promise<Compacted> {
@@ -47,6 +64,13 @@ export class Maintenance {
   }
 
   async stop(): Promise<void> {
+    this.#cancelSave()
     await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log?.stop(), this.#reported])
+    await this.#saveScrub()
+  }
+
+  #saveScrub(): Promise<void> {
+    this.#scrub.earlyEnds = 0
+    return this.#scrub.save()
   }
 }

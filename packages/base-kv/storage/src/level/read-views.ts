@@ -75,6 +75,11 @@ export class ReadViews {
     }
   }
 
+  /** A write waits for its undo entries, so the compaction debt of spilled logs limits it too. */
+  writeLimit(): number {
+    return Math.min(...Array.from(this.#groups, ({ log }) => log.writeLimit()))
+  }
+
   async close(): Promise<void> {
     const closed = new KvError('StorageFailed', 'the database is closed')
     await Promise.all([...this.#groups].map((group) => group.end(closed)))
@@ -82,7 +87,13 @@ export class ReadViews {
 
   #newGroup(): ViewGroup {
     const directory = join(this.#directory, String(++this.#groupCount))
-    const log = new UndoLog({ directory, writeBufferBytes: this.#memoryBytesMax, cacheBytes: 0, compression: true })
+    const log = new UndoLog({
+      directory,
+      writeBufferBytes: this.#memoryBytesMax,
+      cacheBytes: 0,
+      compression: true,
+      thread: 'data',
+    })
     const group: ViewGroup = new ViewGroup(log, () => this.#groups.delete(group))
     this.#groups.add(group)
     return group

@@ -21,6 +21,11 @@ export class Scrubber {
     this.#running = this.#run(verifiers, options, deps)
   }
 
+  /** Ends the pause before the next pass. */
+  begin(): void {
+    this.#timer.wake()
+  }
+
   /** A read has met corruption: finishes the current pass and makes one more, both without the rate limit. */
   hurry(): void {
     this.#isUrgent = true

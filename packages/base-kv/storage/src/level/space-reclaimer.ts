@@ -9,7 +9,6 @@ import { readIfThere } from '../durable-file.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, DiskSpace, StorageDeps } from '../ports.ts'
-import { liveTables } from '../raw/check-database.ts'
 import { overlaps } from '../raw/manifest.ts'
 import { type DeletedSpan, DeletedSpans, sliceOf } from './deleted-spans.ts'
 import { TaskTimer } from './task-timer.ts'
@@ -166,7 +165,7 @@ export class SpaceReclaimer {
 
   async #compact(slice: EngineSlice, timer: TaskTimer, throttle?: WorkThrottle): Promise<void> {
     const { engine, clock, space } = this.#deps
-    for (const { start, end, bytes } of await compactionSteps(engine.directory, slice)) {
+    for (const { start, end, bytes } of await compactionSteps(engine, slice)) {
       timer.throwIfStopped()
       await this.#requireSpace(bytes)
       const startMs = clock.monotonicMs()
@@ -208,8 +207,8 @@ interface CompactionStep extends EngineSlice {
 }
 
 /** Divides a slice at table boundaries into steps of about STEP_BYTES. There are none if no table overlaps it. */
-async function compactionSteps(directory: string, slice: EngineSlice): Promise<CompactionStep[]> {
-  const tables = [...(await liveTables(directory)).values()].filter((table) => overlaps(table, slice))
+async function compactionSteps(engine: LevelEngine, slice: EngineSlice): Promise<CompactionStep[]> {
+  const tables = [...(await engine.tables.manifest.tables()).values()].filter((table) => overlaps(table, slice))
   const steps: CompactionStep[] = []
   let { start } = slice
   let bytes = 0

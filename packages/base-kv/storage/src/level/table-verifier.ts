@@ -1,7 +1,8 @@
 /** Verifies the tables of an open database against their block checksums. */
 import { KvError } from '@base-kv/base/internal'
 import type { EngineSlice, Pace } from '../engine.ts'
-import { checkTable, liveTables } from '../raw/check-database.ts'
+import { checkTable } from '../raw/check-database.ts'
+import { LiveManifest } from '../raw/live-manifest.ts'
 import { overlaps } from '../raw/manifest.ts'
 import type { LevelDatabase } from './level-database.ts'
 
@@ -9,6 +10,9 @@ import type { LevelDatabase } from './level-database.ts'
 const TRUSTED_MS = 60_000
 
 export class TableVerifier {
+  readonly manifest: LiveManifest
+  /** The file number at which `checkAll` continues. */
+  position = { nextTable: 0 }
   readonly #directory: string
   readonly #database: LevelDatabase
   /** By file number, which LevelDB never reuses. */
@@ -17,20 +21,26 @@ export class TableVerifier {
   onCorrupt: ((reason: string) => Promise<void>) | null = null
 
   constructor(directory: string, database: LevelDatabase) {
+    this.manifest = new LiveManifest(directory)
     this.#directory = directory
     this.#database = database
   }
 
-  /** Verifies every table, oldest first. @throws KvError Corrupt */
+  /** Verifies every table, oldest first, or the rest of an interrupted pass. @throws KvError Corrupt */
   async checkAll(pace: Pace): Promise<void> {
-    for (const [number, size] of [...this.#liveSizes()].sort(([a], [b]) => a - b)) await this.#check(number, size, pace)
+    for (const [number, size] of [...this.#liveSizes()].sort(([a], [b]) => a - b)) {
+      if (number < this.position.nextTable) continue
+      this.position.nextTable = number
+      await this.#check(number, size, pace)
+    }
+    this.position.nextTable = 0
   }
 
   /** Verifies the tables that may hold keys of these slices. @throws KvError Corrupt */
   async checkSlices(slices: readonly EngineSlice[], pace: Pace): Promise<void> {
     const nowMs = performance.now()
     for (const [number, atMs] of this.#verifiedMs) if (nowMs - atMs > TRUSTED_MS) this.#verifiedMs.delete(number)
-    for (const [number, table] of await liveTables(this.#directory)) {
+    for (const [number, table] of await this.manifest.tables()) {
       if (this.#verifiedMs.has(number) || !slices.some((slice) => overlaps(table, slice))) continue
       await this.#check(number, table.size, pace)
       this.#verifiedMs.set(number, performance.now())

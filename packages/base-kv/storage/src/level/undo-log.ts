@@ -47,6 +47,10 @@ export class UndoLog {
     this.#spillOptions = spillOptions
   }
 
+  writeLimit(): number {
+    return this.#spilled?.writeLimit() ?? Infinity
+  }
+
   /** @returns undefined if the key has not changed */
   get(key: string): OldValue | undefined {
     const value = this.#values.get(key)

@@ -39,8 +39,6 @@ export interface LogStore {
   readonly busySinceMs: number | null
   /** Duration of the newest completed sync, and of the one before it. */
   readonly recentSyncsMs?: readonly [last: number, previous: number]
-  /** How long the write in flight has been in a LevelDB write stall, which `busySinceMs` leaves out. */
-  readonly writeStallMs?: number
   /** Syncs a record that changes nothing, to test the disk. */
   probe?(): Promise<void>
   /**

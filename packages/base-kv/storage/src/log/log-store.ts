@@ -21,7 +21,6 @@ import {
 } from './log-records.ts'
 import type { LogAppend, LogStats, LogStore } from './log-port.ts'
 import { RangeLog } from './range-log.ts'
-import { WriteStall } from './write-stall.ts'
 
 export const NEXT_LOG_ID_VERSION = 1
 
@@ -40,7 +39,6 @@ export class GroupLogStore implements LogStore {
   readonly #encoder = new EntryEncoder()
   readonly #entryKey = entryKey(0, 0)
   readonly #flush: LogFlush
-  readonly #stall: WriteStall
   #nextLogId: number
   #entries = 0
   /** Replicas whose record must be written with the next batch. */
@@ -51,7 +49,6 @@ export class GroupLogStore implements LogStore {
     this.#logs = found.logs
     this.#tombstones = found.tombstones
     this.#nextLogId = found.nextLogId
-    this.#stall = new WriteStall(deps.engine, deps.clock)
     this.#flush = new LogFlush(deps, found.garbage, (batch) => {
       if (this.#changed.size === 0) return
       for (const log of this.#changed) batch.put(log.key, encodeReplica(log.key, log.record))
@@ -64,15 +61,11 @@ export class GroupLogStore implements LogStore {
   }
 
   get busySinceMs(): number | null {
-    return this.#stall.busySinceMs(this.#flush.busySinceMs)
+    return this.#flush.busySinceMs
   }
 
   get recentSyncsMs(): readonly [last: number, previous: number] {
     return this.#flush.recentSyncsMs
-  }
-
-  get writeStallMs(): number {
-    return (this.busySinceMs ?? 0) - (this.#flush.busySinceMs ?? 0)
   }
 
   probe(): Promise<void> {

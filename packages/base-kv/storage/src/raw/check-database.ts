@@ -5,8 +5,10 @@
  *   the end of the newest file is what a crash leaves.
  * - LevelDB numbers its operations, and each batch in the log names its first number and its count: the numbers must be
  *   contiguous over all live logs, so a hole that checksums cannot show (lost sectors, a missing file) is found as well.
- * - Table files named by the MANIFEST are checked block by block.
+ * - Table files named by the MANIFEST are checked block by block. In a large database, that is done only for those whose size or
+ *   modification time shows that another program has changed them.
  */
+import { statSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError, sameBytes } from '@base-kv/base/internal'
@@ -17,22 +19,55 @@ import { type LiveTable, type Manifest, parseManifest } from './manifest.ts'
 import { checkTableFile } from './table-file.ts'
 import { BATCH_HEADER, readBatchHeader } from './write-batch.ts'
 
+export interface CheckOptions {
+  /** False leaves out all tables. */
+  readonly tables?: boolean
+  /** If the tables are larger than this in all, only the suspect ones are verified. */
+  readonly tableBytesMax?: number
+  /** Called before the first table and after each. `skippedBytes` are those that are left out. */
+  onTables?(progress: { readonly doneBytes: number; readonly totalBytes: number; readonly skippedBytes: number }): void
+}
+
 /** @returns descriptions of the faults; empty for a healthy or absent database */
-export async function checkDatabase(directory: string, { tables = true } = {}): Promise<string[]> {
+export async function checkDatabase(directory: string, options: CheckOptions = {}): Promise<string[]> {
+  const { tables = true, tableBytesMax = Infinity } = options
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
   if (manifest === null) return []
   if (typeof manifest === 'string') return [manifest]
   const corruption = await checkLogs(directory, files, manifest)
   if (!tables) return corruption
-  for (const [number, { size }] of manifest.tables) {
+  const all = [...manifest.tables]
+  const chosen = bytesOf(all) > tableBytesMax ? await suspectTables(directory, all) : all
+  const progress = { doneBytes: 0, totalBytes: bytesOf(chosen), skippedBytes: bytesOf(all) - bytesOf(chosen) }
+  options.onTables?.(progress)
+  for (const [number, { size }] of chosen) {
     // One fault condemns the database, and the reasons are stored in every replica record.
     if (corruption.length > 0) break
     const fault = await checkTable(directory, number, size)
     if (fault !== null) corruption.push(fault.reason)
+    progress.doneBytes += size
+    options.onTables?.(progress)
   }
   return corruption
 }
+
+type Tables = readonly (readonly [number, LiveTable])[]
+
+const bytesOf = (tables: Tables): number => tables.reduce((sum, [, { size }]) => sum + size, 0)
+
+/** LevelDB completes a table before it names it in the MANIFEST, and never changes it afterwards. */
+async function suspectTables(directory: string, tables: Tables): Promise<Tables> {
+  const { mtimeMs } = statSync(join(directory, await manifestName(directory)))
+  // Synchronous, because a round trip to the thread pool costs several times as much as the call.
+  return tables.filter(([number, { size }]) => {
+    const file = statSync(join(directory, tableName(number)), { throwIfNoEntry: false })
+    return file?.size !== size || file.mtimeMs > mtimeMs
+  })
+}
+
+export const manifestName = async (directory: string): Promise<string> =>
+  (await readFile(join(directory, 'CURRENT'), 'utf8')).trim()
 
 /** The tables that the MANIFEST lists, by file number. @throws KvError Corrupt */
 export async function liveTables(directory: string): Promise<ReadonlyMap<number, LiveTable>> {
@@ -114,7 +149,7 @@ export async function readManifest(directory: string, files: readonly string[]):
     const used = files.some((name) => /\.(ldb|sst)$/.test(name))
     return used ? `${directory}: tables without CURRENT` : null
   }
-  const name = (await readFile(join(directory, 'CURRENT'), 'utf8')).trim()
+  const name = await manifestName(directory)
   if (!/^MANIFEST-\d+$/.test(name) || !files.includes(name)) return `${directory}: CURRENT names no MANIFEST`
   const manifest = parseManifest(await readFile(join(directory, name)))
   return manifest.corruption === null ? manifest : `${join(directory, name)}: ${manifest.corruption}`

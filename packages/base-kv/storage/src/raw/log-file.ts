@@ -10,7 +10,7 @@ import { asBuffer } from '../byte-codec.ts'
 import { crc32c, mask, unmask } from './crc32c.ts'
 import { countEmptySectors } from './empty-sector.ts'
 
-const BLOCK = 32 * 1024
+export const BLOCK = 32 * 1024
 const HEADER = 7
 const FULL = 1
 const FIRST = 2
@@ -24,12 +24,16 @@ export interface LogFile {
   readonly corruption: string | null
 }
 
-/** Calls `visit` with each complete logical record in order, up to the first fault. */
-export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void): LogFile {
+/**
+ * Calls `visit` with each complete logical record and the offset after it, in order, up to the first fault.
+ * @param bytes begins at a block boundary
+ * @param from the offset of a logical record
+ */
+export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer, end: number) => void, from = 0): LogFile {
   const file = asBuffer(bytes)
   let parts: Buffer[] = []
   let batchAt = 0
-  let at = 0
+  let at = from
   while (at < file.length) {
     if (BLOCK - (at % BLOCK) < HEADER) {
       const next = at + BLOCK - (at % BLOCK)
@@ -50,10 +54,10 @@ export function parseLogFile(bytes: Uint8Array, visit: (record: Buffer) => void)
     const continues = type === MIDDLE || type === LAST
     if (continues !== parts.length > 0)
       return classifyFault(file, batchAt, at, 'it does not continue the record before')
-    if (type === FULL) visit(payload)
+    if (type === FULL) visit(payload, end)
     else parts.push(payload)
     if (type === LAST) {
-      visit(Buffer.concat(parts))
+      visit(Buffer.concat(parts), end)
       parts = []
     }
     at = end

@@ -55,45 +55,60 @@ export function sequenceOf(key: Uint8Array): number {
 }
 
 export function parseManifest(bytes: Uint8Array): Manifest {
-  const tables = new Map<number, LiveTable>()
-  let lastSequence = 0
-  let nextFileNumber = 0
-  let logNumber = 0
-  let previousLogNumber = 0
-  let corruption: string | null = null
-  const file = parseLogFile(bytes, (record) => {
-    const reader = new VarintReader(record)
-    while (!reader.atEnd && corruption === null) {
+  const edits = new ManifestEdits()
+  edits.read(bytes, 0)
+  return edits
+}
+
+/** The result of the edits that were read so far. */
+export class ManifestEdits implements Manifest {
+  readonly tables = new Map<number, LiveTable>()
+  lastSequence = 0
+  nextFileNumber = 0
+  logNumber = 0
+  previousLogNumber = 0
+  corruption: string | null = null
+
+  /** Takes the arguments of `parseLogFile`. @returns the offset after the last complete edit */
+  read(bytes: Uint8Array, from: number): number {
+    let readTo = from
+    const visit = (edit: Buffer, end: number): void => {
+      this.#apply(new VarintReader(edit))
+      readTo = end
+    }
+    this.corruption = parseLogFile(bytes, visit, from).corruption ?? this.corruption
+    return readTo
+  }
+
+  #apply(reader: VarintReader): void {
+    while (!reader.atEnd && this.corruption === null) {
       const tag = reader.number()
       if (tag === COMPARATOR) reader.bytes()
-      else if (tag === LOG_NUMBER) logNumber = reader.number()
-      else if (tag === NEXT_FILE) nextFileNumber = reader.number()
-      else if (tag === LAST_SEQUENCE) lastSequence = reader.number()
-      else if (tag === PREVIOUS_LOG_NUMBER) previousLogNumber = reader.number()
+      else if (tag === LOG_NUMBER) this.logNumber = reader.number()
+      else if (tag === NEXT_FILE) this.nextFileNumber = reader.number()
+      else if (tag === LAST_SEQUENCE) this.lastSequence = reader.number()
+      else if (tag === PREVIOUS_LOG_NUMBER) this.previousLogNumber = reader.number()
       else if (tag === COMPACT_POINTER) {
         reader.number()
         reader.bytes()
       } else if (tag === DELETED_FILE) {
         reader.number()
-        tables.delete(reader.number())
-      } else if (tag === NEW_FILE) {
-        const [level, number] = [reader.number(), reader.number()]
-        const [size, first, last] = [reader.number(), reader.bytes(), reader.bytes()]
-        if (first.length < KEY_SUFFIX) corruption = 'a key is too short'
-        else {
-          const keys = { first: first.subarray(0, -KEY_SUFFIX), last: last.subarray(0, -KEY_SUFFIX) }
-          tables.set(number, { level, size, ...keys, firstSequence: sequenceOf(first) })
-        }
-      } else corruption = `unknown tag ${tag}`
-      if (reader.overrun) corruption = 'an edit ends too early'
+        this.tables.delete(reader.number())
+      } else if (tag === NEW_FILE) this.#addTable(reader)
+      else this.corruption = `unknown tag ${tag}`
+      if (reader.overrun) this.corruption = 'an edit ends too early'
     }
-  })
-  return {
-    tables,
-    logNumber,
-    previousLogNumber,
-    lastSequence,
-    nextFileNumber,
-    corruption: file.corruption ?? corruption,
+  }
+
+  #addTable(reader: VarintReader): void {
+    const [level, number] = [reader.number(), reader.number()]
+    const [size, first, last] = [reader.number(), reader.bytes(), reader.bytes()]
+    if (first.length < KEY_SUFFIX) return void (this.corruption = 'a key is too short')
+    // Copies, because a view would keep the whole file in memory.
+    const keys = {
+      first: Buffer.from(first.subarray(0, -KEY_SUFFIX)),
+      last: Buffer.from(last.subarray(0, -KEY_SUFFIX)),
+    }
+    this.tables.set(number, { level, size, ...keys, firstSequence: sequenceOf(first) })
   }
 }

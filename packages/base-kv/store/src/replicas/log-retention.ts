@@ -2,7 +2,8 @@
  * Bounds the log that a store keeps for lagging followers, so that a sick node cannot fill healthy disks. A follower whose
  * entries are dropped receives a snapshot instead.
  */
-import { limits, type RangeId } from '@base-kv/base/internal'
+import type { RangeId } from '@base-kv/base/internal'
+import { logBytesMaxOf } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 
 const CHECK_MS = 250
@@ -33,7 +34,8 @@ export class LogRetention {
     let total = retaining.reduce((sum, { bytes }) => sum + bytes, 0)
     const { freeBytes, lowBelowBytes = 0, low } = storage.space
     const spareBytes = low ? 0 : freeBytes - lowBelowBytes
-    const budget = Math.min(limits.logBytesMax, FREE_SHARE * spareBytes)
+    const largestBytes = Math.max(0, ...retaining.map(({ id }) => this.#dataBytes(id) ?? 0))
+    const budget = Math.min(logBytesMaxOf(largestBytes), FREE_SHARE * spareBytes)
     // The largest first, so that the fewest ranges need a snapshot.
     for (const { id, driver, bytes } of retaining.sort((a, b) => b.bytes - a.bytes)) {
       const isWorthless = bytes > Math.max(RANGE_BYTES_MIN, 2 * (this.#dataBytes(id) ?? Number.POSITIVE_INFINITY))

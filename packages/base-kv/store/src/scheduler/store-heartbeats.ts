@@ -8,6 +8,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { currentSyncMs } from '@base-kv/range/internal'
+import type { WritePacer } from '../pacing/write-pacer.ts'
 import type { StoreContext } from '../store-context.ts'
 import {
   answerHeartbeats,
@@ -23,9 +24,11 @@ const MESSAGE_RANGES_MAX = 4096
 
 export class StoreHeartbeats {
   readonly #context: StoreContext
+  readonly #pacer: WritePacer
   #dueMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: StoreContext) {
+  constructor(context: StoreContext, pacer: WritePacer) {
+    this.#pacer = pacer
     this.#context = context
   }
 
@@ -61,15 +64,17 @@ export class StoreHeartbeats {
       const heartbeat = { leader, follower, term: claim.term, commit, logStart }
       return ranges.get(claim.range)?.driver.heartbeats.receive(nowMs, heartbeat) ?? false
     })
-    this.#context.send(from, 'heartbeatsReply', { records: reply, syncMs: Math.floor(currentSyncMs(storage, nowMs)) })
+    const syncMs = Math.floor(currentSyncMs(storage, nowMs))
+    this.#context.send(from, 'heartbeatsReply', { records: reply, syncMs, ...this.#pacer.report(nowMs) })
   }
 
-  onReply(from: StoreId, { records, syncMs }: PeerMessage<'heartbeatsReply'>): void {
+  onReply(from: StoreId, { records, syncMs, ...limit }: PeerMessage<'heartbeatsReply'>): void {
     const { ranges, peers, deps } = this.#context
     const nowMs = deps.clock.monotonicMs()
     const peer = peers.of(from)
     peer.repliedMs = nowMs
     peer.syncMs = syncMs
+    this.#pacer.onReport(from, limit, nowMs)
     forEachHeartbeatAnswer(records, ({ range, term, follower: replica }, isAccepted) => {
       const follower = { store: from, replica }
       ranges.get(range)?.driver.heartbeats.answered(nowMs, follower, term, isAccepted ? peer.syncMs : null)

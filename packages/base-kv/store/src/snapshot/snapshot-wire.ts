@@ -50,25 +50,41 @@ export async function* snapshotFromChunks(
   chunks: AsyncIterable<v1.SnapshotChunk>,
   pace: (bytes: number) => Promise<void>,
 ): AsyncGenerator<SnapshotPart> {
-  let total = 0
+  const decoder = new ChunkDecoder()
   for await (const chunk of chunks) {
-    if (chunk.snapshot) {
-      yield headFromChunk(chunk)
-    } else if (chunk.last) {
-      if (chunk.itemsTotal !== total) {
-        throw new KvError('Corrupt', `a snapshot has ${total} pairs instead of ${chunk.itemsTotal}`)
-      }
-      return
-    } else {
-      await pace(chunk.pairs.length)
-      const space = SPACES[chunk.space]
-      if (!space || crc32(chunk.pairs) !== chunk.crc) throw corruptChunk()
-      const pairs = unpackPairs(chunk.pairs)
-      total += pairs.length
-      yield { space, pairs }
-    }
+    if (!chunk.snapshot && !chunk.last) await pace(chunk.pairs.length)
+    const part = decoder.decode(chunk)
+    if (part === null) return
+    yield part
   }
-  throw new KvError('OutcomeUnknown', 'a snapshot ended before its last chunk')
+  decoder.end()
+}
+
+/** Verifies and decodes the chunks of one snapshot, in their order. */
+export class ChunkDecoder {
+  hasEnded = false
+  #total = 0
+
+  /** @returns null for the last chunk. @throws KvError Corrupt on a checksum or count mismatch */
+  decode(chunk: v1.SnapshotChunk): SnapshotPart | null {
+    if (chunk.snapshot) return headFromChunk(chunk)
+    if (chunk.last) {
+      if (chunk.itemsTotal !== this.#total)
+        throw new KvError('Corrupt', `a snapshot has ${this.#total} pairs instead of ${chunk.itemsTotal}`)
+      this.hasEnded = true
+      return null
+    }
+    const space = SPACES[chunk.space]
+    if (!space || crc32(chunk.pairs) !== chunk.crc) throw corruptChunk()
+    const pairs = unpackPairs(chunk.pairs)
+    this.#total += pairs.length
+    return { space, pairs }
+  }
+
+  /** @throws KvError OutcomeUnknown unless the last chunk has arrived */
+  end(): void {
+    if (!this.hasEnded) throw new KvError('OutcomeUnknown', 'a snapshot ended before its last chunk')
+  }
 }
 
 function headToChunk({ snapshot: meta, state, view, resumed }: SnapshotHead): v1.SnapshotChunk.$Properties {

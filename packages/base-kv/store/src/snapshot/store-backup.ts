@@ -31,14 +31,15 @@ export class StoreBackup {
   }
 
   /** Pauses the leaders for at most `holdMs` and pins a view of each. Call it once. @throws KvError TryLater */
-  hold(holdMs: number): Promise<{ readonly id: RangeId; readonly boundary: Boundary }[]> {
-    const { ranges, deps } = this.#context
+  hold(holdMs: number): Promise<{ readonly id: RangeId; readonly boundary: Boundary; readonly dataBytes: number }[]> {
+    const { ranges, deps, storage } = this.#context
     for (const range of ranges.values()) if (range.isLeader) this.#holds.set(range.id, range.admin.holdForBackup())
     this.#cancelLapse = deps.timers.after(holdMs, () => this.#release())
     const pins = [...this.#holds].map(async ([id, hold]) => {
       const pinned = await hold.pin()
       this.#unread.set(id, pinned)
-      return { id, boundary: pinned.state.boundary }
+      const dataBytes = storage.data.has(id) ? storage.data.range(id).sample.bytes : 0
+      return { id, boundary: pinned.state.boundary, dataBytes }
     })
     this.#pinning = Promise.allSettled(pins)
     return Promise.all(pins)

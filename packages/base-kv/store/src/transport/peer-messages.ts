@@ -2,7 +2,8 @@
  * The messages that stores exchange beside those of the Raft core. To add one, add a row here and a handler in
  * peer-handlers.ts. An earlier release drops a type that it does not know, so the sender must cope without a reply.
  *
- * On the wire each is a `RaftMessage`. A row says which of its fields carries each value, and never changes once released.
+ * On the wire each is a `RaftMessage`. A row says which of its fields carries each value, and once released may only
+ * gain a value whose 0 means what the earlier releases do.
  */
 import type { LogIndex, RangeId, ReplicaId, StoreId } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
@@ -64,7 +65,10 @@ const table = {
   spaceNotice: { type: 144, fields: { space: integer('index') } },
   // The heartbeats of all ranges that the sender leads.
   heartbeats: { type: 146, fields: { records: body } },
-  heartbeatsReply: { type: 147, fields: { records: body, syncMs: integer('hintIndex') } },
+  heartbeatsReply: {
+    type: 147,
+    fields: { records: body, syncMs: integer('hintIndex'), writeLimit: integer('index'), writers: integer('round') },
+  },
 } as const satisfies Record<string, Row>
 
 export type PeerMessageName = keyof typeof table

@@ -59,6 +59,11 @@ export class NodeDisk {
     this.#machine.syncDelayMs = delayMs
   }
 
+  /** Compaction is behind, and allows this many bytes per second. Infinity ends that. */
+  limitWrites(bytesPerSecond: number): void {
+    this.#machine.writeLimit = bytesPerSecond
+  }
+
   /** The store reports this much free space above its low-space threshold. */
   spare(bytes: number): void {
     this.#machine.spareBytes = bytes

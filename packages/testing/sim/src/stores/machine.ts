@@ -31,6 +31,9 @@ export const BEGINNING_MS = 1_800_000_000_000
 
 export const SERVICE = 'kv.store'
 const DISK_BYTES = 128 * 2 ** 30
+/** In a run with compaction debt, each machine goes through these write limits. The lowest makes most writes wait. */
+const DEBT_LIMITS = [Infinity, 4_000, 40_000, Infinity, 400_000]
+const DEBT_PHASE_MS = 400
 
 /** The store or node that a process runs. */
 export interface Served {
@@ -98,6 +101,8 @@ export class Machine implements StoreFiles {
   isCritical = false
   /** Free space above the low-space threshold. */
   spareBytes = DISK_BYTES / 4
+  /** The rate that compaction allows, in bytes per second. */
+  writeLimit = Infinity
   wallSkewMs: number
   effectsUntilCrash = 0
   #isPaused = false
@@ -367,8 +372,12 @@ export class Process implements Actor {
   ): Promise<Storage> {
     const { machine } = this
     const { plan, trace } = machine.world
+    const writeLimit = (): number => {
+      const phase = Math.floor(machine.world.heap.now / DEBT_PHASE_MS) + machine.number
+      return plan.hasCompactionDebt ? (DEBT_LIMITS[phase % DEBT_LIMITS.length] as number) : machine.writeLimit
+    }
     const opened = await openStorageOver(
-      { log: this.#engine(files.log, 1), data: this.#engine(files.data, plan.dataSlowness) },
+      { log: this.#engine(files.log, 1), data: { ...this.#engine(files.data, plan.dataSlowness), writeLimit } },
       {
         ...options,
         cluster: 'sim',

@@ -38,6 +38,8 @@ export interface Plan extends LinkOptions {
   readonly pollMs: number
   /** How often replicas are compared; null: never. */
   readonly replicaCheckMs: number | null
+  /** The stores limit the rate of writes from time to time. */
+  readonly hasCompactionDebt?: boolean
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
@@ -99,6 +101,8 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     rangesAtFirst: 1,
     loopBusyShare: 0,
     pollMs: 0.05,
+    // No mutant has one of these seeds.
+    hasCompactionDebt: seed > 90 && seed % 10 === 3,
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
     keepsDisks: false,
