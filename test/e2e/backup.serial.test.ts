@@ -1,11 +1,23 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
 import { openBrokerState } from '@base-kv/broker-state/internal'
 import { loadNodeConfig, restoreNode } from '@base-kv/daemon/internal'
 import { until } from '@base-kv/test-kit/internal'
-import { allStores, TestCluster } from '../harness/cluster.ts'
+import { ownEnvironment, root, runCli } from '../harness/cli.ts'
+import { allStores, still, TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const ACCOUNTS = ['a', 'c', 'e', 'g', 'i', 'k']
@@ -14,7 +26,30 @@ const folder = temporaryFolder()
 const backup = join(folder.path, 'backup')
 const number = (bytes?: Uint8Array | null) => Number(Buffer.from(bytes!).toString())
 /** What the original cluster had acknowledged. */
-const original = { counterBefore: 0, fixedRevision: 0, lastRevision: 0 }
+const original = { counterBefore: 0, fixedRevision: 0, lastRevision: 0, exported: '' }
+
+const missingTools = ['zstd', 'age', 'rclone'].filter((tool) => spawnSync(tool, ['--version']).error)
+if (missingTools.length > 0)
+  process.stderr.write(`skipped, the backup pipeline: ${missingTools.join(', ')} not on PATH\n`)
+const withTools = missingTools.length === 0 ? test : test.skip
+
+/** Runs a script in the test's directory. `base-kv` is this checkout, and rclone's `remote:` is a directory there. */
+function shell(script: string, env: Record<string, string> = {}) {
+  const prelude = `set -e -o pipefail; base-kv() { "${process.execPath}" "${root}packages/app/cli/main.mjs" "$@"; }`
+  const remote = {
+    RCLONE_CONFIG: '/dev/null',
+    RCLONE_CONFIG_REMOTE_TYPE: 'alias',
+    RCLONE_CONFIG_REMOTE_REMOTE: join(folder.path, 'remote'),
+  }
+  const options = { cwd: folder.path, env: { ...ownEnvironment(), ...remote, ...env }, encoding: 'utf8' } as const
+  return spawnSync('bash', ['-c', `${prelude}\n${script}`], options)
+}
+
+/** The code block of the guide that has this text. */
+const guideBlock = (text: string): string =>
+  [...readFileSync(join(root, 'docs/backup.md'), 'utf8').matchAll(/```sh\n(.*?)```/gs)].find(([, block]) =>
+    block!.includes(text),
+  )![1]!
 
 async function transfer({ kv: client }: TestCluster, keys: string[]): Promise<void> {
   const entries = await Promise.all(keys.map(async (key) => (await client.getEntry(key))!))
@@ -71,6 +106,19 @@ beforeAll(async () => {
     broker.close()
   }
   original.lastRevision = (await client.txn({ writes: [{ put: { key: 'after', value: 'x' } }] })).revision
+
+  const leaseKey = { key: 'zz-lease', revision: 0 }
+  await client.put(leaseKey.key, 'x', { ttlMs: 7_200_000 })
+  leaseKey.revision = (await client.getEntry(leaseKey.key))!.revision
+  await client.put('f-leased', Buffer.from([0, 255]), { lease: leaseKey })
+  original.exported = await nodes.ok(['export', '--start', 'c', '--end', 'j'])
+  const env = { BASE_KV_ENDPOINTS: nodes.endpoints.join() }
+  expect(shell('base-kv backup create - > stream', env)).toMatchObject({ status: 0, stdout: '' })
+  if (missingTools.length === 0) expect(shell(guideBlock('rclone rcat'), env)).toMatchObject({ status: 0 })
+  expect(shell('base-kv backup create - | true', env)).toMatchObject({
+    status: 74,
+    stderr: expect.stringContaining('incomplete'),
+  })
 }, 180_000)
 
 afterAll(() => folder.remove())
@@ -81,8 +129,8 @@ test('a corrupt backup and a non-empty target are refused with nothing changed',
   const restore = (from: string) => nodes.run(['restore', from, '--config', nodes.writeConfig('n1')])
   const broken = join(folder.path, 'broken')
   cpSync(backup, broken, { recursive: true })
-  truncateSync(join(broken, '000004.range'), 20)
-  expect(await restore(broken)).toMatchObject({ code: 74, stderr: expect.stringContaining('000004.range') })
+  truncateSync(join(broken, '000000.range'), 20)
+  expect(await restore(broken)).toMatchObject({ code: 74, stderr: expect.stringContaining('000000.range') })
   // This node hosts only kv.store.
   expect(await restore(backup)).toMatchObject({ code: 78, stderr: expect.stringContaining('retain.store') })
   expect(existsSync(data)).toBe(false)
@@ -172,4 +220,89 @@ test('a backup taken during transfers, splits and a failover restores one instan
   await until('the new nodes receive replicas', async () =>
     (await nodes.ranges()).some(({ voters }) => voters.length === 3),
   )
+}, 180_000)
+
+withTools('the pipeline of the guide has stored a backup that verifies, unless it is cut short', () => {
+  const read = 'rclone cat remote:backups/nightly.zst.age | age --decrypt --identity backup.key | zstd -d'
+  expect(shell(`${read} | base-kv backup verify -`)).toMatchObject({ status: 0 })
+  expect(shell(`${read} | head -c -1 | base-kv backup verify -`)).toMatchObject({
+    status: 74,
+    stderr: expect.stringContaining('truncated'),
+  })
+  expect(shell('base-kv backup verify remote/backups/nightly.zst.age')).toMatchObject({
+    status: 74,
+    stderr: expect.stringContaining('encrypted'),
+  })
+})
+
+test.each(['s3://bucket/kv', 'remote:backups/kv'])('%s is refused instead of becoming a local directory', (url) => {
+  for (const verb of ['create', 'verify', 'export'])
+    expect(shell(`base-kv backup ${verb} ${url}`)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('rclone'),
+    })
+  expect(readdirSync(folder.path).filter((name) => name.includes(':'))).toEqual([])
+})
+
+test('`backup export` prints what `export` did, with the transactions of the instant settled', async () => {
+  const parse = (lines: string) =>
+    lines
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+  const inMinutes = (lines: string) =>
+    parse(lines).map(({ ttlMs, ...pair }) => ({ ...pair, ttl: ttlMs && Math.round(ttlMs / 600_000) }))
+  const { stdout } = shell('base-kv backup export - --start c --end j < stream')
+  expect(inMinutes(stdout)).toEqual(inMinutes(original.exported))
+  expect(inMinutes(stdout)).toContainEqual({ key: 'f-leased', value: 'hex:00ff', ttl: 12 })
+  const accounts = parse((await runCli(['backup', 'export', backup])).stdout).filter(({ key }) =>
+    ACCOUNTS.includes(key),
+  )
+  expect(accounts.reduce((sum, { value }) => sum + Number(value), 0)).toBe(100 * ACCOUNTS.length)
+  expect(shell('head -c -1 stream | base-kv backup export -')).toMatchObject({ status: 74, stdout: '' })
+})
+
+test('a stream is restored across four nodes, which tolerate a failure at once and refuse a repeated restore', async () => {
+  await using nodes = await TestCluster.reserve({
+    nodes: 4,
+    env: { ...allStores, ...still, BASE_KV_STORAGE_REPLICA_CHECK_MS: '1000' },
+  })
+  const names = ['n1', 'n2', 'n3', 'n4']
+  const stream = readFileSync(join(folder.path, 'stream'))
+  const id = String(Math.ceil(Date.now() / 1_000))
+  const restore = (name: string, stdin = stream) =>
+    nodes.run(['backup', 'restore', '-', '--config', nodes.writeConfig(name), '--nodes', names.join(), '--id', id], {
+      stdin,
+    })
+  expect(await restore('n1', stream.subarray(0, -1))).toMatchObject({ code: 74 })
+  expect(existsSync(nodes.dataDir('n1'))).toBe(false)
+  expect(await Promise.all(names.map((name) => restore(name)))).toMatchObject(names.map(() => ({ code: 0 })))
+
+  for (const name of ['n1', 'n2', 'n3']) nodes.startNode(name)
+  const client = nodes.kv
+  const balances = await Promise.all(ACCOUNTS.map(async (key) => number(await client.get(key))))
+  expect(balances.reduce((sum, balance) => sum + balance)).toBe(100 * ACCOUNTS.length)
+  const input = ['{"key":"a","value":"old"}', '{"key":"b","value":"1"}', '{"key":"b","value":"2"}'].join('\n')
+  expect(JSON.parse(await nodes.ok(['import', '--if-absent'], { stdin: input }))).toEqual({ imported: 1, kept: 2 })
+  expect([number(await client.get('a')), number(await client.get('b'))]).toEqual([balances[0], 1])
+  expect((await client.getEntry('b'))!.revision).toBeGreaterThan(original.lastRevision)
+
+  nodes.startNode('n4')
+  await nodes.ready('n4')
+  const ranges = await nodes.ranges()
+  for (const name of names) {
+    const held = ranges.filter(({ voters }) => voters.some(({ node }) => node === name)).length
+    expect(held).toBeGreaterThan(0)
+  }
+  expect(ranges.map(({ voters }) => voters.length)).toEqual(ranges.map(() => 3))
+  const logs = () => names.map((name) => nodes.child(name).stdout + nodes.child(name).stderr).join('')
+  await until('every range is checked', () =>
+    ranges.every(({ id }) => new RegExp(`"range":"${id}".*all replicas are consistent`).test(logs())),
+  )
+  expect(logs()).not.toMatch(/diverged|"kv.store".*pulling a snapshot/)
+
+  await nodes.stop('n4')
+  rmSync(nodes.dataDir('n4'), { recursive: true })
+  expect(await restore('n4')).toMatchObject({ code: 0 })
+  expect(await nodes.startNode('n4').ended).toMatchObject({ code: 78 })
 }, 180_000)

@@ -56,7 +56,8 @@ withCurl(
       ...commandsOf('upgrade.md'),
       ...commandsOf('monitoring.md'),
       ...commandsOf('operations.md'),
-      ...commandsOf('backup.md'),
+      // backup.serial.test.ts runs the pipeline, which needs further tools.
+      ...commandsOf('backup.md').filter(({ text }) => !text.includes('rclone')),
     ]
     expect(blocks.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(after)))
 

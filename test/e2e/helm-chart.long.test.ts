@@ -224,6 +224,27 @@ test('the chart has the version of the package, which includes it', () => {
     expect(names[0]).not.toBe(names[1])
   })
 
+  test('with an ID, a restore has a volume and a Job for every pod', async () => {
+    const values = { ...PLAIN, ...RESTORE, replicaCount: 4, restore: { ...RESTORE.restore, id: 1_798_580_000 } }
+    const objects = objectsIn(outputOf(await helm(['template', 'base-kv'], values)))
+    const pods = [0, 1, 2, 3].map((ordinal) => `base-kv-${ordinal}`)
+    const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted)
+    expect(ofKind('PersistentVolumeClaim').map(({ metadata }) => metadata.name)).toEqual(
+      pods.map((pod) => `data-${pod}`),
+    )
+    expect(ofKind('Job').map(({ spec }) => spec.template.spec)).toMatchObject(
+      pods.map((pod) => ({
+        containers: [
+          {
+            command: expect.arrayContaining([`--nodes=${pods.join()}`, '--id=1798580000']),
+            env: expect.arrayContaining([{ name: 'BASE_KV_NODE_NAME', value: pod }]),
+          },
+        ],
+        volumes: expect.arrayContaining([{ name: 'data', persistentVolumeClaim: { claimName: `data-${pod}` } }]),
+      })),
+    )
+  })
+
   test('a restore runs no nodes, brokers or backups', async () => {
     const { StatefulSet, CronJob, mqtt } = await render({ ...PLAIN, ...RESTORE, mqtt: MQTT })
     expect(mqtt.StatefulSet.spec.replicas).toBe(0)

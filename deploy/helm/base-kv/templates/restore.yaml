@@ -1,10 +1,17 @@
 {{- if .Values.restore.from }}
-{{- $name := include "base-kv.name" . -}}
-# The first pod's volume, which the StatefulSet finds by its name.
+{{- $name := include "base-kv.name" . }}
+{{- $nodes := list }}
+{{- range until (empty .Values.restore.id | ternary 1 (int .Values.replicaCount)) }}
+  {{- $nodes = append $nodes (printf "%s-%d" $name .) }}
+{{- end }}
+{{- range $ordinal, $node := $nodes }}
+{{- with $ }}
+---
+# The pod's volume, which the StatefulSet finds by its name.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: data-{{ $name }}-0
+  name: data-{{ $node }}
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "base-kv.labels" (list . "node") | nindent 4 }}
@@ -18,7 +25,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-restore
+  name: {{ $name }}-restore{{ if $ordinal }}-{{ $ordinal }}{{ end }}
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "base-kv.labels" (list . "restore") | nindent 4 }}
@@ -37,8 +44,12 @@ spec:
             - --output=table
             - --config
             - /etc/base-kv/chart/node.yaml
+            {{- if .Values.restore.id }}
+            - --nodes={{ join "," $nodes }}
+            - --id={{ int64 .Values.restore.id }}
+            {{- end }}
           env:
-            - { name: BASE_KV_NODE_NAME, value: {{ $name }}-0 }
+            - { name: BASE_KV_NODE_NAME, value: {{ $node }} }
             {{- include "base-kv.storageEnv" . | nindent 12 }}
           resources: {{ toJson .Values.jobs.resources }}
           volumeMounts:
@@ -49,8 +60,10 @@ spec:
       volumes:
         {{- include "base-kv.commonVolumes" . | nindent 8 }}
         - name: data
-          persistentVolumeClaim: { claimName: data-{{ $name }}-0 }
+          persistentVolumeClaim: { claimName: data-{{ $node }} }
         - name: backups
           persistentVolumeClaim: { claimName: {{ quote .Values.backup.claimName }}, readOnly: true }
         {{- include "base-kv.items" (list .Values.extraVolumes 8) }}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -108,7 +108,7 @@
     {{- fail "restore.from is set, but the release has nodes; a restore starts with helm uninstall" }}
   {{- end }}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
-    {{- $isTarget := and $isRestored (eq .metadata.name (printf "data-%s-0" $name)) }}
+    {{- $isTarget := and $isRestored (dig "metadata" "annotations" "base-kv/restored-from" "" .) }}
     {{- if and (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (not $isTarget) }}
       {{- fail (printf "the volume claim %s belongs to the old cluster; delete it before a restore" .metadata.name) }}
     {{- end }}

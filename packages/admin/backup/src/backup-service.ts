@@ -73,11 +73,12 @@ export class BackupService {
     try {
       const views = await Promise.all(
         [...stores].map(async ([service, store]) =>
-          (await store.hold(holdMs)).map(({ id: rangeId, boundary: { start, end } }) => ({
+          (await store.hold(holdMs)).map(({ id: rangeId, boundary: { start, end }, dataBytes }) => ({
             service,
             rangeId,
             startKey: start ?? EMPTY,
             endKey: end ?? EMPTY,
+            dataBytes,
           })),
         ),
       )

@@ -1,18 +1,15 @@
-/** Takes a consistent cut of a running cluster and streams it into a directory. */
-import { existsSync } from 'node:fs'
-import { open, readdir, rm, rmdir } from 'node:fs/promises'
-import { join } from 'node:path'
+/** Takes a consistent cut of a running cluster and writes it to a directory or a stream. */
 import { isRetryableIfIdempotent, KvError, type RangeId, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
-import { makeDirectoryDurably, syncDirectory } from '@base-kv/storage/internal'
+import { directoryWriter } from './backup-directory.ts'
+import type { BackupHeader, BackupWriter } from './backup-medium.ts'
 import { BackupNodes } from './backup-nodes.ts'
 import { type Cut, type CutOptions, release, takeCut } from './consistent-cut.ts'
-import { type Manifest, type RangeEntry, rangeFileName, writeManifest } from './manifest.ts'
-import { type Progress, writeRangeFile } from './range-file.ts'
+import { type Manifest, type RangeEntry, rangeFileName } from './manifest.ts'
+import { LENGTH_BYTES, type Progress, RangeChecker } from './range-checker.ts'
 
 interface BackupOptions extends CutOptions {
-  readonly directory: string
   readonly endpoints: readonly string[]
   /** Time allowed for taking the cut. The transfer has no time limit. */
   readonly timeoutMs: number
@@ -27,53 +24,56 @@ interface BackupDeps {
 }
 
 /** Durable when resolved. On failure, removes what it has written. @throws KvError, and errors of the file system */
-export async function createBackup(options: BackupOptions, deps: BackupDeps): Promise<Manifest> {
-  const { directory, endpoints } = options
-  const existed = existsSync(directory)
-  if (existed && (await readdir(directory)).some((name) => name !== 'lost+found')) {
-    throw new KvError('BadRequest', `${directory} is not empty`, { hint: 'give a new or empty directory' })
-  }
-  await makeDirectoryDurably(directory)
-  const nodes = new BackupNodes(endpoints, deps.openChannel)
-  const created: string[] = []
+export async function createBackup(
+  options: BackupOptions & { readonly directory: string },
+  deps: BackupDeps,
+): Promise<Manifest> {
+  return writeBackup(await directoryWriter(options.directory), options, deps)
+}
+
+/** @throws KvError, and the errors of the writer */
+export async function writeBackup(writer: BackupWriter, options: BackupOptions, deps: BackupDeps): Promise<Manifest> {
+  const nodes = new BackupNodes(options.endpoints, deps.openChannel)
   try {
     const cut = await takeCut(nodes, options, deps.signal)
-    const ranges = await download(cut, nodes, { directory, created }, deps)
-    const { cluster, version } = cut.plan
-    const overrides = Object.fromEntries(
-      Object.entries(cut.plan.overrides).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
-    )
-    const manifest = { cluster, version, takenAt: cut.takenAt.toISOString(), overrides, ranges, ...lacking(cut) }
-    await syncDirectory(directory)
-    await writeManifest(directory, manifest)
+    const header = headerOf(cut)
+    const manifest = { ...header, ranges: await download(cut, nodes, { writer, header }, deps) }
+    await writer.finish(manifest)
     const complete = cut.services.filter((service) => cut.gaps.every((gap) => gap.service !== service))
     if (!(await nodes.record(cut.plan.leaders, complete))) deps.onUnrecorded?.()
     return manifest
   } catch (thrown) {
-    await Promise.allSettled(created.map((path) => rm(path)))
-    if (!existed) await rmdir(directory).catch(() => {})
+    await writer.discard()
     throw thrown
   } finally {
     nodes.close()
   }
 }
 
-function lacking({ plan, services, gaps }: Cut): Pick<Manifest, 'omitted' | 'missing'> {
-  const encode = (key: Uint8Array | null): string | null => key && Buffer.from(key).toString('base64')
+function headerOf({ plan, services, gaps, takenAt, views }: Cut): BackupHeader {
+  const encode = (key: Uint8Array): string => Buffer.from(key).toString('base64')
   const omitted = plan.services.filter((service) => !services.includes(service)).sort()
   const missing = gaps.map(({ service, boundary: { start, end } }) => ({
     service,
-    start: encode(start),
-    end: encode(end),
+    start: start && encode(start),
+    end: end && encode(end),
   }))
-  return { ...(omitted.length > 0 && { omitted }), ...(missing.length > 0 && { missing }) }
+  return {
+    cluster: plan.cluster,
+    version: plan.version,
+    takenAt: takenAt.toISOString(),
+    overrides: Object.fromEntries(Object.entries(plan.overrides).map(([key, value]) => [key, encode(value)])),
+    ranges: views.map(({ view }) => ({ service: view.service, id: view.rangeId as RangeId, bytes: view.dataBytes })),
+    ...(omitted.length > 0 && { omitted }),
+    ...(missing.length > 0 && { missing }),
+  }
 }
 
-/** Reads from all nodes in parallel, one range at a time from each. Adds the path of each new file to `created`. */
+/** Reads from all nodes in parallel, one range at a time from each. */
 async function download(
   { session, plan, views }: Cut,
   nodes: BackupNodes,
-  { directory, created }: { readonly directory: string; readonly created: string[] },
+  { writer, header }: { readonly writer: BackupWriter; readonly header: BackupHeader },
   deps: BackupDeps,
 ): Promise<RangeEntry[]> {
   const failure = new AbortController()
@@ -81,22 +81,19 @@ async function download(
   const entries: RangeEntry[] = []
   const downloadRange = async (address: string, { service, rangeId }: v1.BackupView, index: number): Promise<void> => {
     signal.throwIfAborted()
-    const name = rangeFileName(index)
-    const file = await open(join(directory, name), 'wx', 0o600)
-    created.push(join(directory, name))
-    try {
+    const checker = new RangeChecker()
+    async function* checked(): AsyncGenerator<Uint8Array> {
       const request = v1.BackupReadRequest.encode({ session, service, rangeId }).finish()
-      const chunks = nodes.read(address, request, signal)
-      entries[index] = {
-        service,
-        id: rangeId as RangeId,
-        file: name,
-        ...(await writeRangeFile(file, chunks, deps.progress)),
+      for await (const message of nodes.read(address, request, signal)) {
+        checker.add(message)
+        yield message
+        deps.progress(LENGTH_BYTES + message.length)
       }
-    } finally {
-      await file.close()
     }
+    await writer.writeRange(index, checked())
+    entries[index] = { service, id: rangeId as RangeId, file: rangeFileName(index), ...checker.end() }
   }
+  await writer.begin(header).catch((thrown: unknown) => failure.abort(thrown))
   await Promise.all(
     plan.leaders.map(async (node) => {
       try {

@@ -51,11 +51,11 @@ const checksum = (value: unknown): string => createHash('sha256').update(JSON.st
 
 const formatOf = ({ omitted, missing }: Manifest): number => (omitted || missing ? FORMAT : FORMAT_COMPLETE)
 
-export function writeManifest(directory: string, manifest: Manifest): Promise<void> {
-  const format = formatOf(manifest)
-  const text = JSON.stringify({ format, sha256: checksum(manifest), ...manifest }, null, 2)
-  return durableFile(join(directory, MANIFEST_FILE)).write(text)
-}
+export const formatManifest = (manifest: Manifest): string =>
+  JSON.stringify({ format: formatOf(manifest), sha256: checksum(manifest), ...manifest }, null, 2)
+
+export const writeManifest = (directory: string, manifest: Manifest): Promise<void> =>
+  durableFile(join(directory, MANIFEST_FILE)).write(formatManifest(manifest))
 
 /** @throws KvError NotFound, Corrupt, or BadConfig for a newer format */
 export async function readManifest(directory: string): Promise<Manifest> {
@@ -66,6 +66,11 @@ export async function readManifest(directory: string): Promise<Manifest> {
   const path = join(directory, MANIFEST_FILE)
   const text = await durableFile(path).read()
   if (text === undefined) throw corruptBackup(path, 'is missing: this is not a complete backup')
+  return parseManifest(path, text)
+}
+
+/** @param path what errors call it. @throws KvError Corrupt, or BadConfig for a newer format */
+export function parseManifest(path: string, text: string): Manifest {
   const { format, sha256, ...manifest } = parse(path, text)
   if (format > FORMAT)
     throw new KvError('BadConfig', `${path} has format ${format}; this release reads format ${FORMAT}`, {

@@ -1,5 +1,5 @@
 /** Helpers for defining commands. */
-import { Command, Option } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import { KvError, parseNumber } from '@base-kv/base/internal'
 import { fitExamples } from './help.ts'
 
@@ -36,6 +36,18 @@ export function addRenamedOption(target: Command, option: Option, formerFlags: s
 }
 
 /** For every command that decodes the prefixes `hex:` and `base64:`. */
+/** Commander would keep the last of two values, and the command would act on other keys than were meant. */
+export function once(value: string, earlier: string | undefined): string {
+  if (earlier !== undefined && earlier !== value) throw new InvalidArgumentError('it may be given only once')
+  return value
+}
+
+export const withSpan = (target: Command): Command =>
+  target
+    .option('--start <key>', 'start key, inclusive', once)
+    .option('--end <key>', 'end key, exclusive', once)
+    .option('--prefix <key>', 'only keys with this prefix', once)
+
 export const withLiteral = (target: Command, what = 'keys and values'): Command =>
   target.option('--literal', `take ${what} as text, even after hex: or base64:`)
 

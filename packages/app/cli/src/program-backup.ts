@@ -1,8 +1,10 @@
 import { type Command, Option } from 'commander'
 import { addClientOptions, addOutputOption } from './client-options.ts'
-import { addRenamedOption, command, withExamples } from './command.ts'
+import { addRenamedOption, command, once, withExamples, withLiteral, withSpan } from './command.ts'
 
 const actions = () => import('./commands/backup.ts')
+
+const SOURCE = 'backup directory, file with a backup stream, or - for standard input'
 
 const addNames = (list: string, earlier: readonly string[] = []): string[] => [...earlier, ...list.split(',')]
 
@@ -10,30 +12,44 @@ export function addBackupCommands(root: Command): void {
   const create = command('create', 'Back up all services of a running cluster, as of one instant')
   const services = new Option('--service <names>', 'back up only these services, comma-separated or repeated')
   addRenamedOption(create, services.argParser(addNames), '--store <names>', 'store')
-    .argument('<dir>', 'new or empty directory on this machine')
+    .argument('<dir>', 'new or empty directory on this machine, or - for standard output')
     .option('--allow-partial', 'after the timeout, leave out the keys that have no reachable leader')
     .action(async (directory: string, flags) => (await actions()).create(directory, flags))
   addClientOptions(create, { withStore: false, timeout: '30s' })
   const verify = addOutputOption(command('verify', 'Check that a backup is complete and intact'))
-    .argument('<dir>', 'backup directory')
+    .argument('<dir>', SOURCE)
     .action(async (directory: string, flags) => (await actions()).verify(directory, flags))
-  const backup = command('backup', 'Create, verify and restore backups')
+  const exportKeys = withSpan(command('export', "Print a backup's keys as JSON Lines, without a cluster"))
+    .argument('<dir>', SOURCE)
+    .action(async (directory: string, flags) => (await actions()).exportKeys(directory, flags))
+  withLiteral(exportKeys, '--start, --end and --prefix')
+  const backup = command('backup', 'Create, verify, restore and export backups')
     .addCommand(
-      withExamples(create, 'backup create backups/monday', 'backup create rescue --service kv.store --allow-partial'),
+      withExamples(
+        create,
+        'backup create backups/monday',
+        'backup create - | zstd > monday.zst',
+        'backup create rescue --service kv.store --allow-partial',
+      ),
     )
     .addCommand(withExamples(verify, 'backup verify backups/monday'))
     .addCommand(restoreCommand())
+    .addCommand(withExamples(exportKeys, 'backup export backups/monday --prefix user/ > users.jsonl'))
   root.addCommand(withExamples(backup, 'backup create backups/monday', 'backup verify backups/monday'))
   // Its place in earlier releases.
   root.addCommand(restoreCommand(), { hidden: true })
 }
 
 function restoreCommand(): Command {
-  const restore = addOutputOption(
-    command('restore', "Build the data directory of a new cluster's first node from a backup"),
-  )
-    .argument('<dir>', 'backup directory')
+  const restore = addOutputOption(command('restore', "Build the data directory of a new cluster's node from a backup"))
+    .argument('<dir>', SOURCE)
     .option('--config <file>', 'configuration of that node, as for `node start`; its dataDir must be empty')
+    .option('--nodes <names>', 'divide the data among these nodes, comma-separated; run the command on each', addNames)
+    .option('--id <seconds>', 'with --nodes: the output of one `date +%s`, the same on every node', once)
     .action(async (directory: string, flags) => (await actions()).restore(directory, flags))
-  return withExamples(restore, 'backup restore backups/monday --config n1.yaml')
+  return withExamples(
+    restore,
+    'backup restore backups/monday --config n1.yaml',
+    'backup restore - --config n2.yaml --nodes n1,n2,n3,n4 --id 1798580000',
+  )
 }

@@ -1,22 +1,10 @@
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import { addClientOptions } from './client-options.ts'
-import { command, type ExitSlot, withExamples, withLiteral } from './command.ts'
+import { command, type ExitSlot, withExamples, withLiteral, withSpan } from './command.ts'
 
 const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
 const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
 const METADATA = 'also show the revision, TTL and lease'
-
-/** Commander would keep the last of two values, and the command would act on other keys than were meant. */
-function once(value: string, earlier: string | undefined): string {
-  if (earlier !== undefined && earlier !== value) throw new InvalidArgumentError('it may be given only once')
-  return value
-}
-
-const withSpan = (target: Command): Command =>
-  target
-    .option('--start <key>', 'start key, inclusive', once)
-    .option('--end <key>', 'end key, exclusive', once)
-    .option('--prefix <key>', 'only keys with this prefix', once)
 
 export function addDataCommands(root: Command, slot: ExitSlot): void {
   const actions = () => import('./commands/data.ts')
@@ -168,6 +156,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const importKeys = command('import', 'Write keys from JSON Lines or a JSON array; overwrites existing keys')
     .argument('[file]', 'objects with key, value and optionally ttlMs; - for standard input', '-')
+    .option('--if-absent', 'leave existing keys as they are')
     .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
   withExamples(importKeys, 'import users.jsonl', 'import settings.json --literal')
 

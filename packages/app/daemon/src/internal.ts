@@ -2,6 +2,7 @@
 export { checkNode, effectiveSettings } from './check-node.ts'
 export { chooseBalancers, type ChosenBalancers } from './choose-balancers.ts'
 export * from './config/index.ts'
+export { exportBackup } from './export-backup.ts'
 export type { NodeIoDeps } from './node-io.ts'
 export { type RunningNode, startNode } from './node.ts'
 export * from './run-node.ts'

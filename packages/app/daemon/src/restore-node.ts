@@ -1,19 +1,25 @@
 /**
- * Builds the data directory of a new cluster's first node from a backup. The stores are built in a staging directory
+ * Builds the data directory of one node of a new cluster from a backup. The stores are built in a staging directory
  * and renamed into place. It lies inside the data directory, which may be a mount point.
  */
-import { randomInt } from 'node:crypto'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { readdir, rename, rm, rmdir } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { type Manifest, type Progress, restoreStore, verifyBackup } from '@base-kv/backup/internal'
+import {
+  type BackupReader,
+  type BackupSource,
+  type Manifest,
+  openBackup,
+  type Progress,
+  RestoreLayout,
+  StoreRestore,
+} from '@base-kv/backup/internal'
 import { KvError, silentLog } from '@base-kv/base/internal'
 import { realClock, realTimers } from '@base-kv/config/internal'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
 import { initialProposals, type DurableFile } from '@base-kv/overlay/internal'
-import { revisionFloorAt } from '@base-kv/range/internal'
-import { durableFile, MemoryBudget, openStorage, syncDirectory } from '@base-kv/storage/internal'
+import { durableFile, MemoryBudget, openStorage, type Storage, syncDirectory } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { serviceOf } from './hosted-services.ts'
 
@@ -24,37 +30,65 @@ const OVERRIDES_FILE = 'proposals.json'
 /** What an unfinished restore can leave beside the staging directory. */
 const LEFTOVERS = [OVERRIDES_FILE, MEMBERS_FILE].flatMap((name) => [`${name}.new`, name])
 
+/** The time of a restore on several nodes may be this far ahead of a node's clock. */
+const AHEAD_MS_MAX = 10 * 60_000
+
+export interface RestoreProgress {
+  /** Called for all chunks of the backup, and `load` for those that this node keeps. */
+  readonly verify: Progress
+  readonly load: Progress
+}
+
+/** The same on each of the nodes. */
+export interface RestoredCluster {
+  readonly nodes: readonly string[]
+  /** A time after the old cluster has stopped. */
+  readonly atMs: number
+}
+
 /**
  * Durable when resolved. After a failure or a crash, a node refuses the directory until a restore succeeds. Only a backup
  * that is rejected leaves the directory as it was.
+ * @param cluster by default, this node gets all the data
  * @throws KvError, and errors of the file system
  */
 export async function restoreNode(
-  directory: string,
+  source: BackupSource,
   config: NodeConfig,
-  progress: { readonly verify: Progress; readonly load: Progress },
+  progress: RestoreProgress,
+  cluster?: RestoredCluster,
 ): Promise<Manifest> {
   const { dataDir } = config
   const staging = join(dataDir, STAGING)
   const existed = existsSync(dataDir)
   const wasEmpty = (await checkTarget(dataDir)) === 'empty'
   await markUnfinished(resolve(staging), wasEmpty)
-  const manifest = await checkInputs(directory, config, progress.verify).catch(async (thrown: unknown) => {
-    if (isCancelled(thrown)) throw interrupted(dataDir)
-    if (wasEmpty) await rm(staging, { recursive: true })
-    if (!existed && (await readdir(dataDir)).length === 0) await rmdir(dataDir)
-    throw thrown
-  })
+  let manifest: Manifest
+  let isOpen = false
   try {
     await discardPartialData(dataDir)
-    const { stores, epochs } = await buildStores(directory, manifest, config, progress.load)
+    const backup = await openBackup(source)
+    if (cluster) checkCluster(cluster, config.node.name, backup)
+    isOpen = true
+    const { nodes, atMs } = cluster ?? { nodes: [config.node.name], atMs: realClock.wallMs() }
+    const layout = new RestoreLayout(backup.header, { nodes, atMs: Math.floor(atMs), services: config.stores })
+    manifest = await buildStores(backup, layout, config, progress)
+    // A node that was starting when the marker was written may have missed it.
+    await checkTarget(dataDir)
+    const stores = config.stores.map((service) => layout.storeOf(config.node.name, service))
+    const epochs = Object.fromEntries(config.stores.map((service) => [service, String(layout.epochOf(service))]))
     await durableFile(join(dataDir, MEMBERS_FILE)).write(restoredMembersFile(stores, epochs))
     await durableFile(join(dataDir, OVERRIDES_FILE)).write(initialProposals(manifest.overrides))
     // Publishes the stores and removes the marker atomically.
     await rename(staging, join(dataDir, 'stores'))
   } catch (thrown) {
     await discardPartialData(dataDir)
-    throw isCancelled(thrown) ? interrupted(dataDir) : thrown
+    const code = thrown instanceof KvError ? thrown.code : null
+    if (code === 'Cancelled') throw interrupted(dataDir)
+    const isRejected = !isOpen || code === 'Corrupt' || code === 'BadConfig' || code === 'BadRequest'
+    if (isRejected && wasEmpty) await rm(staging, { recursive: true })
+    if (!existed && (await readdir(dataDir)).length === 0) await rmdir(dataDir)
+    throw thrown
   }
   await syncDirectory(dataDir)
   await rm(join(dataDir, 'stores', PID_FILE))
@@ -78,71 +112,87 @@ async function markUnfinished(staging: string, isFirst: boolean): Promise<void> 
   await syncDirectory(dirname(created))
 }
 
-async function checkInputs(directory: string, config: NodeConfig, progress: Progress): Promise<Manifest> {
-  const manifest = await verifyBackup(directory, progress)
-  // A node that was starting when the marker was written may have missed it.
-  await checkTarget(config.dataDir)
-  const unhosted = manifest.ranges.find(({ service, keys }) => keys > 0 && !config.stores.includes(service))
-  if (!unhosted) return manifest
-  throw new KvError('BadConfig', `the backup has data of ${unhosted.service}, which this node does not host`, {
-    hint: 'add it to `stores` in the configuration',
+/** @throws KvError BadRequest */
+function checkCluster({ nodes, atMs }: RestoredCluster, node: string, { header }: BackupReader): void {
+  if (!nodes.includes(node)) {
+    throw new KvError('BadRequest', `this node is named ${node}, which is not among ${nodes.join(', ')}`, {
+      hint: 'list the `node.name` of every node in --nodes, or check --config',
+    })
+  }
+  // An earlier time would let revisions and lock tokens repeat.
+  const fault =
+    atMs < Date.parse(header.takenAt) - 1_000
+      ? 'before the backup'
+      : atMs > realClock.wallMs() + AHEAD_MS_MAX
+        ? 'in the future'
+        : null
+  if (fault === null) return
+  throw new KvError('BadRequest', `--id is a time ${fault}`, {
+    hint: 'stop the old cluster, run `date +%s` once, and give that number to every node; check the clocks too',
   })
 }
-
-const isCancelled = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'Cancelled'
 
 const interrupted = (dataDir: string): KvError =>
   new KvError('Cancelled', 'interrupted', {
     hint: `the node refuses to start until you run \`base-kv backup restore\` again or empty ${dataDir}`,
   })
 
-/** @returns the IDs of the new stores, and their epochs by service */
 async function buildStores(
-  directory: string,
-  manifest: Manifest,
+  backup: BackupReader,
+  layout: RestoreLayout,
   config: NodeConfig,
-  progress: Progress,
-): Promise<{ stores: string[]; epochs: Record<string, string> }> {
-  const stores: string[] = []
-  const epochs: Record<string, string> = {}
-  const nowMs = Math.max(realClock.wallMs(), Date.parse(manifest.takenAt))
-  const rangesOf = (service: string): Manifest['ranges'] => manifest.ranges.filter((range) => range.service === service)
-  let level = FIRST_LEVEL
-  // A service without data is created too, because no node of a restored cluster bootstraps. It gets the level of the others.
-  for (const service of config.stores.toSorted((a, b) => rangesOf(b).length - rangesOf(a).length)) {
-    const ranges = rangesOf(service)
-    const storage = await openStorage(
-      {
-        directory: join(config.dataDir, STAGING, service),
-        cluster: config.cluster.name,
-        ...(config.storage.logEngine ? { logEngine: config.storage.logEngine } : {}),
-        ballastBytes: 0,
-        memory: new MemoryBudget(config.storage.memoryBytes),
-        // The failed write also rejects, which ends the restore.
-        onPoison: () => {},
-      },
-      { clock: realClock, timers: realTimers, log: silentLog },
-    )
-    try {
-      const epoch = (BigInt(nowMs) << 16n) | BigInt(randomInt(1 << 16))
-      await restoreStore(storage, {
-        directory,
-        ranges,
-        epoch,
-        level,
-        floor: revisionFloorAt(nowMs),
-        plan: serviceOf(service).planRestore,
-        progress,
-      })
-      level = Math.max(level, storage.level)
-      epochs[service] = String(epoch)
-    } finally {
-      await storage.close()
+  progress: RestoreProgress,
+): Promise<Manifest> {
+  const memory = new MemoryBudget(config.storage.memoryBytes)
+  const storages: Storage[] = []
+  const restores = new Map<string, StoreRestore>()
+  try {
+    // A service without data is created too, because no node of a restored cluster bootstraps.
+    for (const service of config.stores) {
+      const storage = await openStorage(
+        {
+          directory: join(config.dataDir, STAGING, service),
+          cluster: config.cluster.name,
+          storeId: layout.storeOf(config.node.name, service),
+          ...(config.storage.logEngine ? { logEngine: config.storage.logEngine } : {}),
+          ballastBytes: 0,
+          memory,
+          // The failed write also rejects, which ends the restore.
+          onPoison: () => {},
+        },
+        { clock: realClock, timers: realTimers, log: silentLog },
+      )
+      storages.push(storage)
+      const plan = serviceOf(service).planRestore
+      restores.set(service, new StoreRestore(storage, { epoch: layout.epochOf(service), floor: layout.floor, plan }))
     }
-    stores.push(storage.identity.store)
+    const ranges = backup.header.ranges.map((range, index) => ({
+      ...range,
+      voters: layout.votersOf(range.service, index),
+    }))
+    let chunkBytes = 0
+    const manifest = await backup.read(
+      async (index, part) => {
+        const { service, id, voters } = ranges[index] as (typeof ranges)[number]
+        const restore = restores.get(service)
+        if (!restore && 'pairs' in part && part.space === 'user') throw notHosted(service)
+        if (storages.some(({ identity }) => voters.includes(identity.store))) progress.load(chunkBytes)
+        await restore?.add(id, voters, part)
+      },
+      (bytes) => progress.verify((chunkBytes = bytes)),
+    )
+    const level = Math.max(FIRST_LEVEL, ...Array.from(restores.values(), (restore) => restore.level))
+    for (const [service, restore] of restores) await restore.finish({ voters: layout.votersOf(service), level })
+    return manifest
+  } finally {
+    await Promise.all(storages.map((storage) => storage.close()))
   }
-  return { stores, epochs }
 }
+
+const notHosted = (service: string): KvError =>
+  new KvError('BadConfig', `the backup has data of ${service}, which this node does not host`, {
+    hint: 'add it to `stores` in the configuration',
+  })
 
 /** @throws KvError BadRequest unless the directory is absent, empty or left by an interrupted restore */
 async function checkTarget(dataDir: string): Promise<'empty' | 'interrupted'> {
@@ -175,5 +225,7 @@ async function discardPartialData(dataDir: string): Promise<void> {
   const staged = (await readdir(join(dataDir, STAGING))).flatMap((name) =>
     name === PID_FILE ? [] : join(STAGING, name),
   )
-  for (const path of [...LEFTOVERS, ...staged]) await rm(join(dataDir, path), { recursive: true, force: true })
+  // If a node has started here meanwhile, the files beside the staging directory are its own.
+  const leftovers = existsSync(join(dataDir, 'stores')) ? [] : LEFTOVERS
+  for (const path of [...leftovers, ...staged]) await rm(join(dataDir, path), { recursive: true, force: true })
 }

@@ -433,6 +433,9 @@ export namespace basekv {
             /** BackupView endKey. */
             endKey: Uint8Array;
 
+            /** BackupView dataBytes. */
+            dataBytes: number;
+
             /**
              * Encodes the specified BackupView message. Does not implicitly {@link basekv.v1.BackupView.verify|verify} messages.
              * @param message BackupView message or plain object to encode
@@ -468,6 +471,9 @@ export namespace basekv {
 
                 /** BackupView endKey */
                 endKey?: (Uint8Array|null);
+
+                /** BackupView dataBytes */
+                dataBytes?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

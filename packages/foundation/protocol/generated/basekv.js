@@ -657,6 +657,7 @@ export const basekv = $root.basekv = (() => {
             BackupView.prototype.rangeId = "";
             BackupView.prototype.startKey = $util.newBuffer([]);
             BackupView.prototype.endKey = $util.newBuffer([]);
+            BackupView.prototype.dataBytes = 0;
 
             BackupView.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -673,6 +674,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(26).bytes(message.startKey);
                 if (message.endKey != null && $Object.hasOwnProperty.call(message, "endKey") && message.endKey.length)
                     writer.uint32(34).bytes(message.endKey);
+                if (message.dataBytes != null && $Object.hasOwnProperty.call(message, "dataBytes") && (typeof message.dataBytes === "object" ? message.dataBytes.low || message.dataBytes.high : message.dataBytes !== 0))
+                    writer.uint32(40).uint64(message.dataBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -740,6 +743,15 @@ export const basekv = $root.basekv = (() => {
                                 message.endKey = value;
                             else
                                 delete message.endKey;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.dataBytes = value;
+                            else
+                                delete message.dataBytes;
                             continue;
                         }
                     }

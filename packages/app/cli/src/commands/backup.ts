@@ -1,13 +1,29 @@
-/** `backup create`, `backup verify` and `restore`. */
-import { createBackup, fileError, type Manifest, type Progress, verifyBackup } from '@base-kv/backup/internal'
+/** The `backup` commands. */
+import { addAbortListener } from 'node:events'
+import { addAbortSignal } from 'node:stream'
+import {
+  type BackupSource,
+  createBackup,
+  fileError,
+  type Manifest,
+  type Progress,
+  streamWriter,
+  verifyBackup,
+  writeBackup,
+} from '@base-kv/backup/internal'
 import { KvError, showBytes } from '@base-kv/base/internal'
+import { checkScan } from '@base-kv/client/internal'
 import { openChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { whole } from '../command.ts'
+import { escapeOutput } from '../output/escape.ts'
+import { type Answer, parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
+import { recordLine } from './export-import.ts'
+import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 const PROGRESS_INTERVAL_MS = 2_000
 
@@ -16,28 +32,73 @@ interface CreateFlags extends Omit<ClientFlags, 'store'> {
   readonly allowPartial?: boolean
 }
 
+interface RestoreFlags extends ClientFlags {
+  readonly config?: string
+  readonly nodes?: readonly string[]
+  readonly id?: string
+}
+
 export async function create(directory: string, { store, allowPartial, ...flags }: CreateFlags): Promise<void> {
   const services = store === undefined ? undefined : [...new Set([store].flat())]
   const onUnrecorded = (): void => printWarning('no node recorded the backup, so the metrics do not show it')
   const { endpoints, tls, token } = await clientOptions(flags)
   const credentials = { ...(tls ? { tls } : {}), ...tokenOptions(token) }
-  await run(directory, flags, `backup written to ${directory}`, (signal) =>
-    createBackup(
-      { directory, endpoints, timeoutMs: parseDuration(flags.timeout), services, allowPartial },
-      {
-        openChannel: (address) => openChannel(address, credentials),
-        progress: progress('received', signal),
-        signal,
-        onUnrecorded,
-      },
-    ),
-  )
+  const format = parseFormat(flags.output)
+  const options = { endpoints, timeoutMs: parseDuration(flags.timeout), services, allowPartial }
+  const isStream = directory === '-'
+  const manifest = await interruptibly(directory, (signal) => {
+    const dial = (address: string): ReturnType<typeof openChannel> => openChannel(address, credentials)
+    const deps = { openChannel: dial, progress: progress('received', signal), signal, onUnrecorded }
+    return isStream
+      ? writeBackup(streamWriter(takeStandardOutput(signal)), options, deps)
+      : createBackup({ ...options, directory }, deps)
+  })
+  const summary = summaryOf(manifest, directory, `backup written to ${isStream ? 'standard output' : directory}`)
+  if (!isStream) await print(format, summary)
+  // Standard output has the backup.
+  else process.stderr.write(flags.output === 'json' ? jsonLine(summary.json) : escapeOutput(summary.table()))
+  warnOfGaps(manifest)
 }
 
-export const verify = (directory: string, flags: ClientFlags): Promise<void> =>
-  run(directory, flags, 'the backup is intact', (signal) => verifyBackup(directory, progress('verified', signal)))
+/** @throws KvError BadRequest if it is a terminal */
+function takeStandardOutput(signal: AbortSignal): (bytes: Uint8Array) => Promise<void> {
+  if (process.stdout.isTTY) {
+    throw new KvError('BadRequest', 'a backup is not written to a terminal', {
+      hint: 'pipe it to another program, or redirect it to a file',
+    })
+  }
+  // Other commands exit with 0 when their reader goes away. Here that is a failed backup, which the write reports.
+  process.stdout.removeAllListeners('error').on('error', () => {})
+  return (bytes) =>
+    new Promise((resolve, reject) => {
+      // A reader that has stopped reading must not keep the command from being interrupted.
+      const listener = addAbortListener(signal, () => reject(signal.reason))
+      process.stdout.write(bytes, (error) => {
+        listener[Symbol.dispose]()
+        if (!error) return resolve()
+        const { code } = error as NodeJS.ErrnoException
+        const hint = 'the backup is incomplete; see what the next program in the pipe has printed'
+        reject(
+          code === 'ENOSPC' || code === 'EDQUOT'
+            ? error
+            : new KvError('StorageFailed', `cannot write to standard output (${code})`, { hint }),
+        )
+      })
+    })
+}
 
-export async function restore(directory: string, flags: ClientFlags & { readonly config?: string }): Promise<void> {
+export async function verify(directory: string, flags: ClientFlags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const manifest = await interruptibly(directory, (signal) =>
+    verifyBackup(sourceOf(directory, signal), progress('verified', signal)),
+  )
+  await print(format, summaryOf(manifest, directory, 'the backup is intact'))
+  warnOfGaps(manifest)
+}
+
+export async function restore(directory: string, flags: RestoreFlags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const cluster = restoredCluster(flags)
   const { loadNodeConfig, restoreNode } = await import('@base-kv/daemon/internal')
   const config = loadNodeConfig({
     ...(flags.config === undefined ? {} : { file: flags.config }),
@@ -45,25 +106,73 @@ export async function restore(directory: string, flags: ClientFlags & { readonly
     memoryLimitBytes: memoryLimitBytes(),
     onWarning: printWarning,
   })
-  const outcome = `restored into ${config.dataDir}; start ${config.node.name}, and the other nodes with empty data directories and bootstrap.expect 0`
-  await run(directory, flags, outcome, (signal) =>
-    restoreNode(directory, config, { verify: progress('verified', signal), load: progress('restored', signal) }),
+  let loadedBytes = 0
+  const load = (bytes: number): void => void (loadedBytes += bytes)
+  const manifest = await interruptibly(directory, (signal) =>
+    restoreNode(sourceOf(directory, signal), config, { verify: progress('read', signal), load }, cluster),
   )
-  if (config.bootstrap.expect > 1) {
+  const outcome = cluster
+    ? `restored the share of ${config.node.name} (${showBytesCount(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
+    : `restored into ${config.dataDir}; start ${config.node.name}, and the other nodes with empty data directories and bootstrap.expect 0`
+  await print(format, summaryOf(manifest, directory, outcome))
+  warnOfGaps(manifest)
+  if (!cluster && config.bootstrap.expect > 1) {
     printWarning(
       `bootstrap.expect is ${config.bootstrap.expect}; set it to 0 on the other nodes before they start, or they may bootstrap an empty cluster`,
     )
   }
 }
 
-/** Runs `work`, lets it clean up after SIGINT or SIGTERM, and prints a summary of the backup. */
-async function run(
-  directory: string,
-  flags: ClientFlags,
-  outcome: string,
-  work: (signal: AbortSignal) => Promise<Manifest>,
-): Promise<void> {
-  const format = parseFormat(flags.output)
+/** @throws KvError BadRequest */
+function restoredCluster({ nodes, id }: RestoreFlags): { nodes: readonly string[]; atMs: number } | undefined {
+  if (nodes === undefined && id === undefined) return undefined
+  if (nodes === undefined || id === undefined) {
+    throw new KvError('BadRequest', '--nodes and --id must be given together', {
+      hint: 'run `date +%s` once, and give that number as --id on every node',
+    })
+  }
+  const names = nodes.map((name) => name.trim())
+  if (names.includes('') || new Set(names).size < names.length)
+    throw new KvError('BadRequest', '--nodes has an empty or repeated name', { hint: 'list each node once' })
+  return { nodes: names, atMs: 1_000 * whole(id, '--id', 1, Number.MAX_SAFE_INTEGER) }
+}
+
+export async function exportKeys(directory: string, flags: SpanFlags): Promise<void> {
+  const { span } = checkScan(spanOf(flags))
+  const { exportBackup } = await import('@base-kv/daemon/internal')
+  let count = 0
+  const manifest = await interruptibly(directory, (signal) =>
+    exportBackup(sourceOf(directory, signal), span, {
+      progress: progress('read', signal),
+      write(keys) {
+        signal.throwIfAborted()
+        count += keys.length
+        return writeOut(keys.map(recordLine).join(''))
+      },
+    }),
+  )
+  process.stderr.write(`exported ${count} ${count === 1 ? 'key' : 'keys'} as of ${manifest.takenAt}\n`)
+  warnOfGaps(manifest)
+}
+
+/** @throws KvError BadRequest */
+function sourceOf(directory: string, signal: AbortSignal): BackupSource {
+  if (directory !== '-') return directory
+  if (!process.stdin.isTTY) return readStandardInput(signal)
+  throw new KvError('BadRequest', 'standard input is a terminal', { hint: 'pipe a backup into the command' })
+}
+
+async function* readStandardInput(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  try {
+    yield* addAbortSignal(signal, process.stdin)
+  } catch (thrown) {
+    signal.throwIfAborted()
+    throw thrown
+  }
+}
+
+/** Runs `work`, and lets it clean up after SIGINT or SIGTERM. */
+async function interruptibly(directory: string, work: (signal: AbortSignal) => Promise<Manifest>): Promise<Manifest> {
   if (directory === '') throw new KvError('BadRequest', 'the directory name is empty', { hint: 'give a path' })
   // Backups and data directories are private to their owner.
   process.umask(0o077)
@@ -71,9 +180,16 @@ async function run(
   for (const name of ['SIGINT', 'SIGTERM']) {
     process.once(name, () => interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'nothing was changed' })))
   }
-  const manifest = await work(interrupt.signal).catch((thrown: unknown) => {
+  return work(interrupt.signal).catch((thrown: unknown) => {
     throw fileError(thrown)
   })
+}
+
+function summaryOf(
+  manifest: Manifest,
+  directory: string,
+  outcome: string,
+): Omit<Answer, 'table'> & { table(): string } {
   const { cluster, takenAt, ranges, omitted = [] } = manifest
   const missing = missingKeys(manifest)
   const services = [...new Set(ranges.map(({ service }) => service))].sort().map((name) => {
@@ -82,14 +198,17 @@ async function run(
     return { name, ranges: own.length, keys: total('keys'), bytes: total('bytes') }
   })
   const rows = services.map((service) => [service.name, service.ranges, service.keys, showBytesCount(service.bytes)])
-  await print(format, {
+  return {
     json: { directory, cluster, takenAt, services, complete: omitted.length + missing.length === 0, omitted, missing },
     table: () =>
       `cluster ${cluster} as of ${takenAt}\n${table(['SERVICE', 'RANGES', 'KEYS', 'SIZE'], rows)}${outcome}\n`,
     raw: () => `${directory}\n`,
-  })
-  if (omitted.length > 0) printWarning(`the backup omits ${omitted.join(', ')}`)
-  for (const { service, startKey, endKey } of missing) {
+  }
+}
+
+function warnOfGaps(manifest: Manifest): void {
+  if (manifest.omitted) printWarning(`the backup omits ${manifest.omitted.join(', ')}`)
+  for (const { service, startKey, endKey } of missingKeys(manifest)) {
     const span = `the keys from ${startKey ?? '(first)'} to ${endKey ?? '(last)'}`
     printWarning(`the backup lacks ${startKey === null && endKey === null ? 'all keys' : span} of ${service}`)
   }

@@ -47,14 +47,22 @@ async function exportLine(client: KvClient, { key, value, ttlMs, lease }: KeyVal
   const leftMs = lease
     ? await client.getEntry(lease.key).then((entry) => (entry?.revision === lease.revision ? entry.ttlMs : 0))
     : ttlMs
-  return jsonLine({
-    key: showText(key),
-    value: showText(value),
-    ...(leftMs !== undefined && { ttlMs: Math.max(leftMs, limits.ttlMinMs) }),
-  })
+  return recordLine({ key, value, ttlMs: leftMs })
 }
 
-export async function importKeys(path: string, flags: ClientFlags & LiteralFlag): Promise<void> {
+export const recordLine = ({ key, value, ttlMs }: Omit<Line, 'place'>): string =>
+  jsonLine({
+    key: showText(key),
+    value: showText(value),
+    ...(ttlMs !== undefined && { ttlMs: Math.max(ttlMs, limits.ttlMinMs) }),
+  })
+
+export async function importKeys(
+  path: string,
+  flags: ClientFlags & LiteralFlag & { readonly ifAbsent?: boolean },
+): Promise<void> {
+  const { ifAbsent = false } = flags
+  let kept = 0
   const format = parseFormat(flags.output)
   const progress = new Progress('imported')
   await withKeys(flags, async (client) => {
@@ -62,7 +70,7 @@ export async function importKeys(path: string, flags: ClientFlags & LiteralFlag)
       // A file can be read twice, so an invalid one changes nothing.
       if (path !== '-' && (await stat(path).catch(() => null))?.isFile())
         progress.total = await checkFile(client, path, flags)
-      for await (const chunk of readChunks(path, flags)) await writeChunk(client, chunk, progress)
+      for await (const chunk of readChunks(path, flags)) kept += await writeChunk(client, chunk, { ifAbsent, progress })
     } catch (thrown) {
       const { code, message, hint } = toKvError(thrown)
       throw new KvError(code, `${message} (${progress.text})`, { hint, cause: thrown })
@@ -71,8 +79,8 @@ export async function importKeys(path: string, flags: ClientFlags & LiteralFlag)
     }
   })
   await print(format, {
-    json: { imported: progress.count },
-    table: () => `${progress.text}\n`,
+    json: { imported: progress.count, ...(ifAbsent && { kept }) },
+    table: () => `${progress.text}${ifAbsent ? `; kept ${kept} that existed` : ''}\n`,
     raw: () => `${progress.count}\n`,
   })
 }
@@ -102,15 +110,27 @@ async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: 
   }
 }
 
-async function writeChunk(client: KvClient, chunk: readonly Line[], progress: Progress): Promise<void> {
-  // The puts run concurrently, so only the last line for a key is sent.
-  const lines = [...new Map(chunk.map((line) => [Buffer.from(line.key).toString('latin1'), line])).values()]
+/** @returns the number of lines that were left out because their key exists */
+async function writeChunk(
+  client: KvClient,
+  chunk: readonly Line[],
+  { ifAbsent, progress }: { readonly ifAbsent: boolean; readonly progress: Progress },
+): Promise<number> {
+  // The writes run concurrently, so only one line for a key is sent: the one that would win if they ran in order.
+  const byPrecedence = ifAbsent ? chunk.toReversed() : chunk
+  const lines = [...new Map(byPrecedence.map((line) => [Buffer.from(line.key).toString('latin1'), line])).values()]
+  const write = async ({ key, value, ttlMs }: Line): Promise<boolean> => {
+    if (ifAbsent) return (await client.compareAndSet(key, { expect: null, value }, { ttlMs })).succeeded
+    await client.put(key, value, { ttlMs })
+    return true
+  }
   const results = await Promise.all(
-    lines.map(({ place, key, value, ttlMs }) =>
-      client.put(key, value, { ttlMs }).catch((thrown: unknown) => atLine(place, thrown)),
-    ),
+    lines.map((line) => write(line).catch((thrown: unknown) => atLine(line.place, thrown))),
   )
   const errors = results.filter((result) => result instanceof KvError)
-  progress.add(chunk.length - errors.length)
+  const kept = ifAbsent ? chunk.length - results.filter((result) => result !== false).length : 0
+  progress.add(chunk.length - errors.length - kept)
+  if (progress.total) progress.total -= kept
   if (errors[0]) throw errors[0]
+  return kept
 }

@@ -1,0 +1,77 @@
+/**
+ * How a backup is divided among the nodes of a new cluster. The nodes restore separately and cannot talk, so each derives
+ * the same layout from the backup and the operator's arguments.
+ *
+ * That includes the store IDs. A node that is restored a second time is therefore a copy of its first data directory, and
+ * the peers that have met the first one refuse it: it may have forgotten its votes.
+ */
+import { createHash } from 'node:crypto'
+import { type StoreId, storeId } from '@base-kv/base/internal'
+import { revisionFloorAt } from '@base-kv/range/internal'
+import type { BackupHeader } from './backup-medium.ts'
+
+const VOTERS = 3
+
+export interface RestoreTarget {
+  /** The names of the nodes, in any order. */
+  readonly nodes: readonly string[]
+  readonly services: readonly string[]
+  /** A time after the old cluster has stopped. It also tells one restore from another. */
+  readonly atMs: number
+}
+
+export class RestoreLayout {
+  /** Above every revision and request position that the old cluster has issued. */
+  readonly floor: number
+  readonly #nodes: readonly string[]
+  readonly #atMs: number
+  readonly #seed: string
+  /** By the index of the range in the header. */
+  readonly #holders: (readonly string[])[] = []
+
+  constructor(header: BackupHeader, { nodes, services, atMs }: RestoreTarget) {
+    this.#nodes = nodes.toSorted()
+    this.#atMs = Math.max(atMs, Date.parse(header.takenAt))
+    // Nodes that were given different arguments get different epochs, and so do not form one cluster.
+    this.#seed = JSON.stringify([
+      header.takenAt,
+      header.ranges.map(({ id }) => id),
+      this.#nodes,
+      services.toSorted(),
+      atMs,
+    ])
+    this.floor = revisionFloorAt(this.#atMs)
+    const loads = this.#nodes.map((node) => ({ node, bytes: 0 }))
+    // The largest range first, each to the emptiest nodes.
+    for (const [index, { bytes }] of [...header.ranges.entries()].sort(([, a], [, b]) => b.bytes - a.bytes)) {
+      const emptiest = loads.toSorted((a, b) => a.bytes - b.bytes).slice(0, VOTERS)
+      // A range whose size is not known counts too.
+      for (const load of emptiest) load.bytes += bytes + 1
+      this.#holders[index] = emptiest.map(({ node }) => node)
+    }
+  }
+
+  /** A new epoch, which keeps the nodes and clients of the old cluster out. */
+  epochOf(service: string): bigint {
+    // An epoch is a time in milliseconds and a counter of 16 bits. The hash fills the counter, and a quarter of a second.
+    return (BigInt(this.#atMs) << 16n) + BigInt(this.#hash(service).readUIntBE(0, 3))
+  }
+
+  storeOf(node: string, service: string): StoreId {
+    const hex = this.#hash(service, node).toString('hex')
+    return storeId(
+      `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`,
+    )
+  }
+
+  /** @param index of a range in the header; absent for the empty ranges that take the place of missing keys */
+  votersOf(service: string, index?: number): StoreId[] {
+    return (this.#holders[index ?? -1] ?? this.#nodes.slice(0, VOTERS)).map((node) => this.storeOf(node, service))
+  }
+
+  #hash(...names: readonly string[]): Buffer {
+    return createHash('sha256')
+      .update(JSON.stringify([this.#seed, ...names]))
+      .digest()
+  }
+}
