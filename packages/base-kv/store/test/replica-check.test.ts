@@ -1,4 +1,4 @@
-import { describe, expect } from '@jest/globals'
+import { describe, expect, jest } from '@jest/globals'
 import {
   converged,
   fill,
@@ -28,6 +28,15 @@ function tamper(node: StoreNode, key: string, value: string | null): void {
 const checks = (c: StoreCluster): number => c.nodes.reduce((sum, { store }) => sum + store.checksBegun, 0)
 
 describe('the consistency check', () => {
+  test('reaches every range, although a round takes longer than the interval', async () => {
+    const c = await startStores(1, { replicaCheckMs: 100 })
+    for (const key of ['g', 'm', 't']) await splitAt(c, key)
+    const ranges = [...(await c.leader()).store.ranges]
+    const spies = ranges.map(({ driver }) => jest.spyOn(driver.check, 'begin'))
+    await sleep(10_000)
+    expect(spies.map(({ mock }) => mock.calls.length > 0)).toEqual([true, true, true, true])
+  })
+
   test('finds no difference between healthy replicas, even during writes', async () => {
     const c = await serve(false)
     await until('three checks', async () => {

@@ -27,13 +27,15 @@ export class ReplicaChecks implements BackgroundReading {
     this.#nextPollMs = nowMs + POLL_MS
     if (this.#current?.driver.check.underWay) return
     this.#current = null
+    // The most overdue one, or the later ranges would never be checked if a round takes longer than the interval.
+    let earliestMs = Number.POSITIVE_INFINITY
     for (const range of ranges) {
-      if (nowMs < range.driver.check.dueMs) continue
-      this.#current = range
-      this.begun++
-      range.driver.check.begin()
-      return
+      const { dueMs } = range.driver.check
+      if (dueMs <= nowMs && dueMs < earliestMs) [this.#current, earliestMs] = [range, dueMs]
     }
+    if (!this.#current) return
+    this.begun++
+    this.#current.driver.check.begin()
   }
 
   /** When the next check is due, assuming that the replicas stay idle. */
