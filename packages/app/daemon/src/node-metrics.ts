@@ -105,7 +105,7 @@ const componentMetrics = ({
     ['base_kv_ready_cycles_total', 'Ready cycles run by replicas on this node', ({ readyCycles }) => readyCycles],
     [
       'base_kv_writes_delayed_total',
-      'Writes that waited because compaction was behind, on this node or on a follower',
+      'Writes that waited because compaction or replication was behind',
       ({ pacer }) => pacer.delayed,
     ],
     [

@@ -312,7 +312,7 @@ export class Gateway {
       return
     }
     const range = store.rangeOf(request.key)
-    if (request.write && store.pacer.isActive && range?.isLeader && !hasWaited) {
+    if (request.write && range?.isLeader && !hasWaited && store.pacer.mayDelay(range, request.body.length)) {
       const proceed = (refusal: KvError | null): void =>
         refusal ? reply(refusal) : this.#attempt(request, hops, untilMs, reply, true)
       const timeoutMs = this.#parkTimeoutMs({ deadline: request.deadline ?? null })

@@ -73,7 +73,7 @@ class Node {
     } as unknown as Range
     const store = {
       id: SELF,
-      pacer: { isActive: false },
+      pacer: { mayDelay: () => false },
       rangeOf: () => (this.hasRange ? range : undefined),
     } as unknown as Store
     const timers: Timers = {

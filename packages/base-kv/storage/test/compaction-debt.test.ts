@@ -107,6 +107,23 @@ test("the levels are read from LevelDB's statistics", async () => {
   await database.close()
 })
 
+test('one batch that overfills the memtable sets no limit, since no flush is pending', async () => {
+  await using folder = await temporaryFolder()
+  const engine = await openLevelDatabase({
+    directory: folder.path,
+    writeBufferBytes: MIB,
+    cacheBytes: 0,
+    compression: false,
+  })
+  for (const mib of [0.9, 3]) {
+    const batch = engine.batch()
+    for (let i = 0; i < mib * 1_000; i++) batch.put(bytes(`${mib}/${i}`), randomBytes(1_000))
+    await batch.write({ sync: false })
+  }
+  expect(engine.writeLimit()).toBe(Infinity)
+  await engine.close()
+})
+
 const hasMkfifo = spawnSync('mkfifo').error === undefined
 if (!hasMkfifo) process.stderr.write('skipped, blocked compaction thread: mkfifo is not on PATH\n')
 const withMkfifo = hasMkfifo ? test : test.skip
@@ -141,7 +158,7 @@ withMkfifo(
       for (let index = 2; index < 10; index++) await append(storage, R1, entry(index, 1, 'x'.repeat(MIB)))
       await until('the log has flushed its memtables', () => storage.writeLimit?.() === Infinity)
       const data = storage.data.range(R1)
-      for (let i = 0; i < 15; i++) {
+      for (let i = 0; i < 16; i++) {
         data.put('user', `k${i}`, randomBytes(MIB))
         data.setApplied(data.record.applied)
         await storage.data.flushNow()

@@ -108,7 +108,7 @@ export class Store {
   }
 
   /** Holds writes back while compaction is behind, here or on a follower. @internal */
-  get pacer(): Pick<WritePacer, 'isActive' | 'delay' | 'delayed' | 'limit'> {
+  get pacer(): Pick<WritePacer, 'mayDelay' | 'delay' | 'delayed' | 'limit'> {
     return this.#parts.pacer
   }
 

@@ -75,3 +75,22 @@ test.each([
   const limitOf = (store: string) => ({ bytesPerSecond: limitsMib[Number(store.at(-1))]! * MIB, writers: 1 })
   expect(rangeWriteLimit(initialConfig(stores), stores[0]!, limitOf)).toBe(expectedMib * MIB)
 })
+
+test('a range takes a window of large writes at a time, and a full one does not hold up the others', () => {
+  const time = new VirtualTime()
+  const queue = new WriteQueue({ clock: time, timers: time })
+  const [full, other] = [{ bytes: 4 * MIB }, { bytes: 0 }]
+  const refused: unknown[] = []
+  for (const range of [...Array<typeof full>(10).fill(full), other]) {
+    const proceed = (refusal: KvError | null): void =>
+      void (refusal ? refused.push(refusal.code) : (range.bytes += MIB))
+    expect(queue.add({ bytes: MIB, bytesPerSecond: Infinity, range, timeoutMs: 3_000, proceed })).toBe(true)
+  }
+  time.advance(10)
+  expect([full.bytes, other.bytes]).toEqual([4 * MIB, MIB])
+  full.bytes = 0
+  time.advance(100)
+  expect([full.bytes, refused]).toEqual([4 * MIB, []])
+  time.advance(3_000)
+  expect(refused).toEqual(Array(6).fill('TryLater'))
+})

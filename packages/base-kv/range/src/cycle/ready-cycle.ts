@@ -24,6 +24,8 @@ interface CycleParts {
 export interface Writes {
   /** Number of unanswered commands. */
   readonly waiting: number
+  /** Their size. */
+  readonly bytes: number
   /** Number of commands that the next cycle could propose. */
   readonly ready: number
   /**
@@ -53,6 +55,10 @@ export class ReadyCycle implements Writes {
 
   get waiting(): number {
     return this.#context.proposals.waiting
+  }
+
+  get bytes(): number {
+    return this.#context.proposals.waitingBytes
   }
 
   get ready(): number {

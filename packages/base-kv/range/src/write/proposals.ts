@@ -102,6 +102,10 @@ export class Proposals {
     return this.#isDeferring ? this.#waitingCount - this.#collected.length : this.#waitingCount
   }
 
+  get waitingBytes(): number {
+    return this.#waitingBytes
+  }
+
   /** Bounded: answers TryLater at once when the queue is full. */
   collect(command: Command, done: Done, weight = 0, isDeferred = false): boolean {
     const bytes = commandBytes(command)

@@ -22,7 +22,7 @@ const ROOM_SECONDS = 0.5
 export interface LevelShape {
   /** The size at which a memtable is full. */
   readonly memtableBytes: number
-  /** In the memtable that takes writes, and in the one that is being flushed. */
+  /** In the memtable that takes writes, and in the one that is being flushed; without the last batch. */
   readonly bufferedBytes: number
   readonly levelZeroTables: number
   /** By level, from 1. */

@@ -59,6 +59,8 @@ const RUN_BYTES_MAX = 512 * 1024
  * only the low 32 bits of the limit. With this offset it ends the iterator itself and reports the status.
  */
 const NATIVE_LIMIT_OFFSET = 2 ** 32
+/** What a memtable needs for an entry, beside its key and value. */
+const MEMTABLE_ENTRY_BYTES = 40
 /** Sorts before every stored key. */
 const NO_KEY = Uint8Array.of(0)
 /**
@@ -83,6 +85,7 @@ export class LevelDatabase {
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
   #compactions = 0
+  #lastBatchBytes = 0
 
   /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
   static async open(options: DatabaseOptions): Promise<LevelDatabase> {
@@ -115,7 +118,11 @@ export class LevelDatabase {
   writeLimit(): number {
     if (!this.isOpen) return Infinity
     const { writeBufferBytes: memtableBytes, cacheBytes } = this.#options
-    const bufferedBytes = Math.max(0, Number(this.property('approximate-memory-usage')) - cacheBytes)
+    // A batch may overfill the memtable by any amount, and LevelDB begins to flush that only at the next write.
+    const bufferedBytes = Math.max(
+      0,
+      Number(this.property('approximate-memory-usage')) - cacheBytes - this.#lastBatchBytes,
+    )
     return writeLimitOf({ memtableBytes, bufferedBytes, ...parseLevels(this.property('stats')) })
   }
 
@@ -153,11 +160,19 @@ export class LevelDatabase {
   /** The caller writes one batch at a time. */
   batch(): DatabaseBatch {
     const batch = this.#handle.batch()
+    let bytes = 0
     return {
-      put: (key, value) => void batch.put(key, value),
-      del: (key) => void batch.del(key),
+      put(key, value) {
+        batch.put(key, value)
+        bytes += key.length + value.length + MEMTABLE_ENTRY_BYTES
+      },
+      del(key) {
+        batch.del(key)
+        bytes += key.length + MEMTABLE_ENTRY_BYTES
+      },
       write: (options) =>
         this.#gate.write(() => {
+          this.#lastBatchBytes = bytes
           if (this.#compactions > 0) batch.del(ANCHOR_KEY)
           return batch.write(options)
         }),

@@ -4,13 +4,15 @@
  * A store in debt tells its leaders its write limit in its replies to heartbeats, and how many stores share that limit.
  * A leader admits writes at the lowest share among a range's members. It leaves out a member that has all but stopped, if
  * the others are a quorum; that member then lags, and the balancers treat it as degraded.
+ *
+ * Whatever the debt, a large write also waits while its range has a full window of unanswered writes.
  */
 import { type KvError, type StoreId, withResolvers } from '@base-kv/base/internal'
 import { impairmentLimits } from '@base-kv/landscape/internal'
 import type { Config, Entry } from '@base-kv/raft/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
-import { type QueuedWrite, WriteQueue } from './write-queue.ts'
+import { type QueuedWrite, WINDOW_BYTES, WriteQueue } from './write-queue.ts'
 
 /** How often the storage is asked for its limit. */
 const REFRESH_MS = 100
@@ -22,6 +24,9 @@ const WRITER_SHARE_MIN = 1 / 8
 /** A member is left out below this limit, if the limit of the quorum is also this many times higher. */
 const LEFT_OUT_BELOW = 2 * 1024 * 1024
 const LEFT_OUT_FACTOR = 4
+
+/** Writes up to this size ignore the window. Admission control bounds their number. */
+const SMALL_BYTES = 1024
 
 export interface WriteLimit {
   /** For all writers together. Infinity if there is no limit. */
@@ -69,9 +74,14 @@ export class WritePacer {
     return this.#own
   }
 
-  /** Whether this store or a peer is in debt. Otherwise `delay` need not be called. */
+  /** Whether this store or a peer is in debt. */
   get isActive(): boolean {
     return this.#own !== NO_LIMIT || this.#reports.size > 0
+  }
+
+  /** False if `delay` need not be called, which is the usual case. */
+  mayDelay(range: Range, bytes: number): boolean {
+    return this.isActive || (bytes > SMALL_BYTES && (range.driver.writes.bytes >= WINDOW_BYTES || !this.#queue.isEmpty))
   }
 
   /** Number of writes that have had to wait. */
@@ -112,12 +122,12 @@ export class WritePacer {
   }
 
   /** For a write to a range that this store leads. @returns false, without calling `proceed`, if it need not wait */
-  delay(range: Range, write: Omit<QueuedWrite, 'bytesPerSecond'>): boolean {
+  delay(range: Range, write: Omit<QueuedWrite, 'bytesPerSecond' | 'range'>): boolean {
     const { id } = this.#context
     const limitOf = (store: StoreId): WriteLimit => (store === id ? this.#own : (this.#reports.get(store) ?? NO_LIMIT))
     const bytesPerSecond = this.#rates.get(range) ?? rangeWriteLimit(range.driver.config, id, limitOf)
     this.#rates.set(range, bytesPerSecond)
-    return this.#add({ ...write, bytesPerSecond })
+    return this.#add({ ...write, bytesPerSecond, range: write.bytes > SMALL_BYTES ? range.driver.writes : undefined })
   }
 
   /** Resolves when this much of an incoming snapshot may be written. @throws KvError TryLater */
@@ -133,7 +143,7 @@ export class WritePacer {
   }
 
   #add(write: QueuedWrite): boolean {
-    if (write.bytesPerSecond === Infinity || this.#context.closed) return false
+    if ((write.bytesPerSecond === Infinity && !write.range) || this.#context.closed) return false
     this.#count(this.#context.id, write.bytes)
     return this.#queue.add(write)
   }

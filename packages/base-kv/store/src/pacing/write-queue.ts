@@ -1,5 +1,5 @@
 /**
- * Holds writes back until they have been paid for with time. Writes of about the same size wait in one line, and the lines
+ * Holds writes back until they have been paid for with time, and their range has room. Writes of about the same size wait in one line, and the lines
  * share the time equally. A small write therefore never waits for large ones, and large ones never starve.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
@@ -12,8 +12,11 @@ const OVERDRAFT_MS = 10
 /** However slow the store is, a write at the head of its line ends its wait before the caller's deadline. */
 const COST_MAX_MS = 1_000
 
+/** Raft sends a follower no more at once. Further writes would wait in the range instead, in front of the small ones. */
+export const WINDOW_BYTES = limits.inflightAppendBytesMax
+
 /** One shared instance, because an overloaded node cannot afford a stack trace per rejection. */
-const TOO_FAST = new KvError('TryLater', 'writes arrive faster than the disks can compact them', {
+const TOO_FAST = new KvError('TryLater', 'writes arrive faster than the cluster can store them', {
   hint: 'retry with backoff, or keep fewer writes in flight',
 })
 
@@ -21,6 +24,8 @@ export interface QueuedWrite {
   readonly bytes: number
   /** The rate that applies to this write when it arrives. */
   readonly bytesPerSecond: number
+  /** The unanswered writes of its range, if it must wait while they fill the window. */
+  readonly range?: { readonly bytes: number } | undefined
   /** It is refused if it has not been paid for within this time. */
   readonly timeoutMs: number
   /** Called once, and never from within `add`, unless the queue is full. */
@@ -28,7 +33,7 @@ export interface QueuedWrite {
 }
 
 interface Line {
-  readonly writes: (QueuedWrite & { readonly untilMs: number })[]
+  writes: (QueuedWrite & { readonly untilMs: number })[]
   creditMs: number
 }
 
@@ -56,12 +61,17 @@ export class WriteQueue {
     this.#timers = timers
   }
 
+  get isEmpty(): boolean {
+    return this.#lines.size === 0
+  }
+
   /** @returns false, without calling `proceed`, if the write need not wait */
   add(write: QueuedWrite): boolean {
     const nowMs = this.#credit()
     const sizeClass = sizeClassOf(write.bytes)
     const line = this.#lines.get(sizeClass) ?? { writes: [], creditMs: 0 }
-    if (line.writes.length === 0 && costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
+    const hasRoom = (write.range?.bytes ?? 0) < WINDOW_BYTES
+    if (line.writes.length === 0 && hasRoom && costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
       this.#spareMs -= costMs(write)
       return false
     }
@@ -99,23 +109,32 @@ export class WriteQueue {
     const nowMs = this.#credit()
     const shareMs = Math.max(0, this.#spareMs) / this.#lines.size
     const ended: [QueuedWrite, KvError | null][] = []
+    /** The bytes in each range, with those that this tick admits. */
+    const windows = new Map<object | undefined, number>()
     for (const [sizeClass, line] of this.#lines) {
       this.#spareMs -= shareMs
-      line.creditMs += shareMs
-      let count = 0
-      for (const write of line.writes) {
-        const isPaid = costMs(write) <= line.creditMs
-        if (!isPaid && nowMs < write.untilMs) break
-        if (isPaid) line.creditMs -= costMs(write)
-        ended.push([write, isPaid ? null : TOO_FAST])
+      line.creditMs = Math.min(COST_MAX_MS, line.creditMs + shareMs)
+      let isTurn = true
+      line.writes = line.writes.filter((write) => {
+        const windowBytes = write.range ? (windows.get(write.range) ?? write.range.bytes) : 0
+        // A range without room must not hold up the others.
+        if (windowBytes < WINDOW_BYTES) isTurn &&= costMs(write) <= line.creditMs
+        const isAdmitted = isTurn && windowBytes < WINDOW_BYTES
+        if (!isAdmitted && nowMs < write.untilMs) return true
+        if (isAdmitted) {
+          line.creditMs -= costMs(write)
+          windows.set(write.range, windowBytes + write.bytes)
+        }
+        ended.push([write, isAdmitted ? null : TOO_FAST])
         this.#bytes -= write.bytes
-        count++
-      }
-      line.writes.splice(0, count)
+        return false
+      })
       if (line.writes.length > 0) continue
       this.#spareMs += line.creditMs
       this.#lines.delete(sizeClass)
     }
+    // The lines have had their share, so what they returned is unused.
+    this.#spareMs = Math.min(BURST_MS, this.#spareMs)
     this.#cancelTick = this.#lines.size > 0 ? this.#timers.after(TICK_MS, this.#tick) : null
     for (const [write, refusal] of ended) write.proceed(refusal)
   }
