@@ -96,7 +96,8 @@ class Frames {
 
   async begin(): Promise<void> {
     const start = await this.#take(SIGNATURE.length)
-    if (start.length === 0) throw corruptBackup(this.#name, 'is empty')
+    if (start.length === 0)
+      throw new KvError('Corrupt', `${this.#name} is empty`, { hint: 'check the command that should have written it' })
     if (!start.equals(SIGNATURE.subarray(0, start.length))) {
       throw new KvError('Corrupt', `${this.#name} is not a backup`, {
         hint: 'if it is encrypted or compressed, pipe it through the tools that undo that; give a backup directory by its path',

@@ -100,7 +100,7 @@ async function download(
         for (const [index, { address, view }] of views.entries())
           if (address === node) await downloadRange(node, view, index)
       } catch (cause) {
-        const hint = 'no backup was written; run the command again'
+        const hint = 'the backup has failed; run the command again'
         failure.abort(
           isRetryableIfIdempotent(cause)
             ? new KvError('TryLater', `the transfer from ${node} failed: ${toKvError(cause).message}`, { hint, cause })

@@ -102,7 +102,13 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
 
   for (const one of [transfer, replicas, split, merge, compact]) withLiteralKey(one)
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
-  for (const one of [replicas, merge]) range.addCommand(addClientOptions(one, { timeout: COPYING }))
+  for (const one of [replicas, merge]) {
+    one.hook(
+      'preAction',
+      () => void one.setOptionValue('isTimeoutDefault', one.getOptionValueSource('timeout') === 'default'),
+    )
+    range.addCommand(addClientOptions(one, { timeout: COPYING }))
+  }
   range.addCommand(addClientOptions(compact, { timeout: '10m' }))
   // Here the former name of --service is taken.
   recover.option('--service <name>', 'service that owns the range', 'kv.store')

@@ -296,7 +296,7 @@ export const schema: readonly SettingSpec[] = [
   },
   {
     key: 'storage.verifyAtStartBytesMax',
-    type: { kind: 'bytes', min: 1, max: 1024 * 1024 * GIB },
+    type: { kind: 'bytes', min: KIB, max: 1024 * 1024 * GIB },
     default: 256 * MIB,
     about:
       'A store with at most this much data verifies all of it before it serves. A larger one verifies it in the background.',

@@ -85,6 +85,10 @@ export async function restoreNode(
     await discardPartialData(dataDir)
     const code = thrown instanceof KvError ? thrown.code : null
     if (code === 'Cancelled') throw interrupted(dataDir)
+    if (code === 'StorageFailed') {
+      const hint = `check the disk of ${dataDir} and its free space, then run \`base-kv backup restore\` again`
+      throw new KvError('StorageFailed', (thrown as KvError).message, { hint, cause: thrown })
+    }
     const isRejected = !isOpen || code === 'Corrupt' || code === 'BadConfig' || code === 'BadRequest'
     if (isRejected && wasEmpty) await rm(staging, { recursive: true })
     if (!existed && (await readdir(dataDir)).length === 0) await rmdir(dataDir)

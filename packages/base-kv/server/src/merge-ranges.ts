@@ -41,6 +41,9 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
       ...verOf(found),
       voters: [...target.voters],
       learners: [...target.learners],
+    }).catch((thrown: unknown) => {
+      // Copying a large range takes longer than the call. It continues, and repeating the merge is harmless.
+      throw thrown instanceof KvError && thrown.code === 'DeadlineExceeded' ? moving() : thrown
     })
     throw new KvError('TryLater', `range ${right} now has the same members as range ${left.id}`, {
       hint: 'retry to continue the merge',

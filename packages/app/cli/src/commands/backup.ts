@@ -1,6 +1,5 @@
 /** The `backup` commands. */
-import { addAbortListener } from 'node:events'
-import { addAbortSignal } from 'node:stream'
+import { tmpdir } from 'node:os'
 import {
   type BackupSource,
   createBackup,
@@ -18,10 +17,12 @@ import { type ClientFlags, clientOptions, parseDuration } from '../client-option
 import { whole } from '../command.ts'
 import { escapeOutput } from '../output/escape.ts'
 import { type Answer, parseFormat, print } from '../output/print.ts'
+import { printError } from '../output/print-error.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
+import { readStandardInput, takeStandardOutput } from './backup-pipes.ts'
 import { recordLine } from './export-import.ts'
 import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
@@ -52,39 +53,16 @@ export async function create(directory: string, { store, allowPartial, ...flags 
     return isStream
       ? writeBackup(streamWriter(takeStandardOutput(signal)), options, deps)
       : createBackup({ ...options, directory }, deps)
+  }).catch((thrown: unknown) => {
+    if (!isStream) throw atPlace(directory, thrown)
+    // The usual exit would wait for a reader that may never take the rest.
+    return process.exit(printError(thrown))
   })
   const summary = summaryOf(manifest, directory, `backup written to ${isStream ? 'standard output' : directory}`)
   if (!isStream) await print(format, summary)
   // Standard output has the backup.
   else process.stderr.write(flags.output === 'json' ? jsonLine(summary.json) : escapeOutput(summary.table()))
   warnOfGaps(manifest)
-}
-
-/** @throws KvError BadRequest if it is a terminal */
-function takeStandardOutput(signal: AbortSignal): (bytes: Uint8Array) => Promise<void> {
-  if (process.stdout.isTTY) {
-    throw new KvError('BadRequest', 'a backup is not written to a terminal', {
-      hint: 'pipe it to another program, or redirect it to a file',
-    })
-  }
-  // Other commands exit with 0 when their reader goes away. Here that is a failed backup, which the write reports.
-  process.stdout.removeAllListeners('error').on('error', () => {})
-  return (bytes) =>
-    new Promise((resolve, reject) => {
-      // A reader that has stopped reading must not keep the command from being interrupted.
-      const listener = addAbortListener(signal, () => reject(signal.reason))
-      process.stdout.write(bytes, (error) => {
-        listener[Symbol.dispose]()
-        if (!error) return resolve()
-        const { code } = error as NodeJS.ErrnoException
-        const hint = 'the backup is incomplete; see what the next program in the pipe has printed'
-        reject(
-          code === 'ENOSPC' || code === 'EDQUOT'
-            ? error
-            : new KvError('StorageFailed', `cannot write to standard output (${code})`, { hint }),
-        )
-      })
-    })
 }
 
 export async function verify(directory: string, flags: ClientFlags): Promise<void> {
@@ -150,26 +128,21 @@ export async function exportKeys(directory: string, flags: SpanFlags): Promise<v
         return writeOut(keys.map(recordLine).join(''))
       },
     }),
-  )
+  ).catch((thrown: unknown) => {
+    throw atPlace(`${tmpdir()} (TMPDIR)`, thrown)
+  })
   process.stderr.write(`exported ${count} ${count === 1 ? 'key' : 'keys'} as of ${manifest.takenAt}\n`)
   warnOfGaps(manifest)
 }
 
-/** @throws KvError BadRequest */
-function sourceOf(directory: string, signal: AbortSignal): BackupSource {
-  if (directory !== '-') return directory
-  if (!process.stdin.isTTY) return readStandardInput(signal)
-  throw new KvError('BadRequest', 'standard input is a terminal', { hint: 'pipe a backup into the command' })
-}
+const sourceOf = (directory: string, signal: AbortSignal): BackupSource =>
+  directory === '-' ? readStandardInput(signal) : directory
 
-async function* readStandardInput(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  try {
-    yield* addAbortSignal(signal, process.stdin)
-  } catch (thrown) {
-    signal.throwIfAborted()
-    throw thrown
-  }
-}
+/** The system's error for a full disk names no path. */
+const atPlace = (place: string, thrown: unknown): unknown =>
+  thrown instanceof KvError && thrown.code === 'NoSpace'
+    ? new KvError('NoSpace', `the disk of ${place} is full`, { hint: thrown.hint, cause: thrown })
+    : thrown
 
 /** Runs `work`, and lets it clean up after SIGINT or SIGTERM. */
 async function interruptibly(directory: string, work: (signal: AbortSignal) => Promise<Manifest>): Promise<Manifest> {
@@ -178,7 +151,9 @@ async function interruptibly(directory: string, work: (signal: AbortSignal) => P
   process.umask(0o077)
   const interrupt = new AbortController()
   for (const name of ['SIGINT', 'SIGTERM']) {
-    process.once(name, () => interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'nothing was changed' })))
+    process.once(name, () =>
+      interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'run the command again' })),
+    )
   }
   return work(interrupt.signal).catch((thrown: unknown) => {
     throw fileError(thrown)

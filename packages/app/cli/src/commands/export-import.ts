@@ -124,13 +124,25 @@ async function writeChunk(
     await client.put(key, value, { ttlMs })
     return true
   }
-  const results = await Promise.all(
-    lines.map((line) => write(line).catch((thrown: unknown) => atLine(line.place, thrown))),
-  )
+  const results = await writeAll(lines, write)
   const errors = results.filter((result) => result instanceof KvError)
   const kept = ifAbsent ? chunk.length - results.filter((result) => result !== false).length : 0
   progress.add(chunk.length - errors.length - kept)
   if (progress.total) progress.total -= kept
   if (errors[0]) throw errors[0]
   return kept
+}
+
+/** Repeats the writes that a busy cluster has refused, for as long as it accepts some. @returns the results in any order */
+async function writeAll(
+  lines: readonly Line[],
+  write: (line: Line) => Promise<boolean>,
+): Promise<(boolean | KvError)[]> {
+  const results = await Promise.all(
+    lines.map((line) => write(line).catch((thrown: unknown) => atLine(line.place, thrown))),
+  )
+  const isRefused = (result: unknown): boolean => result instanceof KvError && result.code === 'TryLater'
+  const refused = lines.filter((_, at) => isRefused(results[at]))
+  if (refused.length === 0 || refused.length === lines.length) return results
+  return [...results.filter((result) => !isRefused(result)), ...(await writeAll(refused, write))]
 }

@@ -4,13 +4,18 @@ import { chosenRange, type KvClient, parseBytes, type RangeSelector, rangesMeeti
 import { type ClusterView, clusterView, showRef, type StoreRef } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { type ClientFlags, withClient } from '../client-options.ts'
+import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
 
 type Range = v1.RangeDescriptor.$Properties
+type CopyFlags = ClientFlags & { readonly isTimeoutDefault?: boolean }
+
+/** The longest that the client library accepts. */
+const TIMEOUT_MS_MAX = 24 * 3_600_000
 
 export async function transfer(flags: ClientFlags & RangeSelector & { to: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
@@ -25,15 +30,17 @@ export async function transfer(flags: ClientFlags & RangeSelector & { to: string
 }
 
 export async function replicas(
-  flags: ClientFlags & RangeSelector & { voters: string; learners?: string },
+  flags: CopyFlags & RangeSelector & { voters: string; learners?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const voters = names(flags.voters)
   if (voters.length === 0)
     throw new KvError('BadRequest', 'a range needs at least one voter', { hint: 'give --voters n1,n2,n3' })
   await withClient(flags, async (client) => {
+    const rangeId = await chosenRange(client, flags)
     const range = await client.changeReplicas({
-      rangeId: await chosenRange(client, flags),
+      rangeId,
+      ...(await timeoutForCopying(client, rangeId, flags)),
       voters,
       learners: names(flags.learners ?? ''),
     })
@@ -54,7 +61,7 @@ export async function split(flags: ClientFlags & { key: string; range?: string; 
   })
 }
 
-export async function merge(flags: ClientFlags & { key?: string; left?: string; right?: string }): Promise<void> {
+export async function merge(flags: CopyFlags & { key?: string; left?: string; right?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   const { key, left: leftId, right: rightId } = flags
   const isNamed = leftId !== undefined && rightId !== undefined
@@ -65,8 +72,25 @@ export async function merge(flags: ClientFlags & { key?: string; left?: string; 
   }
   await withClient(flags, async (client) => {
     const pair = isNamed ? { leftId, rightId } : await rangesMeetingAt(client, key ?? '')
-    await printRange(client, format, await client.merge(pair))
+    await printRange(
+      client,
+      format,
+      await client.merge({ ...pair, ...(await timeoutForCopying(client, pair.rightId, flags)) }),
+    )
   })
+}
+
+/** The default timeout grows to a second for each MiB of the range, which a busy cluster needs at most. */
+async function timeoutForCopying(client: KvClient, rangeId: string, flags: CopyFlags): Promise<{ timeoutMs?: number }> {
+  if (!flags.isTimeoutDefault) return {}
+  const { ranges } = clusterView(await client.describe({ rangeIds: [rangeId] }))
+  const bytes = ranges.find(({ id }) => id === rangeId)?.sizeBytes ?? 0
+  const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.ceil((1_000 * bytes) / 2 ** 20))
+  if (timeoutMs <= parseDuration(flags.timeout)) return {}
+  process.stderr.write(
+    `the range has ${showBytesCount(bytes)}; if it must be copied, this waits up to ${Math.ceil(timeoutMs / 60_000)} minutes\n`,
+  )
+  return { timeoutMs }
 }
 
 /** Prints the changed range, with the version from the reply and the leader that the nodes report now. */
