@@ -172,7 +172,8 @@ export class LevelDatabase {
       },
       write: (options) =>
         this.#gate.write(() => {
-          this.#lastBatchBytes = bytes
+          // A memtable wastes up to a quarter of its blocks.
+          this.#lastBatchBytes = (bytes * 4) / 3
           if (this.#compactions > 0) batch.del(ANCHOR_KEY)
           return batch.write(options)
         }),

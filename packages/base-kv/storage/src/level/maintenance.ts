@@ -3,9 +3,10 @@ import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, StorageOptions } from '../ports.ts'
+import { HeldTables } from './held-tables.ts'
 import type { ScrubRecord } from './scrub-record.ts'
 import { Scrubber } from './scrubber.ts'
-import { type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
+import { CHECK_MS, type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
 
 /** Data is tracked per slot. The log deletes all the time under load, so it is compacted only once that stops. */
 const RECLAIM = {
@@ -29,6 +30,7 @@ export class Maintenance {
   readonly #scrubber: Scrubber
   readonly #data: SpaceReclaimer
   readonly #log: SpaceReclaimer | null
+  readonly #held: HeldTables
   readonly #scrub: ScrubRecord
   #cancelSave = (): void => {}
   #reported: Promise<void> | null = null
@@ -48,6 +50,7 @@ export class Maintenance {
     }
     this.#data = attach('data', data)
     this.#log = raftLog && attach('log', raftLog)
+    this.#held = new HeldTables({ checkMs: options.reclaimCheckMs ?? CHECK_MS }, { ...deps, engine: data })
     // The start has skipped tables.
     if (scrub.earlyEnds > 0) this.#scrubber.begin()
     const saveLater = (): void => {
@@ -65,7 +68,13 @@ export class Maintenance {
 
   async stop(): Promise<void> {
     this.#cancelSave()
-    await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log?.stop(), this.#reported])
+    await Promise.allSettled([
+      this.#scrubber.stop(),
+      this.#data.stop(),
+      this.#log?.stop(),
+      this.#held.stop(),
+      this.#reported,
+    ])
     await this.#saveScrub()
   }
 

@@ -14,7 +14,7 @@ import { type DeletedSpan, DeletedSpans, sliceOf } from './deleted-spans.ts'
 import { TaskTimer } from './task-timer.ts'
 
 const MIB = 1024 * 1024
-const CHECK_MS = 5_000
+export const CHECK_MS = 5_000
 /** Tables per compaction step. A step needs temporary space and occupies the process's only compaction thread. */
 const STEP_BYTES = 32 * MIB
 /** A span is compacted once its deleted bytes reach both thresholds; the share is of its size on disk. */

@@ -18,13 +18,26 @@ export class LiveManifest {
   }
 
   /** The tables at this moment, by file number. @throws KvError Corrupt */
-  tables(): Promise<ReadonlyMap<number, LiveTable>> {
-    const tables = this.#reading.then(() => this.#readOn())
-    this.#reading = tables.catch(() => {})
-    return tables
+  async tables(): Promise<ReadonlyMap<number, LiveTable>> {
+    await this.#update()
+    return new Map(this.#edits.tables)
   }
 
-  async #readOn(): Promise<ReadonlyMap<number, LiveTable>> {
+  /** @throws KvError Corrupt */
+  async levelZeroTables(): Promise<[number, LiveTable][]> {
+    await this.#update()
+    const found: [number, LiveTable][] = []
+    for (const entry of this.#edits.tables) if (entry[1].level === 0) found.push(entry)
+    return found
+  }
+
+  #update(): Promise<void> {
+    const read = this.#reading.then(() => this.#readOn())
+    this.#reading = read.catch(() => {})
+    return read
+  }
+
+  async #readOn(): Promise<void> {
     // LevelDB 1.20 begins a new MANIFEST only when it opens.
     const path = join(this.#directory, await manifestName(this.#directory))
     const blockAt = this.#readBytes - (this.#readBytes % BLOCK)
@@ -37,6 +50,5 @@ export class LiveManifest {
       await file.close()
     }
     if (this.#edits.corruption !== null) throw new KvError('Corrupt', `${path}: ${this.#edits.corruption}`)
-    return new Map(this.#edits.tables)
   }
 }
