@@ -93,7 +93,8 @@ export class RangeDriver {
     const { merge, membership, leadership, waiters } = this.#parts
     const now = context.nowMs()
     this.#reportDisk(now)
-    if (mayCampaign && raft.isElectionDue(now)) context.host.counters.electionTimeouts++
+    const { counters } = context.host
+    if (mayCampaign && raft.isElectionDue(now)) counters.electionTimeouts = (counters.electionTimeouts ?? 0) + 1
     raft.tick(now, mayCampaign, this.hasCommands)
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)
@@ -186,6 +187,11 @@ export class RangeDriver {
   /** On a follower: calls `onReady` once `index` is applied, or with an error if the range cannot serve reads then. */
   whenApplied(index: LogIndex, onReady: ReadCallback): void {
     this.#parts.reads.whenApplied(index, onReady)
+  }
+
+  /** The writes that have no answer yet. The object stays the same. */
+  get unanswered(): { readonly bytes: number } {
+    return this.#context.proposals
   }
 
   /** The latest configuration in the log. */

@@ -24,8 +24,6 @@ interface CycleParts {
 export interface Writes {
   /** Number of unanswered commands. */
   readonly waiting: number
-  /** Their size. */
-  readonly bytes: number
   /** Number of commands that the next cycle could propose. */
   readonly ready: number
   /**
@@ -55,10 +53,6 @@ export class ReadyCycle implements Writes {
 
   get waiting(): number {
     return this.#context.proposals.waiting
-  }
-
-  get bytes(): number {
-    return this.#context.proposals.waitingBytes
   }
 
   get ready(): number {

@@ -102,7 +102,8 @@ export class Proposals {
     return this.#isDeferring ? this.#waitingCount - this.#collected.length : this.#waitingCount
   }
 
-  get waitingBytes(): number {
+  /** The size of the unanswered commands. */
+  get bytes(): number {
     return this.#waitingBytes
   }
 

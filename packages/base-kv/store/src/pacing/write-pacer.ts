@@ -81,7 +81,9 @@ export class WritePacer {
 
   /** False if `delay` need not be called, which is the usual case. */
   mayDelay(range: Range, bytes: number): boolean {
-    return this.isActive || (bytes > SMALL_BYTES && (range.driver.writes.bytes >= WINDOW_BYTES || !this.#queue.isEmpty))
+    return (
+      this.isActive || (bytes > SMALL_BYTES && (range.driver.unanswered.bytes >= WINDOW_BYTES || !this.#queue.isEmpty))
+    )
   }
 
   /** Number of writes that have had to wait. */
@@ -127,7 +129,11 @@ export class WritePacer {
     const limitOf = (store: StoreId): WriteLimit => (store === id ? this.#own : (this.#reports.get(store) ?? NO_LIMIT))
     const bytesPerSecond = this.#rates.get(range) ?? rangeWriteLimit(range.driver.config, id, limitOf)
     this.#rates.set(range, bytesPerSecond)
-    return this.#add({ ...write, bytesPerSecond, range: write.bytes > SMALL_BYTES ? range.driver.writes : undefined })
+    return this.#add({
+      ...write,
+      bytesPerSecond,
+      range: write.bytes > SMALL_BYTES ? range.driver.unanswered : undefined,
+    })
   }
 
   /** Resolves when this much of an incoming snapshot may be written. @throws KvError TryLater */
