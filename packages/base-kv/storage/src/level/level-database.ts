@@ -19,6 +19,8 @@ export interface DatabaseOptions {
   readonly compression: boolean
   /** Size of the tables that compactions write: 1 to 80 MiB (LevelDB multiplies it by 25 in 32 bits), by default 8 MiB. */
   readonly tableBytes?: number
+  /** How many tables stay open; default 1,000. Each keeps its index and filter in memory, about 100 KiB. */
+  readonly openTablesMax?: number
   /** Default `log`. */
   readonly thread?: CompactionThread
 }
@@ -95,6 +97,7 @@ export class LevelDatabase {
       writeBufferSize: options.writeBufferBytes,
       cacheSize: options.cacheBytes,
       compression: options.compression,
+      maxOpenFiles: options.openTablesMax ?? 1_000,
       maxFileSize: options.tableBytes ?? TABLE_BYTES,
     })
     try {
