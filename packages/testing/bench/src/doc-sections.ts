@@ -7,6 +7,7 @@ import type { ScaleResults } from './capped/scale-suite.ts'
 import { dataTable } from './data/data-suite.ts'
 import { entryTables } from './entry/entry-report.ts'
 import type { EntryResults } from './entry/entry-suite.ts'
+import { fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
@@ -36,6 +37,8 @@ const FILES = [
   'sharding',
   'entry',
   'growth',
+  'growth-fill-1',
+  'growth-fill-3',
   'scale',
   'elastic',
   'data',
@@ -107,6 +110,8 @@ export const sections: Readonly<Record<string, () => string>> = {
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => tables(growthTables(read('growth'))),
+  'fill-one': () => markdown(fillTable(read('growth-fill-1'))),
+  'fill-three': () => markdown(fillTable(read('growth-fill-3'))),
   sharding: () => {
     const results = read<ShardingResults>('sharding')
     const list = [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results))

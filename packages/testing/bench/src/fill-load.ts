@@ -15,7 +15,7 @@ const IN_FLIGHT = 512
 const SMALL_PUT_PAUSE_MS = 50
 const ATTEMPTS_MAX = 50
 const READS_IN_FLIGHT = 64
-/** Far larger than a LevelDB block, so that values do not compress. */
+/** Values are slices of it. Those of neighbouring keys overlap once there are millions, and then compress by about a tenth. */
 const noise = randomBytes(16 * 1024 * 1024)
 
 const keyOf = (index: number): Buffer => createHash('md5').update(String(index)).digest()

@@ -73,9 +73,15 @@ export async function runFillBench(options: BenchOptions, { say, signal }: Bench
   for (const subject of subjects) {
     await using run = beginRun(signal)
     first ??= { startedAt: run.startedAt, machine: run.machine }
-    for await (const row of fillCurve(subject, run.children, options.rounds)) {
-      rows.push(row)
-      say(cellsOf(row).join('  '))
+    try {
+      for await (const row of fillCurve(subject, run.children, options.rounds)) {
+        rows.push(row)
+        say(cellsOf(row).join('  '))
+      }
+    } catch (thrown) {
+      // A run takes an hour, so an interrupted one keeps the rows that it has.
+      if (signal.aborted && rows.length > 0) break
+      throw thrown
     }
   }
   if (!first) throw new KvError('BadRequest', 'there is no system to fill')
