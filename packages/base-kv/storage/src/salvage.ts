@@ -19,7 +19,7 @@ import { engineError } from './level/level-error.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
-import { blockFault, tableIndex } from './raw/table-file.ts'
+import { TableReader } from './raw/table-reader.ts'
 
 const INVALID_BLOCK_TYPE = 0xff
 const PAGE_PAIRS = 256
@@ -102,25 +102,27 @@ async function copyDatabase(directory: string, copy: string): Promise<Table[]> {
   const lost: Table[] = []
   for (const [number, table] of await liveTables(directory)) {
     const name = tableName(number)
-    const file = names.has(name) ? await readFile(join(directory, name)) : Buffer.alloc(0)
-    const blocks = tableIndex(file)
-    if (typeof blocks === 'string') {
+    const path = join(directory, name)
+    await using reader = names.has(name) ? await TableReader.open(path, table.size) : null
+    const blocks = await reader?.dataBlocks()
+    if (typeof blocks !== 'object') {
       lost.push(table)
       await writeFile(join(copy, name), Buffer.alloc(table.size))
       continue
     }
-    const lostBefore = lost.length
+    let marked: Buffer | undefined
     let { first } = table
     for (const block of blocks) {
       const last = block === blocks.at(-1) ? table.last : block.limit.subarray(0, -KEY_SUFFIX)
-      if (blockFault(file, block) !== null) {
-        file[block.offset + block.size] = INVALID_BLOCK_TYPE
+      if (typeof (await reader?.block(block)) === 'string') {
+        marked ??= await readFile(path)
+        marked[block.offset + block.size] = INVALID_BLOCK_TYPE
         lost.push({ first, last, size: block.size })
       }
       first = last
     }
-    if (lost.length === lostBefore) await symlink(join(directory, name), join(copy, name))
-    else await writeFile(join(copy, name), file)
+    if (marked) await writeFile(join(copy, name), marked)
+    else await symlink(path, join(copy, name))
   }
   return lost
 }

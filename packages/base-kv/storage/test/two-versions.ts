@@ -1,7 +1,7 @@
 /** A closed store whose newer table overwrites or deletes every key of an older one. */
-import { open as openFile, readdir, readFile } from 'node:fs/promises'
+import { open as openFile, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tableIndex } from '../src/raw/table-file.ts'
+import { TableReader } from '../src/raw/table-reader.ts'
 import { bytes, newReplica, open, R1 } from './fixtures.ts'
 
 const KEYS = 2000
@@ -27,7 +27,8 @@ export async function writeTwoVersions(directory: string): Promise<string> {
 
 /** Makes the middle block fail to decompress, in place: LevelDB may have the file open. */
 export async function breakBlock(table: string): Promise<void> {
-  const blocks = tableIndex(await readFile(table))
+  await using reader = await TableReader.open(table, (await stat(table)).size)
+  const blocks = await reader.dataBlocks()
   if (typeof blocks === 'string') throw new Error(blocks)
   const file = await openFile(table, 'r+')
   await file.write(Buffer.alloc(64), 0, 64, blocks[blocks.length >> 1]!.offset)

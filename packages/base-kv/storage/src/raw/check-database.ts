@@ -16,7 +16,7 @@ import { parseLogFile } from './log-file.ts'
 import type { Pace } from '../engine.ts'
 import { engineError } from '../level/level-error.ts'
 import { type LiveTable, type Manifest, parseManifest } from './manifest.ts'
-import { checkTableFile } from './table-file.ts'
+import { TableReader } from './table-reader.ts'
 import { BATCH_HEADER, readBatchHeader } from './write-batch.ts'
 
 export interface CheckOptions {
@@ -102,15 +102,17 @@ export async function checkTable(
   pace?: Pace,
 ): Promise<TableFault | null> {
   const path = join(directory, tableName(number))
-  let bytes: Buffer
+  let fault: string | null
   try {
-    bytes = await readFile(path)
+    await using table = await TableReader.open(path, size)
+    fault = await table.check(pace)
   } catch (thrown) {
+    // `pace` ends a check by throwing.
+    if ((thrown as NodeJS.ErrnoException).syscall === undefined) throw thrown
     // Other errors, such as EMFILE or the EIO of a detached volume, do not prove that the file is corrupt.
     if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw engineError(`cannot read ${path}`, thrown)
     return { reason: `${path} is missing`, isMissing: true }
   }
-  const fault = bytes.length < size ? 'the file is truncated' : await checkTableFile(bytes, pace)
   return fault === null ? null : { reason: `${path}: ${fault}`, isMissing: false }
 }
 

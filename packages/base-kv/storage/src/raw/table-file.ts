@@ -1,12 +1,12 @@
 /**
- * Verifies a LevelDB table file against its block checksums. LevelDB itself does not verify them when it
- * reads or compacts, so that a flipped bit makes keys vanish.
+ * The format of a LevelDB table file. LevelDB itself does not verify the block checksums when it reads or compacts, so
+ * that a flipped bit makes keys vanish.
  *
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the
  * index block and end with a magic number. The index block names every data block.
  */
 import { asBuffer } from '../byte-codec.ts'
-import type { Pace, Pair } from '../engine.ts'
+import type { Pair } from '../engine.ts'
 import { crc32c, unmask } from './crc32c.ts'
 import { uncompressSnappy } from './native-or-portable.ts'
 import { VarintReader } from './varint.ts'
@@ -26,36 +26,6 @@ export interface Block extends BlockHandle {
   readonly limit: Uint8Array
 }
 
-/** Verifies the whole file. `pace` is awaited periodically with the bytes verified since. @returns the fault, or null */
-export async function checkTableFile(bytes: Uint8Array, pace: Pace = async () => {}): Promise<string | null> {
-  const file = asBuffer(bytes)
-  const blocks = tableIndex(file)
-  if (typeof blocks === 'string') return blocks
-  let sinceBreak = 0
-  for (const block of blocks) {
-    const fault = blockFault(file, block)
-    if (fault !== null) return fault
-    sinceBreak += block.size
-    if (sinceBreak > 256 * 1024) {
-      await pace(sinceBreak)
-      sinceBreak = 0
-    }
-  }
-  await pace(sinceBreak)
-  return null
-}
-
-/** Verifies the footer, the indexes and the filter. @returns the data blocks in key order, or the fault */
-export function tableIndex(file: Buffer): Block[] | string {
-  const roots = readRoots(file)
-  if (roots === undefined) return 'its footer is invalid'
-  const fault = blockFault(file, roots.index) ?? blockFault(file, roots.metaIndex)
-  if (fault !== null) return `index ${fault}`
-  const [blocks, filters] = [readIndex(file, roots.index), readIndex(file, roots.metaIndex)]
-  if (blocks === undefined || filters === undefined) return 'an index block is invalid'
-  return filters.map((filter) => blockFault(file, filter)).find((found) => found !== null) ?? blocks
-}
-
 /** `file` may be only the end of the table. */
 export function readRoots(file: Buffer): { readonly index: BlockHandle; readonly metaIndex: BlockHandle } | undefined {
   const footer = file.subarray(Math.max(0, file.length - FOOTER))
@@ -67,18 +37,13 @@ export function readRoots(file: Buffer): { readonly index: BlockHandle; readonly
   return reader.overrun ? undefined : { index, metaIndex }
 }
 
-export function blockFault(file: Buffer, { offset, size }: BlockHandle): string | null {
-  const end = offset + size
-  if (end + TRAILER > file.length - FOOTER) return `block at ${offset} reaches over the end`
-  return passesChecksum(file, { offset, size }) ? null : `block at ${offset} fails its checksum`
-}
-
-export const passesChecksum = (file: Buffer, { offset, size }: BlockHandle): boolean =>
-  unmask(file.readUInt32LE(offset + size + 1)) === crc32c(file, offset, offset + size + 1)
+/** `stored` is one block with its trailer, as in the functions below. */
+export const passesChecksum = (stored: Buffer): boolean =>
+  unmask(stored.readUInt32LE(stored.length - 4)) === crc32c(stored, 0, stored.length - 4)
 
 /** The blocks that an index block names. */
-export function readIndex(file: Buffer, handle: BlockHandle): Block[] | undefined {
-  const entries = readEntries(file, handle)
+export function readIndex(stored: Buffer): Block[] | undefined {
+  const entries = readEntries(stored)
   if (entries === undefined) return undefined
   const blocks: Block[] = []
   for (const [limit, value] of entries) {
@@ -90,9 +55,9 @@ export function readIndex(file: Buffer, handle: BlockHandle): Block[] | undefine
 }
 
 /** The keys and values of a block, in order; undefined if it is malformed. */
-export function readEntries(file: Buffer, { offset, size }: BlockHandle): Pair[] | undefined {
-  const isCompressed = file[offset + size] === 1
-  const raw = file.subarray(offset, offset + size)
+export function readEntries(stored: Buffer): Pair[] | undefined {
+  const isCompressed = stored.at(-TRAILER) === 1
+  const raw = stored.subarray(0, -TRAILER)
   const block = isCompressed ? uncompress(raw) : raw
   if (block === undefined || block.length < 4) return undefined
   const restarts = asBuffer(block).readUInt32LE(block.length - 4)
