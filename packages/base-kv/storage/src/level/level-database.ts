@@ -19,7 +19,7 @@ export interface DatabaseOptions {
   readonly compression: boolean
   /** Size of the tables that compactions write: 1 to 80 MiB (LevelDB multiplies it by 25 in 32 bits), by default 8 MiB. */
   readonly tableBytes?: number
-  /** How many tables stay open; default 1,000. Each keeps its index and filter in memory, about 100 KiB. */
+  /** How many tables stay open; default 1,000. Each keeps its index and filter in memory, about 50 KiB. */
   readonly openTablesMax?: number
   /** Default `log`. */
   readonly thread?: CompactionThread
@@ -51,6 +51,8 @@ export interface DatabaseBatch {
 
 /** Four times LevelDB's default: each open table costs memory, and creating one costs more than filling it. */
 const TABLE_BYTES = 8 * 1024 * 1024
+/** Twice LevelDB's default, which halves the index that each open table keeps in memory. Larger blocks slow down gets. */
+const BLOCK_BYTES = 8 * 1024
 /** Bounds of one native read of a first run. A closed iterator keeps its last read in memory, unseen by V8, until it is collected. */
 const PAGE_PAIRS_MAX = 128
 const PAGE_BYTES_MAX = 32 * 1024
@@ -98,6 +100,7 @@ export class LevelDatabase {
       cacheSize: options.cacheBytes,
       compression: options.compression,
       maxOpenFiles: options.openTablesMax ?? 1_000,
+      blockSize: BLOCK_BYTES,
       maxFileSize: options.tableBytes ?? TABLE_BYTES,
     })
     try {
