@@ -55,6 +55,8 @@ export interface ReplicaDescriptor {
   readonly state: RangeState
   readonly role: RangeRole
   readonly config: ClusterConfig
+  /** On the leader, the members that its change in progress will end with. Absent up to release 0.3.0. */
+  readonly target?: Pick<ClusterConfig, 'voters' | 'learners'>
   readonly term: Term
   readonly leader: StoreId | null
   readonly commit: LogIndex
@@ -121,6 +123,8 @@ export interface StoreStatistics {
   readonly 'cpu.cores'?: number
   /** The CPU limit of the node's container, in cores; absent if there is none. */
   readonly 'cpu.limit'?: number
+  /** How fast the processor runs a fixed piece of code. Only ratios between nodes have a meaning. */
+  readonly 'cpu.speed'?: number
   /** How long work on the node typically waits for the CPU or for a disk sync. */
   readonly 'node.delayMs'?: number
   /** Which placement rules the node's balancers know; absent means 1. */

@@ -6,7 +6,8 @@ export const MACHINE_ATTRIBUTE = 'node.machine'
 
 /**
  * The `placement.version` of this release. Version 2 added machines and copysets. Version 3 merges ranges that have load, weighs
- * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB.
+ * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB, publishes the
+ * targets of moves, and weighs free disk space and CPU speed.
  */
 export const PLACEMENT_VERSION = 4
 
@@ -21,6 +22,9 @@ export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => al
 
 /** The same for version 4. An older leader would split a large range again. */
 export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
+
+/** Also version 4. An older leader would move data back to a crowded disk, and load back to a slow node. */
+export const supportsHeadroom = supportsLargeRanges
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>
   stores.every(({ statistics }) => (statistics['placement.version'] ?? 1) >= version)

@@ -136,7 +136,8 @@ class Raft implements RaftMachine {
     wakeUp(core, true)
     const { leading } = core
     if (!leading) return { ok: false, reason: 'notLeader' }
-    if (leading.transfer) return { ok: false, reason: 'transferring' }
+    // A leader that has logged its own removal would never learn the outcome, and its successor needs the whole log.
+    if (leading.transfer || !leading.peers.get(core.self.store)?.voter) return { ok: false, reason: 'transferring' }
     const bytes = leading.uncommittedBytes + data.length
     if (leading.uncommittedBytes > 0 && bytes > core.options.uncommittedBytesMax) return { ok: false, reason: 'full' }
     return { ok: true, index: appendAsLeader(core, leading, EntryType.command, data), term: core.term as Term }

@@ -14,6 +14,7 @@ export interface ReplicaPicture extends Lags {
   readonly requestPosition: number
   readonly fact: Uint8Array
   readonly hints: readonly SplitHint[]
+  readonly target?: ReplicaDescriptor['target']
 }
 
 export function replicaDescriptor({
@@ -27,6 +28,7 @@ export function replicaDescriptor({
   hints,
   lags,
   applyLagMs,
+  target,
 }: ReplicaPicture): ReplicaDescriptor {
   return {
     id,
@@ -35,6 +37,7 @@ export function replicaDescriptor({
     state: state?.state ?? 'Normal',
     role: roleName(status),
     config: clusterConfig(status.config),
+    ...(target && status.role === 'leader' && { target }),
     term: status.term,
     leader: status.leader?.store ?? null,
     commit: status.commit,

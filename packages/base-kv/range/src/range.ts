@@ -114,6 +114,7 @@ export class Range extends RangeAliases {
       id: this.id,
       status,
       ...this.#parts.lag.measure(status),
+      target: this.#parts.membership.target,
       state,
       applied,
       flushed: data && storage.data.has(this.id) ? storage.data.flushedApplied(this.id) : applied,

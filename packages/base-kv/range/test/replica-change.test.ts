@@ -19,7 +19,6 @@ class Leader implements ReplicaChangeHost {
   readonly behind = new Map<StoreId, number>()
   readonly gone = new Set<StoreId>()
   readonly changes: ReplicaTarget[] = []
-  readonly transfers: StoreId[] = []
   result: (() => ChangeResult | null) | null = null
   onTurn: () => void = () => {}
   ms = 0
@@ -65,11 +64,8 @@ class Leader implements ReplicaChangeHost {
     this.voters = [...target.voters]
     this.learners = [...target.learners]
     this.index++
+    if (!target.voters.includes(A)) this.role = 'follower'
     return { ok: true, index: logIndex(this.index), term: 1 as never }
-  }
-
-  transferLeader(target: StoreId): void {
-    this.transfers.push(target)
   }
 
   isGone({ store }: Member): boolean {
@@ -185,21 +181,15 @@ describe('a change of replicas', () => {
     expect(leader.changes).toHaveLength(1)
   })
 
-  test('that removes the leader hands over to the best of those that stay', async () => {
-    const leader = new Leader()
-    leader.behind.set(B, 7)
-    await expect(changeReplicas(leader, { voters: [B, C], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
-    expect(leader.transfers).toEqual([C])
-    expect(leader.changes).toEqual([])
-  })
-
-  test('that replaces the leader, even the only voter, promotes the new replica before it hands over', async () => {
+  test('that removes the leader, even the only voter, is committed by that leader', async () => {
     const leader = new Leader()
     leader.voters = [A]
     leader.onTurn = () => leader.behind.clear()
-    await expect(changeReplicas(leader, { voters: [D], learners: [] })).rejects.toMatchObject({ code: 'TryLater' })
-    expect(leader.changes.at(-1)).toEqual({ voters: [D, A], learners: [] })
-    expect(leader.transfers).toEqual([D])
+    await changeReplicas(leader, { voters: [D], learners: [] })
+    expect(leader.changes).toEqual([
+      { voters: [A], learners: [D] },
+      { voters: [D], learners: [] },
+    ])
   })
 
   test('to what is there already changes nothing', async () => {

@@ -67,6 +67,7 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     state,
     role,
     config: configFromWire(wire.config ?? {}),
+    ...(wire.target?.voters?.length ? { target: configFromWire(wire.target) } : {}),
     term: term(unsigned(wire.term)),
     leader: parseStoreId(wire.leader ?? '') ?? null,
     commit: logIndex(unsigned(wire.commitIndex)),

@@ -36,6 +36,7 @@ export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
       nextVoters: [...config.nextVoters],
       nextLearners: [...config.nextLearners],
     },
+    ...(range.target && { target: { voters: [...range.target.voters], learners: [...range.target.learners] } }),
     commitIndex: range.commit,
     appliedIndex: range.applied,
     lastIndex: range.lastIndex,

@@ -125,11 +125,11 @@ describe('members', () => {
     expect(voters(node)).toEqual(ids([node, dead]).sort())
   })
 
-  test('a leader that is being removed transfers leadership first', async () => {
+  test('a leader removes itself in one step, and hands over', async () => {
     const c = await startStores(3)
     const leader = await c.leader()
     const rest = c.others(leader)
-    await changeReplicas(c, rest)
+    await leader.range.admin.changeReplicas({ voters: ids(rest), learners: [] })
     const next = await c.leader()
     expect(rest).toContain(next)
     expect(voters(next)).toEqual(ids(rest).sort())

@@ -15556,6 +15556,9 @@ export namespace basekv {
             /** RangeDescriptor lags. */
             lags: basekv.v1.MemberLag.$Properties[];
 
+            /** RangeDescriptor target. */
+            target?: (basekv.v1.ClusterConfig.$Properties|null);
+
             /**
              * Encodes the specified RangeDescriptor message. Does not implicitly {@link basekv.v1.RangeDescriptor.verify|verify} messages.
              * @param message RangeDescriptor message or plain object to encode
@@ -15666,6 +15669,9 @@ export namespace basekv {
 
                 /** RangeDescriptor lags */
                 lags?: (basekv.v1.MemberLag.$Properties[]|null);
+
+                /** RangeDescriptor target */
+                target?: (basekv.v1.ClusterConfig.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -24139,6 +24139,7 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.middleKey = null;
             RangeDescriptor.prototype.applyLagMs = null;
             RangeDescriptor.prototype.lags = $util.emptyArray;
+            RangeDescriptor.prototype.target = null;
 
             let $oneOfFields;
 
@@ -24235,6 +24236,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.lags != null && message.lags.length)
                     for (let i = 0; i < message.lags.length; ++i)
                         $root.basekv.v1.MemberLag.encode(message.lags[i], writer.uint32(338).fork(), _depth + 1).ldelim();
+                if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
+                    $root.basekv.v1.ClusterConfig.encode(message.target, writer.uint32(346).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24540,6 +24543,12 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.lags && message.lags.length))
                                 message.lags = [];
                             message.lags.push($root.basekv.v1.MemberLag.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 43: {
+                            if (wireType !== 2)
+                                break;
+                            message.target = $root.basekv.v1.ClusterConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.target);
                             continue;
                         }
                     }

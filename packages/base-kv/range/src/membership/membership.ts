@@ -25,6 +25,8 @@ const MOVE_AWAY_MS = 60_000
 const ADMISSION_TIMEOUT_MS = 5_000
 
 export class Membership {
+  /** Of the change in progress. The descriptor publishes it, so that the balancers know where the range is going. */
+  target: ReplicaTarget | undefined
   readonly #context: ReplicaContext
   readonly #parts: MembershipParts
   readonly #repairs = new RepairWatch()
@@ -39,11 +41,20 @@ export class Membership {
 
   /** Resolves when the target configuration is committed. @throws KvError */
   async change(target: ReplicaTarget): Promise<void> {
+    // A leader that removes itself can log nothing afterwards.
+    const isLeaving = this.#context.isLeader && !target.voters.includes(this.#context.status().self.store)
+    if (isLeaving && this.#repairsOutside(target)) await this.#cancelRepair()
     await this.#change(target)
-    const pending = this.#pending
-    if (!pending || [...target.voters, ...target.learners].includes(pending.store)) return
-    // The caller left out a store that is being repaired. Cancel the repair, which would otherwise add it back.
-    await this.exclusively(
+    if (!isLeaving && this.#repairsOutside(target)) await this.#cancelRepair()
+  }
+
+  /** Whether the target leaves out a store that is being repaired, which the repair would add back. */
+  #repairsOutside({ voters, learners }: ReplicaTarget): boolean {
+    return this.#pending !== null && ![...voters, ...learners].includes(this.#pending.store)
+  }
+
+  #cancelRepair(): Promise<void> {
+    return this.exclusively(
       () =>
         new Promise<void>((resolve, reject) => this.#remember(null, (error) => (error ? reject(error) : resolve()))),
     )
@@ -156,6 +167,7 @@ export class Membership {
     await this.exclusively(async () => {
       const deadlineMs = this.#context.nowMs() + ADMISSION_TIMEOUT_MS
       while (!this.#admitsAll(target, deadlineMs)) await this.#parts.waiters.next()
+      using _ = this.#publish(target)
       await changeReplicas(
         {
           dataBytes: this.#context.dataBytes,
@@ -170,7 +182,6 @@ export class Membership {
             if (result.ok) this.#context.schedule()
             return result
           },
-          transferLeader: (store) => this.#context.transferLeader(store),
           isGone: (member) => this.#repairs.isGone(member),
           lags: (store) => this.#lags(store),
           nextTurn: () => this.#parts.waiters.next(),
@@ -179,6 +190,15 @@ export class Membership {
         target,
       )
     })
+  }
+
+  #publish({ voters, learners }: ReplicaTarget): Disposable {
+    const set = (target: ReplicaTarget | undefined): void => {
+      this.target = target
+      if (!this.#context.closed) this.#context.descriptorChanged()
+    }
+    set({ voters, learners })
+    return { [Symbol.dispose]: () => set(undefined) }
   }
 
   /** Whether every store that `target` adds has enabled this store's feature level. @throws KvError after the deadline */

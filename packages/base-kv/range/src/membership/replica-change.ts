@@ -3,7 +3,7 @@
  * never wait for an empty replica.
  *
  * The task runs on the leader and fails with TryLater if leadership moves. Each step is a committed configuration, so
- * an interrupted change leaves a working group.
+ * an interrupted change leaves a working group. A leader that the target leaves out leads until that is committed.
  */
 import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base/internal'
 import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
@@ -19,7 +19,8 @@ export interface ReplicaChangeHost {
   readonly dataBytes?: number
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
-  transferLeader(target: StoreId): void
+  /** @deprecated Not called: Raft hands over once the leader's removal is committed. */
+  transferLeader?(target: StoreId): void
   /** Whether the member's store has reported that the replica is permanently lost. */
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
@@ -101,8 +102,12 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
     for (;;) {
       const result = host.changeMembers(next)
       if (result.ok) {
-        await wait((status) => !isJoint(status) && status.configIndex >= result.index && settled(status), what)
-        return
+        const isDone = (status: RaftStatus): boolean =>
+          status.configIndex >= result.index && settled(status) && sameTarget(status, next)
+        // A leader that has removed itself is a follower by now, or closed.
+        return wait(isDone, what).catch((thrown: unknown) => {
+          if (!isDone(host.status())) throw thrown
+        })
       }
       if (result.reason === 'notLeader') throw leaderMoved()
       if (result.reason === 'badConfig' || result.reason === 'newVoter') {
@@ -132,34 +137,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   }
   const promoted = target.voters.filter((store) => !storesOf(before.config.voters).includes(store))
   await waitForData(promoted, 'learners fetch the data')
-  const { store: self } = host.status().self
-  if (!target.voters.includes(self)) {
-    // Remove the leader last. With the new voters in place, it has a successor, which completes the change.
-    const withSelf = {
-      voters: [...target.voters, self],
-      learners: target.learners.filter((store) => store !== self),
-    }
-    if (!sameTarget(host.status(), withSelf))
-      await change(withSelf, "the other replicas are ready for the leader's removal")
-    handOver(host, target)
-  }
   if (!sameTarget(host.status(), target)) await change(target, 'the new configuration is committed')
-}
-
-/**
- * Transfers leadership to the most up-to-date remaining voter. @throws KvError always, so that the caller retries there
- */
-function handOver(host: ReplicaChangeHost, target: ReplicaTarget): never {
-  const { progress } = host.status()
-  const heirs = progress
-    .filter((peer) => peer.voter && target.voters.includes(peer.member.store))
-    .sort((a, b) => b.match - a.match || a.silentMs - b.silentMs)
-  const [heir] = heirs
-  if (!heir) throw leaderMoved()
-  host.transferLeader(heir.member.store)
-  throw new KvError('TryLater', 'the leader is transferring leadership before its removal', {
-    hint: 'repeat the command; the new leader will execute it',
-  })
 }
 
 const hasCaughtUp = (status: RaftStatus, store: StoreId): boolean =>
