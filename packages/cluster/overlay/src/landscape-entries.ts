@@ -1,6 +1,6 @@
 /**
  * Encodes descriptors as CRDT map entries. Statistics change often, so they have separate entries, which are rounded
- * and republished only after a change of over 10%, at most every five seconds.
+ * and republished only when statistics-changes.ts says so.
  *
  * - s/N: store identity; t/N: store statistics
  * - r/N/RANGE: replica state; u/N/RANGE: replica statistics
@@ -8,11 +8,11 @@
  * N is the store's index on its host. Fields implied by the key or the store are omitted to save space.
  */
 import { v1 } from '@base-kv/protocol/internal'
+import { isReplicaDue, isStoreDue, PUBLISH_PAUSE_MS, type Publication } from './statistics-changes.ts'
 
 export type DescribedStore = v1.StoreDescriptor.$Properties
 export type DescribedRange = v1.RangeDescriptor.$Properties
 
-const NUMBERS_AGAIN_MS = 5_000
 /** Silence after which balancers suspect a member. Reported values are capped here to avoid constant updates. */
 const SILENT_MS = 2_500
 
@@ -50,7 +50,7 @@ export class LandscapeWriter {
   }
 
   /** Publishes all stores of this node. @returns the number of entries that exceeded the quota */
-  report(stores: readonly DescribedStore[], nowMs: number): number {
+  report(stores: readonly DescribedStore[], nowMs: number, members = 1): number {
     const written = new Map<string, { readonly numbers: unknown; readonly atMs: number }>()
     let refused = 0
     const put = (key: string, value: Uint8Array, numbers?: unknown): void => {
@@ -60,12 +60,15 @@ export class LandscapeWriter {
     const putNumbers = <Numbers>(
       key: string,
       current: () => Numbers,
+      isDue: (before: Numbers, now: Numbers, last: Publication) => boolean,
       encode: (numbers: Numbers) => Uint8Array,
     ): void => {
       const before = this.#written.get(key)
       // Skip computing statistics while they are rate-limited.
-      const numbers = before && nowMs - before.atMs < NUMBERS_AGAIN_MS ? undefined : current()
-      if (before && (numbers === undefined || !differs(before.numbers, numbers))) written.set(key, before)
+      const last = { ageMs: nowMs - (before?.atMs ?? Number.NEGATIVE_INFINITY), members }
+      const numbers = last.ageMs < PUBLISH_PAUSE_MS ? undefined : current()
+      if (before && (numbers === undefined || !isDue(before.numbers as Numbers, numbers, last)))
+        written.set(key, before)
       else if (numbers !== undefined) put(key, encode(numbers), numbers)
     }
     for (const [index, store] of stores.entries()) {
@@ -74,6 +77,7 @@ export class LandscapeWriter {
       putNumbers(
         entryKey('t', id),
         () => numbersOfStore(store),
+        (before, now, last) => isStoreDue(flatNumbers(before), flatNumbers(now), last),
         (numbers) => v1.StoreDescriptor.encode(numbers).finish(),
       )
       for (const range of store.ranges ?? []) {
@@ -88,6 +92,7 @@ export class LandscapeWriter {
         putNumbers(
           entryKey('u', id, range.id ?? ''),
           () => numbersOfRange(range),
+          isReplicaDue,
           (numbers) => v1.RangeDescriptor.encode(numbers).finish(),
         )
       }
@@ -111,6 +116,11 @@ function numbersOfStore({ statistics, diskFreeBytes }: DescribedStore): Describe
   return numbers
 }
 
+const flatNumbers = ({ statistics, diskFreeBytes }: DescribedStore): Record<string, number> => ({
+  ...statistics,
+  diskFreeBytes: diskFreeBytes ?? 0,
+})
+
 function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange {
   const { verHigh, verLow, startKey, endKey, state, role, config, term, replicasDiffer, damage, fact, level } = range
   const leader = range.leader === store.id ? undefined : range.leader
@@ -128,6 +138,7 @@ function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange
     damage,
     fact,
     level,
+    target: range.target,
     lags: range.lags,
     applyLagMs: range.applyLagMs,
   })
@@ -165,12 +176,3 @@ const rough = (value: number): number => Number(value.toPrecision(3))
 
 const roughAll = (values: Readonly<Record<string, number>>): Record<string, number> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, rough(value)]))
-
-/** Deep comparison that ignores numeric differences of up to 10%. */
-export function differs(a: unknown, b: unknown): boolean {
-  if (typeof a === 'number' && typeof b === 'number') return Math.abs(a - b) > 0.1 * Math.max(Math.abs(a), Math.abs(b))
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a !== b
-  const [left, right] = [a as Readonly<Record<string, unknown>>, b as Readonly<Record<string, unknown>>]
-  const names = Object.keys(left)
-  return names.length !== Object.keys(right).length || names.some((name) => differs(left[name], right[name]))
-}

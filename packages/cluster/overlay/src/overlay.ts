@@ -365,7 +365,8 @@ export class Overlay {
   #report(nowMs: number): void {
     if (nowMs < this.#reportAtMs || !(this.#stale || nowMs >= this.#reportLatestMs)) return
     this.#stale = false
-    const refused = this.#writer.report(this.#deps.describe(), nowMs)
+    const members = this.members().filter(({ host }) => this.#isLive(host)).length
+    const refused = this.#writer.report(this.#deps.describe(), nowMs, members)
     const tookMs = this.#deps.clock.monotonicMs() - nowMs
     this.#reportAtMs = nowMs + this.#reportThrottle.pauseAfter(tookMs)
     this.#reportLatestMs = nowMs + REPORT_AT_LEAST_MS
