@@ -38,13 +38,13 @@ export const slowUnitFiles: readonly string[] = [
     'wrong-clock',
   ]),
   ...filesIn('packages/app/mqtt-broker/test', ['engine-suites', 'job-queues', 'refusals', 'will-delay']),
-  ...filesIn('packages/balance/balancers/test', ['copysets']),
+  ...filesIn('packages/balance/balancers/test', ['copysets', 'headroom']),
   ...filesIn('packages/base-kv/client/test', ['failures']),
   ...filesIn('packages/base-kv/storage/test', ['log-renewal', 'power-cut']),
   ...filesIn('packages/base-kv/store/test', ['log-retention']),
   ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
   ...filesIn('packages/services/kv-store/test', ['coordination', 'snapshots', 'txn-rounds']),
-  ...filesIn('packages/testing/sim/test', ['data', 'main', 'what-if', 'workloads']),
+  ...filesIn('packages/testing/sim/test', ['data', 'main', 'relief', 'what-if', 'workloads']),
   ...filesIn('test/arch', ['usual-tools']),
 ]
 

@@ -1,7 +1,7 @@
 /** Where the replicas of a service are. Availability follows the health model, but allows for reports that are late. */
 import { type RangeId, showBytes } from '@base-kv/base/internal'
 import { type ClusterObservation, isAvailable } from '@base-kv/health/internal'
-import { emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
+import { emptyLandscape, type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { keyRates } from './key-rates.ts'
 import type { Survey } from './report-grace.ts'
 
@@ -15,6 +15,7 @@ export interface PlacedNode {
   readonly store: string
   readonly up: boolean
   readonly zone: string | null
+  readonly machine?: string | null
   readonly adminAddress: string | null
   leaders: number
   replicas: number
@@ -47,7 +48,7 @@ export interface Placement {
 }
 
 /**
- * @param previous supplies the zone and address of nodes that have gone down since
+ * @param previous supplies the zone, machine and address of nodes that have gone down since
  * @param excused the ranges that count as available while their reports arrive
  */
 export function place(
@@ -71,6 +72,7 @@ export function place(
       store,
       up: live !== undefined,
       zone: (live ? live.attributes?.zone : before?.zone) ?? null,
+      machine: (live ? live.attributes?.[MACHINE_ATTRIBUTE] : before?.machine) ?? null,
       adminAddress: live?.adminAddress
         ? dialable(live.adminAddress, live.address ?? '')
         : (before?.adminAddress ?? null),

@@ -2,7 +2,6 @@
  * Connects this node's balancers to their inputs (the landscape and overrides, from gossip) and to the local stores
  * that execute their commands.
  */
-import { availableParallelism } from 'node:os'
 import { type Clock, type Log, toKvError, WorkThrottle } from '@base-kv/base/internal'
 import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config/internal'
 import { type Command, emptyLandscape, type Landscape, PLACEMENT_VERSION } from '@base-kv/landscape/internal'
@@ -15,6 +14,8 @@ import type { Storage } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
 import type { ChosenBalancers } from './choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
+import { coresOf } from './cpu-limit.ts'
+import { CpuSpeed } from './cpu-speed.ts'
 import type { CpuUsage } from './cpu-usage.ts'
 import { landscapesOf } from './landscapes.ts'
 import { LoadHistories } from './load-histories.ts'
@@ -53,7 +54,8 @@ export class Balancing {
   #cancelEvaluation: (() => void) | null = null
   readonly #delay: NodeDelay
   readonly #loadHistories: LoadHistories
-  readonly #cores = availableParallelism()
+  readonly #cores: number
+  readonly #speed = new CpuSpeed({ clock: realClock, timers: realTimers })
   /** The CPU limits of the other nodes. */
   #otherLimits: readonly number[] = []
   #registers: Registers = new Map()
@@ -67,6 +69,7 @@ export class Balancing {
   constructor({ registry, of }: ChosenBalancers, deps: BalancingDeps) {
     const { overlay } = deps
     this.#deps = deps
+    this.#cores = coresOf(deps.config)
     this.moves = new BalancerMetrics(deps.stores.keys())
     this.#loadHistories = new LoadHistories(deps.stores.keys(), realClock)
     const stores = [...deps.stores].flatMap(([name, { id }]) => {
@@ -112,10 +115,12 @@ export class Balancing {
   /** Adds what the balancers need to know about this node to the descriptors that it gossips. */
   withNodeStatistics(stores: Descriptors): Descriptors {
     const { limitCores } = this.#deps.cpu
+    const { speed } = this.#speed
     const node = {
       'node.delayMs': this.#delay.delayMs,
       'cpu.cores': this.#cores,
       ...(Number.isFinite(limitCores) && { 'cpu.limit': limitCores }),
+      ...(speed && { 'cpu.speed': speed }),
       'disk.freeMin': this.#deps.config.storage.diskFreeBytesMin,
     }
     return stores.map((store) => ({
@@ -171,6 +176,7 @@ export class Balancing {
     this.#cancelEvaluation?.()
     this.#cancelMeasure()
     this.#delay.close()
+    this.#speed.close()
     this.#balancers.stop()
   }
 

@@ -1,11 +1,11 @@
 /** Builds the registry of balancers, and selects from the configuration those that each service starts with. */
-import { availableParallelism } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { builtInFactories } from '@base-kv/balancers/internal'
 import { type Log, toKvError } from '@base-kv/base/internal'
 import { configError, type GivenBalancer, isPackageExport, serviceSections } from '@base-kv/config/internal'
 import { type BalancerProblem, type Configured, configure, FactoryRegistry } from '@base-kv/runtime/internal'
 import type { NodeConfig } from './config/index.ts'
+import { coresOf } from './cpu-limit.ts'
 import { isolatedFactories } from './plugin-factories.ts'
 
 interface OfService {
@@ -21,7 +21,7 @@ export interface ChosenBalancers {
 
 /** Also validates the settings of services that this node does not host. @throws KvError BadConfig */
 export async function chooseBalancers(config: NodeConfig, log: Log): Promise<ChosenBalancers> {
-  const registry = new FactoryRegistry(builtInFactories(availableParallelism()))
+  const registry = new FactoryRegistry(builtInFactories(coresOf(config)))
   await addCustomBalancers(registry, config)
   const of = new Map<string, OfService>()
   for (const { service, key } of serviceSections) {

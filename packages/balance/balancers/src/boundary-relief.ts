@@ -85,10 +85,19 @@ export class BoundaryRelief {
     return this.#at(measure).of(store, 0)
   }
 
-  /** The mean of that cost over these stores and all that have room. */
-  meanWork(voters: readonly StoreId[], measure: LoadMeasure): number {
-    const stores = [...new Set([...this.#mayLead, ...voters])]
-    return stores.reduce((sum, id) => sum + this.workOf(id, measure), 0) / stores.length
+  /**
+   * The mean of that cost over these stores and all that have room. No store counts with more than the busiest of `leaders`,
+   * because its excess may be unable to move, as that of a hot key.
+   */
+  meanWork(leaders: readonly StoreId[], voters: readonly StoreId[], measure: LoadMeasure): number {
+    const loads = this.#at(measure)
+    const most = Math.max(...leaders.map((id) => loads.of(id, 0)))
+    let [work, speed] = [0, 0]
+    for (const id of new Set([...this.#mayLead, ...voters])) {
+      work += Math.min(most, loads.of(id, 0)) * loads.speedOf(id)
+      speed += loads.speedOf(id)
+    }
+    return work / speed
   }
 
   /**
@@ -98,7 +107,7 @@ export class BoundaryRelief {
   copyModes({ range: { config }, leader }: RangeUsage): readonly boolean[] {
     const countOf = (id: StoreId | null): number => this.#stores.get(id as StoreId)?.ranges.length ?? 0
     const spare = this.#mayHost.filter((id) => !config.voters.includes(id))
-    if (spare.length === 0) return [false]
+    if (spare.length === 0 || this.#view.disabledMoves?.copies) return [false]
     return spare.some((id) => 2 * countOf(id) <= countOf(leader)) ? [true] : [false, true]
   }
 
@@ -143,6 +152,7 @@ export class BoundaryRelief {
     const leaders = [...new Set(old.map(({ leader }) => leader))]
     const rounds = Math.max(...leaders.map((id) => this.#roundsOf(id, measure, CPU_SHORT[kind])))
     const meanWork = this.meanWork(
+      leaders,
       old.flatMap(({ voters }) => voters),
       measure,
     )
@@ -168,9 +178,11 @@ export class BoundaryRelief {
       const peakWith = (option: Piece): number =>
         replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, rounds))))
       const options = [piece.voters, ...(copies ? this.#otherVoters(piece, loads, placed) : [])].flatMap((voters) =>
-        voters.flatMap((leader) =>
-          this.#mayLead.has(leader) || leaders.includes(leader) ? { ...piece, voters, leader } : [],
-        ),
+        this.#view.disabledMoves?.transfers
+          ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
+          : voters.flatMap((leader) =>
+              this.#mayLead.has(leader) || leaders.includes(leader) ? { ...piece, voters, leader } : [],
+            ),
       )
       const best = leastOf([piece, ...options], (option) => [Math.round(peakWith(option))]) as Piece
       for (const id of takers(best)) concerned.add(id)

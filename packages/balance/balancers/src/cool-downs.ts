@@ -9,7 +9,6 @@ import type { Timestamps, View } from '@base-kv/runtime/internal'
 interface Seen {
   readonly mark: string
   readonly changedMs: number
-  readonly term: number
   /** The boundary version, and when it last rose. */
   readonly high: number
   readonly reshapedMs: number
@@ -25,8 +24,6 @@ export interface CoolDownOptions {
   readonly firstSeen: 'isOver' | 'begins'
   /** A cool-down starts whenever this value changes. */
   readonly markOf: (entry: RouteEntry) => string
-  /** Whether an election ends the range's cool-down. */
-  readonly endsOnElection?: (entry: RouteEntry) => boolean
   /** Whether an operator's change ends the cool-downs that began before it. */
   readonly endsOnOperatorChange?: boolean
   /** The longest cool-down that will be queried. */
@@ -55,7 +52,7 @@ export class CoolDowns {
   readonly #reshaped = new Set<RangeId>()
 
   constructor(before: CoolDownState, view: View, options: CoolDownOptions) {
-    const { firstSeen, markOf, endsOnElection, endsOnOperatorChange, longestMs } = options
+    const { firstSeen, markOf, endsOnOperatorChange, longestMs } = options
     const { route, landscape, nowMs, local } = view
     const state = new Map<RangeId, Seen>()
     const timestamps = new Map<string, number>()
@@ -68,13 +65,11 @@ export class CoolDowns {
         id,
         ver: { high },
         config,
-        term,
       } = entry.range
       const mark = markOf(entry)
       let seen = before.get(id) ?? {
         mark,
         changedMs: firstSeen === 'isOver' ? NEVER : nowMs,
-        term,
         high,
         reshapedMs: NEVER,
         voters: config.voters,
@@ -83,9 +78,8 @@ export class CoolDowns {
       if (seen.mark !== mark) {
         const { voters, movedMs } = seen
         const hasMoved = config.voters.some((store) => !voters.includes(store))
-        seen = { ...seen, mark, changedMs: nowMs, term, voters: config.voters, movedMs: hasMoved ? nowMs : movedMs }
+        seen = { ...seen, mark, changedMs: nowMs, voters: config.voters, movedMs: hasMoved ? nowMs : movedMs }
       }
-      if (seen.term < term && endsOnElection?.(entry)) seen = { ...seen, changedMs: NEVER, term }
       if (seen.high !== high) seen = { ...seen, high, reshapedMs: nowMs }
       state.set(id, seen)
       const changedMs = agreed(entry.store.id, id, seen.changedMs)

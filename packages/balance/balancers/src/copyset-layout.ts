@@ -8,6 +8,9 @@ import type { StoreId } from '@base-kv/base/internal'
 import type { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from './least.ts'
 
+/** The largest group of five voters and a remainder. It has 126 sets. */
+const SEARCHED_STORES_MAX = 9
+
 export type Copyset = readonly StoreId[]
 
 export interface LayoutInput {
@@ -115,8 +118,10 @@ export class CopysetLayout {
     )
     if (host === undefined) return disjoint
     const group = stores.filter((id) => host.includes(id) || remainder.includes(id))
-    // The busiest set of the group changes as ranges move. The cover that fits the most ranges does not.
-    const covers = [host, ...complete.map((use) => use.stores).filter((set) => set.every((id) => group.includes(id)))]
+    // The busiest set of the group changes as ranges move. The cover that fits the most ranges does not, provided that
+    // those are considered too whose first set is still unused.
+    const used = complete.map((use) => use.stores).filter((set) => set.every((id) => group.includes(id)))
+    const covers = [host, ...used, ...(group.length <= SEARCHED_STORES_MAX ? subsets(group, size) : [])]
       .map((first) => evenCover([...first, ...group.filter((id) => !first.includes(id))], size))
       .filter(isSpread)
     return [...disjoint.filter((set) => set !== host), ...(leastOf(covers, (sets) => [-this.#rangesOn(sets)]) ?? [])]
@@ -162,4 +167,9 @@ function evenCover(stores: readonly StoreId[], size: number): Copyset[] {
   if (rest.length === 0) return [first]
   if (rest.length >= size) return [first, ...evenCover(rest, size)]
   return [first, ...evenCover(first, size - rest.length).map((part) => [...part, ...rest])]
+}
+
+function subsets([first, ...rest]: readonly StoreId[], size: number): Copyset[] {
+  if (size === 0) return [[]]
+  return first === undefined ? [] : [...subsets(rest, size - 1).map((set) => [first, ...set]), ...subsets(rest, size)]
 }

@@ -97,8 +97,7 @@ export function evenWeightOnCopysets(
           if (planned.has(entry.range.id) || entry.range.config.voters.includes(to)) continue
           const relocation = relocationOf(entry, set)
           const gain = gainOf(relocation, weight)
-          if (gain <= (best?.gain ?? 0) || !endsOn(set, entry, copysets) || !isAllowed(plan, entry, relocation, by))
-            continue
+          if (gain <= (best?.gain ?? 0) || !isAllowed(plan, entry, relocation, by)) continue
           if (by !== 'load' || plan.isDue(entry, from, to, relocation.to.length)) best = { entry, relocation, gain }
         }
       }
@@ -130,17 +129,6 @@ export function gatherStrays(plan: ReplicaPlan, copysets: Copysets): void {
 
 export const isGathering = (plan: ReplicaPlan, copysets: Copysets): boolean =>
   plan.view.rules.copysets === copysetModes.consolidate || (copysets.isBinding && isMoving(plan))
-
-/** Completes a move that an election interrupted after a whole copyset had joined as learners. @returns whether it did */
-export function resumeMove(plan: ReplicaPlan, entry: RouteEntry): boolean {
-  const { learners } = entry.range.config
-  const set = plan.placement.copysets
-    ?.usableWith(learners[0] as StoreId)
-    .find((one) => one.length === learners.length && one.every((id) => learners.includes(id)))
-  if (set === undefined || !isAllowed(plan, entry, relocationOf(entry, set), 'copyset')) return false
-  plan.change(entry, { voters: set, learners: [] }, { rule: 'copysets', reason: 'a move to a copyset is incomplete' })
-  return true
-}
 
 /** The move with the fewest copies, and of those the best for the voter counts. */
 function nearest(plan: ReplicaPlan, copysets: Copysets, entry: RouteEntry): Relocation | undefined {
@@ -205,10 +193,6 @@ const isAllowed = (
 ): boolean =>
   relocation.from.length === relocation.to.length &&
   plan.placement.allows(plan.giver(entry, plan.pinned(entry)), relocation, purpose)
-
-/** A leader that moves stays as an extra voter until its successor removes one. That choice must be unambiguous. */
-const endsOn = (set: Copyset, { store: { id: leader } }: RouteEntry, copysets: Copysets): boolean =>
-  set.includes(leader) || set.every((id) => !copysets.contains([leader, ...set.filter((other) => other !== id)]))
 
 /** Whether replicas are being moved anyway. */
 const isMoving = ({ coolDowns }: ReplicaPlan): boolean => coolDowns.hasMovedWithin(CHANGE_MAX_MS)

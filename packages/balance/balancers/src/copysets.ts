@@ -6,7 +6,7 @@
  * load, bytes and count.
  *
  * Growth may copy extra data to form sets. The loss of a store may not: new sets for the remaining stores would cost up to
- * three times what it held, and its replacement would undo them. Nor may a cluster whose disks call for unequal shares,
+ * three times what it held, and its replacement would undo them. Nor may a cluster whose nodes call for unequal shares,
  * which the stores of one set cannot have.
  */
 import type { StoreId } from '@base-kv/base/internal'
@@ -16,6 +16,7 @@ import { type Copyset, CopysetLayout } from './copyset-layout.ts'
 import { evacuationProblem, isDecommissioning } from './eligible.ts'
 import type { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from './least.ts'
+import type { OutageWaits } from './outage-wait.ts'
 
 /** The values of the rule `copysets`. */
 export const copysetModes = { off: 0, prefer: 1, consolidate: 2 } as const
@@ -26,10 +27,11 @@ export interface CopysetSources {
   readonly domains: FailureDomains
   /** Whether a store may take replicas for the sake of balance. */
   readonly canTake: (store: StoreId) => boolean
-  /** Whether disk sizes call for clearly more data on some stores than on others. */
+  /** Whether disks or processors call for clearly more on some stores than on others. */
   readonly hasUnequalShares: boolean
   /** Whether some node runs a release that always forms sets, and would undo the moves of one that does not. */
   readonly hasOldNode: boolean
+  readonly outageWaits: OutageWaits
 }
 
 export class Copysets {
@@ -57,7 +59,9 @@ export class Copysets {
       .filter((store) => !isDecommissioning(store, view) && !evacuationProblem(store, view))
       .sort((a, b) => compareText(a.node, b.node) || compareText(a.id, b.id))
       .map(({ id }) => id)
-    const absent = mayReturn(view).filter((id) => sources.ranges.some((voters) => voters.includes(id)))
+    const absent = mayReturn(view, sources.outageWaits).filter((id) =>
+      sources.ranges.some((voters) => voters.includes(id)),
+    )
     // With one store more than voters, an even share takes every possible set.
     return live.length + absent.length > votersPerRange + 1 ? new Copysets(view, sources, live, absent) : null
   }
@@ -123,9 +127,9 @@ export class Copysets {
 }
 
 /** The stores that are down, but not yet due for replacement. They keep their place in their sets. */
-const mayReturn = ({ health, rules, landscape }: View): StoreId[] =>
+const mayReturn = ({ health, landscape }: View, waits: OutageWaits): StoreId[] =>
   [...health]
-    .filter(([, { isLive, forMs }]) => !isLive && forMs < (rules.replaceDeadAfterMs as number))
+    .filter(([id, { isLive, forMs }]) => !isLive && forMs < waits.of(id).limit)
     .map(([id]) => id)
     .filter((id) => !landscape.retired?.includes(id))
     .sort()

@@ -39,7 +39,7 @@ export class Distribution {
   /**
    * @param totals of the stores that take part
    * @param items how many leaders or replicas make up the totals
-   * @param weights of the same stores, if their shares are to be in this proportion and not equal
+   * @param weights of these stores or more, if their shares are to be in this proportion and not equal
    */
   constructor(quantity: Quantity, totals: Map<StoreId, number>, items: number, weights?: ReadonlyMap<StoreId, number>) {
     const sum = [...totals.values()].reduce((a, b) => a + b, 0)
@@ -49,8 +49,9 @@ export class Distribution {
     this.#band = Math.max(quantity.floor, quantity.tolerance * this.#mean)
     this.#trigger = this.#band
     this.#negligible = Math.min(this.#band / 100, sum / Math.max(1, items) / 10)
-    const allWeights = [...(weights?.values() ?? [])].reduce((a, b) => a + b, 0)
-    for (const [id, weight] of weights ?? []) {
+    const own = [...(weights ?? [])].filter(([id]) => totals.has(id))
+    const allWeights = own.reduce((all, [, weight]) => all + weight, 0)
+    for (const [id, weight] of own) {
       const allowance = (sum * weight) / allWeights - this.#mean
       this.#allowances.set(id, allowance)
       this.add(id, -allowance)

@@ -60,6 +60,8 @@ export class Findings {
   /** The obstacle to any command while a range is changing. */
   changing(range: RangeDescriptor): Finding | null {
     if (isStable(range)) return null
+    if (range.target)
+      return { status: 'waiting', rule: 'state', reason: `the range is moving to ${this.names(range.target.voters)}` }
     return {
       status: 'waiting',
       rule: 'state',
@@ -109,5 +111,5 @@ export class Findings {
 }
 
 /** No change of members or boundary is in progress. */
-export const isStable = ({ state, config }: RangeDescriptor): boolean =>
-  state === 'Normal' && config.nextVoters.length === 0 && config.nextLearners.length === 0
+export const isStable = ({ state, config, target }: RangeDescriptor): boolean =>
+  state === 'Normal' && target === undefined && config.nextVoters.length === 0 && config.nextLearners.length === 0

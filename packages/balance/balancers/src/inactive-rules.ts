@@ -12,19 +12,13 @@ export function inactiveReplicaRules({ rules }: RuleView): Reasons {
 }
 
 export function inactiveSplitRules({ defaultedRules }: RuleView): Reasons {
-  const ifUnset = (rule: string, reason: string | undefined): string | undefined =>
-    defaultedRules?.has(rule) ? reason : undefined
-  const usesDensity = !defaultedRules?.has('maxIODensityPerRange')
+  const isDefault = (rule: string): boolean => defaultedRules?.has(rule) === true
   return {
-    maxCpuUsagePerRange: ifUnset('maxCpuUsagePerRange', 'by default, the benefit of a split accounts for the CPU'),
-    maxIODensityPerRange: ifUnset('maxIODensityPerRange', 'not used unless it is set'),
-    ioNanosLimitPerRange: ifUnset(
-      'ioNanosLimitPerRange',
-      usesDensity ? undefined : 'not used unless it or maxIODensityPerRange is set',
-    ),
-    maxRangesPerStore: ifUnset('maxRangesPerStore', 'the default depends on the cores and counts only some ranges'),
-    maxSizePerRange: ifUnset('maxSizePerRange', 'the default depends on the nodes and their data'),
-    maxLoadPerRange: ifUnset('maxLoadPerRange', usesDensity ? 'replaced by maxIODensityPerRange' : undefined),
+    maxSizePerRange: isDefault('maxSizePerRange') ? 'the default depends on the nodes and their data' : undefined,
+    maxLoadPerRange:
+      isDefault('maxLoadPerRange') && !isDefault('maxIODensityPerRange')
+        ? 'replaced by maxIODensityPerRange'
+        : undefined,
   }
 }
 

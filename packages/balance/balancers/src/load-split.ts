@@ -25,7 +25,7 @@ import { divides, hintOf, indivisible, inside, type Split, sustainedCost } from 
 const PART_COUNTS = [2, 3, 4, 6, 9]
 /** The time scales that show how long the relief has lasted. */
 const LASTING_SCALES = [1, 3]
-/** Clients gain only if a store is relieved that has at least this share of the busiest one's load. */
+/** Stores with at least this share of the busiest one's load are relieved together. That may leave the others balanced. */
 const BUSIEST_SHARE_MIN = 0.85
 /** Of plans whose results differ by less than this, the one with the fewest parts is chosen. */
 const SAME_LOAD_FACTOR = 1.02
@@ -35,26 +35,56 @@ interface Plan extends Relief {
   readonly copies: boolean
 }
 
-interface Survey {
-  /** The highest load of a store, without the ranges that no key divides. */
-  readonly busiest: number
-  /** The busiest divisible range that each store leads. */
-  readonly candidates: ReadonlyMap<StoreId, RouteEntry>
-  /** The ranges with more members than the others: future voters that fetch the data, or a leader that is handing over. */
-  readonly moving: readonly RangeDescriptor[]
+interface LoadSplitOptions {
+  canSplit(range: RangeDescriptor): boolean
+  /** The ranges whose move has just begun. */
+  readonly justMoving: readonly RangeDescriptor[]
+  /** The leaders of ranges that were just split or moved, and may be again. */
+  readonly changedLeaders: readonly StoreId[]
 }
+
+/** Whether a split is due, or will be once the load has lasted. */
+const isUseful = (verdict: Split | Finding): boolean => !('status' in verdict) || verdict.rule === 'benefit'
 
 export class LoadSplits {
   readonly #view: View
   readonly #relief: BoundaryRelief
-  #survey: Survey | undefined
+  readonly #options: LoadSplitOptions
+  #busiest: number | undefined
+  /** The busiest range of each leader that can be split. */
+  #candidates: ReadonlyMap<StoreId, RouteEntry> | undefined
 
-  constructor(view: View) {
+  constructor(view: View, options: LoadSplitOptions) {
+    this.#options = options
     this.#view = view
     this.#relief = new BoundaryRelief(view)
   }
 
   judge(entry: RouteEntry): Split | Finding {
+    const verdict = this.#judgeAlone(entry)
+    if (!isUseful(verdict)) return verdict
+    const { store } = entry
+    const mover = this.#options.justMoving.find(({ config }) => config.voters.includes(store.id))
+    if (mover)
+      return { status: 'waiting', rule: 'state', reason: `range ${mover.id} is moving, which changes the load` }
+    const measured = Math.round(this.#relief.workOf(store.id, 'sustained'))
+    const limit = Math.round(BUSIEST_SHARE_MIN * (this.#busiest ??= this.#findBusiest()))
+    if (measured >= limit) return verdict
+    return { rule: 'leaderLoad', measured, limit, status: 'waiting', reason: 'a busier node is relieved first' }
+  }
+
+  /** The highest load of a store that is being relieved, or that a split would relieve. */
+  #findBusiest(): number {
+    const workOf = (store: StoreId): number => this.#relief.workOf(store, 'sustained')
+    const changing = Math.max(0, ...this.#options.changedLeaders.map(workOf))
+    const busiest = [...(this.#candidates ??= this.#findCandidates())]
+      .sort(([a], [b]) => workOf(b) - workOf(a))
+      .find(([store, entry]) => workOf(store) > changing && isUseful(this.#judgeAlone(entry)))
+    return busiest ? workOf(busiest[0]) : changing
+  }
+
+  /** Without regard to the splits and moves of other ranges. */
+  #judgeAlone(entry: RouteEntry): Split | Finding {
     const { store, range } = entry
     const usage = rangeUsage(this.#view.landscape).get(range.id) as RangeUsage
     const workOf = (measure: 'current' | 'sustained'): number => this.#relief.workOf(store.id, measure)
@@ -77,37 +107,27 @@ export class LoadSplits {
       return { ...own, status: 'ok', reason: `the range has little of the load of ${store.node}` }
     const hint = dividingHint(entry)
     if ('status' in hint) return hint
-    const { busiest, candidates, moving } = (this.#survey ??= this.#surveyStores())
-    const mover = moving.find(
-      ({ config }) => config.voters.includes(store.id) || config.voters.length > range.config.voters.length,
-    )
-    if (mover)
-      return { status: 'waiting', rule: 'state', reason: `range ${mover.id} is moving, which changes the load` }
-    const withRoom = this.#relief.meanWork(range.config.voters, 'sustained') + own.limit
-    const limit = Math.round(Math.max(withRoom, BUSIEST_SHARE_MIN * busiest))
+    const limit = Math.round(this.#relief.meanWork([store.id], range.config.voters, 'sustained') + own.limit)
     if (load.measured < limit) {
-      const reason = `${store.node} has no more than its share, or other nodes are busier`
+      const reason = `${store.node} has no more than its share`
       return { rule: 'leaderLoad', measured: load.measured, limit, status: 'ok', reason }
     }
-    if (candidates.get(store.id) === entry) return this.#weigh(entry, usage, hint, own.limit)
+    const candidate = (this.#candidates ??= this.#findCandidates()).get(store.id)
+    if (sustainedCost(candidate?.range.hints ?? []) < own.measured || candidate === entry)
+      return this.#weigh(entry, usage, hint, own.limit)
     return { rule: 'relief', status: 'ok', reason: `a busier range of ${store.node} would be split first` }
   }
 
-  #surveyStores(): Survey {
-    const { landscape, route } = this.#view
-    const work = new Map(landscape.stores.map(({ id }) => [id, this.#relief.workOf(id, 'sustained')]))
+  #findCandidates(): Map<StoreId, RouteEntry> {
     const candidates = new Map<StoreId, RouteEntry>()
-    for (const entry of route) {
-      const { id } = entry.store
-      const [own, total] = [sustainedCost(entry.range.hints), work.get(id) ?? 0]
-      if (own <= RELIEF_SHARE_MIN * total) continue
+    for (const entry of this.#view.route) {
+      const { store, range } = entry
+      if (sustainedCost(range.hints) <= sustainedCost(candidates.get(store.id)?.range.hints ?? [])) continue
       const hint = dividingHint(entry)
-      if ('status' in hint && hint.status === 'blocked') work.set(id, total - own)
-      else if (own > sustainedCost(candidates.get(id)?.range.hints ?? [])) candidates.set(id, entry)
+      if (!('status' in hint && hint.status === 'blocked') && this.#options.canSplit(range))
+        candidates.set(store.id, entry)
     }
-    const fewest = route.reduce((least, { range }) => Math.min(least, memberCount(range)), Number.POSITIVE_INFINITY)
-    const moving = route.flatMap(({ range }) => (memberCount(range) > fewest ? range : []))
-    return { busiest: Math.max(...work.values()), candidates, moving }
+    return candidates
   }
 
   #weigh(
@@ -129,6 +149,9 @@ export class LoadSplits {
     // Where rounds cost more than requests, their estimate is the larger error.
     const limit = Math.max(reliefMin, Math.round((RELIEF_SHARE_MIN / 2) * plan.before))
     const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit }
+    const { transfers, copies: hasNoCopies } = this.#view.disabledMoves ?? {}
+    if (transfers && hasNoCopies)
+      return { ...sides, status: 'blocked', reason: 'no enabled balancer would move the parts' }
     if (sides.measured < limit) return { ...sides, status: 'ok', reason: `a split gains too little: ${effect}` }
     const relief = Math.min(reliefOf(plan), reliefAt('latest'))
     if (relief < sides.limit || leaderWorkOf(usage, 'latest') < leaderWorkOf(usage, 'sustained') / 2)
@@ -170,8 +193,6 @@ export class LoadSplits {
     return plans.find(({ after }) => after <= SAME_LOAD_FACTOR * lowest) as Plan
   }
 }
-
-const memberCount = ({ config }: RangeDescriptor): number => config.voters.length + config.learners.length
 
 /** How long a range has had its present load, from how far the shortest mean has approached it. Under a minute. */
 function ageMsOf(usage: RangeUsage): number {

@@ -7,6 +7,8 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type LoadMeasure, nodeWorkOf, type RangeUsage, rangeUsage, type View, workOf } from '@base-kv/runtime/internal'
+import { futureMembers } from './move-targets.ts'
+import { speedWeights } from './store-weights.ts'
 
 /** A follower's part of the leader's cost of a write. */
 const FOLLOWER_SHARE = 0.75
@@ -26,6 +28,8 @@ export interface Piece {
 }
 
 interface Load {
+  /** As a share of the fastest store's. */
+  readonly speed: number
   work: number
   ranges: number
   links: number
@@ -43,12 +47,14 @@ export class NodeLoads {
   readonly #busyLoad: number
 
   constructor({ landscape, nodes }: View, measure: LoadMeasure) {
+    const speeds = speedWeights(landscape)
+    const fastest = Math.max(1, ...(speeds?.values() ?? []))
     const led = new Map<StoreId, number>()
     for (const { id, host } of landscape.stores) {
       const work = Math.max(
         ...(['leader', 'replica'] as const).map((role) => nodeWorkOf(nodes?.get(host), role, measure)),
       )
-      this.#loads.set(id, { work, ranges: 0, links: 0, flows: new Map() })
+      this.#loads.set(id, { speed: (speeds?.get(id) ?? 1) / fastest, work, ranges: 0, links: 0, flows: new Map() })
       this.#held.set(id, [])
     }
     for (const usage of rangeUsage(landscape).values()) {
@@ -67,10 +73,15 @@ export class NodeLoads {
     return this.#held.get(store) ?? []
   }
 
-  /** @param rounds per second; 0 for the cost of the requests alone */
+  speedOf(store: StoreId): number {
+    return this.#loads.get(store)?.speed ?? 1
+  }
+
+  /** The same work counts for more on a slower store. @param rounds per second; 0 for the cost of the requests alone */
   of(store: StoreId, rounds: number): number {
     const load = this.#loads.get(store)
-    return load ? load.work + rounds * (RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links) : 0
+    if (load === undefined) return 0
+    return (load.work + rounds * (RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links)) / load.speed
   }
 
   /** @param sign -1 to remove the piece */
@@ -99,14 +110,14 @@ export class NodeLoads {
   }
 }
 
-/** Null without voters. During an election, the first voter stands in for the leader. */
+/** Null without voters. A range that is moving counts at its target. The first voter stands in for a leader that is unknown or leaving. */
 export function pieceOf(usage: RangeUsage, measure: LoadMeasure): Piece | null {
-  const { config, statistics } = usage.range
-  const leader = usage.leader ?? config.voters[0]
+  const { statistics } = usage.range
+  const { voters, learners } = futureMembers(usage.range)
+  const leader = voters.find((id) => id === usage.leader) ?? voters[0]
   if (leader === undefined) return null
   // The replicas of a range that has just moved have measured nothing yet.
   const known = usage.work?.isRecorded && usage.range.ver.low > 0 && workOf(usage, measure, 1) === 0 ? 0 : measure
   const writes = workOf(usage, known, 0)
-  const { voters, learners } = config
   return { reads: workOf(usage, known, 1) - writes, writes, bytes: statistics.dataSize ?? 0, leader, voters, learners }
 }

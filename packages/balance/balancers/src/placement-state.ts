@@ -2,10 +2,15 @@
 import type { Outcome } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { LoadGate, type LoadGateState } from './load-gate.ts'
+import type { MoveTargets } from './move-targets.ts'
 
 export interface PlacementState {
   readonly coolDowns: CoolDownState
   readonly load: LoadGateState
+  /** This and the next are kept by `replica-count` only. */
+  readonly targets?: MoveTargets
+  /** Since when no live store has reported some part of the key space. */
+  readonly gapSinceMs?: number | undefined
 }
 
 export const initialPlacementState: PlacementState = { coolDowns: CoolDowns.none, load: LoadGate.none }

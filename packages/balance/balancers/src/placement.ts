@@ -11,6 +11,7 @@ import {
   type RangeDescriptor,
   type StoreDescriptor,
   supportsCosts,
+  supportsHeadroom,
 } from '@base-kv/landscape/internal'
 import {
   type Evidence,
@@ -22,8 +23,7 @@ import {
   type View,
 } from '@base-kv/runtime/internal'
 import { Copysets } from './copysets.ts'
-import { diskWeights } from './disk-weights.ts'
-import { Distribution } from './distribution.ts'
+import { Distribution, type Quantity } from './distribution.ts'
 import {
   capacityProblem,
   evacuationProblem,
@@ -31,15 +31,21 @@ import {
   type Problem,
   rebalanceProblem,
   replacementProblem,
-  spareBytes,
 } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
 import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
+import { Headroom } from './headroom.ts'
 import { compareText, leastOf } from './least.ts'
 import { COPY_POLICY } from './load-gate.ts'
+import { futureMembers, type Members, type MoveTargets } from './move-targets.ts'
+import { OutageWaits } from './outage-wait.ts'
+import { coreShareOf, diskWeights, speedWeights } from './store-weights.ts'
 
 const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.25, floor: 200, inner: 0.4 }
 const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
+
+/** A fifth of a core. Where disk sizes call for unequal shares of the data, smaller differences in load give way to them. */
+const LOAD_FLOOR_BESIDE_DISKS = 10_000
 
 /** In order of priority. */
 export const weighings = ['load', 'bytes'] as const
@@ -71,23 +77,21 @@ export interface Giver {
   readonly avoided: readonly StoreId[]
 }
 
-export interface Members {
-  readonly voters: readonly StoreId[]
-  readonly learners: readonly StoreId[]
-}
-
 export class Placement {
   readonly load: Distribution
   /** The load over the last day, which lower priorities must not unbalance either. */
   readonly #pastLoad: Distribution
   readonly bytes: Distribution
   readonly domains: FailureDomains
+  readonly headroom: Headroom
+  readonly outageWaits: OutageWaits
   readonly copysets: Copysets | null
   /** The stores that must give up their replicas. */
   readonly evacuating = new Map<StoreId, Problem>()
   readonly #view: View
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
-  readonly #spareBytes: Map<StoreId, number>
+  readonly #targets: MoveTargets
+  readonly #loadQuantity: Quantity
   /** The stores that may take a replica for the sake of balance. */
   readonly #healthy: ReadonlySet<StoreId>
   /** The stores that count in the even share. */
@@ -102,14 +106,15 @@ export class Placement {
   /** Cached; null after a change. */
   #share: Share | null = null
 
-  constructor(view: View) {
+  constructor(view: View, targets: MoveTargets) {
     const { landscape, route } = view
     const zero = (stores: readonly StoreDescriptor[]) => new Map<StoreId, number>(stores.map(({ id }) => [id, 0]))
     this.domains = new FailureDomains(landscape.stores)
     const where = (holds: (store: StoreDescriptor) => boolean) => landscape.stores.filter(holds).map(({ id }) => id)
     this.#view = view
     this.#stores = new Map(landscape.stores.map((store) => [store.id, store]))
-    this.#spareBytes = new Map(landscape.stores.map((store) => [store.id, spareBytes(store)]))
+    this.#targets = targets
+    this.outageWaits = new OutageWaits(view)
     this.#steady = new Set(where((store) => isSteady(store, view)))
     this.#healthy = new Set(where((store) => !rebalanceProblem(store, view)))
     this.#roomy = where((store) => !replacementProblem(store, view))
@@ -128,23 +133,35 @@ export class Placement {
     let replicas = 0
     let largestBytes = 0
     const ranges: (readonly StoreId[])[] = []
-    for (const { id, config } of this.#ranges) {
-      const { voters, learners } = futureMembers(config)
+    for (const range of this.#ranges) {
+      const { voters, learners } = this.#membersOf(range)
       this.#count(voters, learners, 1)
       replicas += voters.length + learners.length
       ranges.push(voters)
-      const weights = this.weightsOf(id)
+      const weights = this.weightsOf(range.id)
       largestBytes = Math.max(largestBytes, weights.bytes)
       if (weights.bytes > 0) for (const store of [...voters, ...learners]) add(bytes, store, weights.bytes)
     }
+    const { stores } = landscape
+    const [hasOldNode, knowsHeadroom] = [!supportsCosts(stores), supportsHeadroom(stores)]
+    const bytesPerStore = [...bytes.values()].reduce((a, b) => a + b, 0) / Math.max(1, bytes.size)
+    const headroom = (this.headroom = this.#headroomOf(knowsHeadroom ? bytesPerStore : 0))
+    this.bytes = new Distribution(BYTES, bytes, replicas, hasOldNode ? undefined : diskWeights(stores, bytes))
+    const floor = knowsHeadroom && this.bytes.hasUnequalShares ? LOAD_FLOOR_BESIDE_DISKS : 0
+    this.#loadQuantity = { ...LOAD, floor: Math.max(LOAD.floor, floor * Math.min(1, ...stores.map(coreShareOf))) }
     this.load = this.measureLoad(COPY_POLICY.scale)
     this.#pastLoad = this.measureLoad(COPY_POLICY.pastScale)
-    const hasOldNode = !supportsCosts(landscape.stores)
-    const weights = hasOldNode ? undefined : diskWeights(landscape.stores, bytes)
-    this.bytes = new Distribution(BYTES, bytes, replicas, weights)
-    const canTake = (id: StoreId): boolean => this.#healthy.has(id) && this.hasSpace(id, largestBytes)
-    const { hasUnequalShares } = this.bytes
-    this.copysets = Copysets.of(view, { ranges, domains: this.domains, canTake, hasUnequalShares, hasOldNode })
+    const emptiest = least([...this.#steady], (id) => [headroom.fill(id)])
+    const isTight = (id: StoreId): boolean => headroom.hasSpace(id, 0) && !headroom.allows(emptiest ?? id, id, 0)
+    this.copysets = Copysets.of(view, {
+      ranges,
+      domains: this.domains,
+      canTake: (id) => this.#healthy.has(id) && headroom.hasSpace(id, largestBytes) && !isTight(id),
+      hasUnequalShares:
+        [this.bytes, this.load, this.#pastLoad].some((one) => one.hasUnequalShares) || [...this.#steady].some(isTight),
+      hasOldNode,
+      outageWaits: this.outageWaits,
+    })
   }
 
   /** What one replica of a range adds to a store. With a learner on every store, moving a voter shifts nothing. */
@@ -164,14 +181,30 @@ export class Placement {
     for (const [id, { host }] of this.#stores)
       if (this.#steady.has(id)) totals.set(id, nodeWorkOf(this.#view.nodes?.get(host), 'replica', measure))
     let replicas = 0
-    for (const { id, config } of this.#ranges) {
-      const { voters, learners } = futureMembers(config)
+    for (const range of this.#ranges) {
+      const { voters, learners } = this.#membersOf(range)
       replicas += voters.length + learners.length
-      const usage = this.#usageOf(id)
+      const usage = this.#usageOf(range.id)
       const load = usage ? replicaWorkOf(usage, measure) : 0
       if (load > 0) for (const store of [...voters, ...learners]) add(totals, store, load)
     }
-    return new Distribution(LOAD, totals, replicas)
+    return new Distribution(this.#loadQuantity, totals, replicas, speedWeights(this.#view.landscape))
+  }
+
+  #membersOf(range: RangeDescriptor): Members {
+    return this.#targets.get(range.id) ?? futureMembers(range)
+  }
+
+  /** Free space does not show the moves in progress yet. */
+  #headroomOf(bytesPerStore: number): Headroom {
+    const headroom = new Headroom(this.#view.landscape.stores, bytesPerStore)
+    for (const { id, config } of this.#targets.size > 0 ? this.#ranges : []) {
+      const { bytes } = this.weightsOf(id)
+      const { voters } = this.#targets.get(id) ?? config
+      for (const store of config.voters) headroom.add(store, -bytes)
+      for (const store of voters) headroom.add(store, bytes)
+    }
+    return headroom
   }
 
   #usageOf(range: RangeId): RangeUsage | undefined {
@@ -179,8 +212,9 @@ export class Placement {
   }
 
   /** Records that a range will have these members. */
-  change({ id, config: before }: RangeDescriptor, after: Members): void {
-    const { load, pastLoad, bytes } = this.weightsOf(id)
+  change(range: RangeDescriptor, after: Members): void {
+    const before = this.#membersOf(range)
+    const { load, pastLoad, bytes } = this.weightsOf(range.id)
     for (const [{ voters, learners }, sign] of [
       [before, -1],
       [after, 1],
@@ -189,7 +223,7 @@ export class Placement {
         this.load.add(store, sign * load)
         this.#pastLoad.add(store, sign * pastLoad)
         this.bytes.add(store, sign * bytes)
-        add(this.#spareBytes, store, -sign * bytes)
+        this.headroom.add(store, sign * bytes)
       }
     }
     this.#count(before.voters, before.learners, -1)
@@ -197,26 +231,37 @@ export class Placement {
   }
 
   /** The store for a new voter. Stores that failed to take the range come last; a learner already has the data. */
-  forVoter(members: Members, avoided: readonly StoreId[]): StoreId | undefined {
-    return this.#forVoter(this.#roomy, members, avoided)
+  forVoter(range: RangeId, members: Members, avoided: readonly StoreId[]): StoreId | undefined {
+    return this.#forVoter(range, this.#roomy, members, avoided)
   }
 
   /** Like `forVoter`, but falls back to a flapping store, for a range that has too few members. */
-  forVoterInNeed(members: Members, avoided: readonly StoreId[]): StoreId | undefined {
-    return this.forVoter(members, avoided) ?? this.#forVoter(this.#roomyInNeed, members, avoided)
+  forVoterInNeed(range: RangeId, members: Members, avoided: readonly StoreId[]): StoreId | undefined {
+    return this.forVoter(range, members, avoided) ?? this.#forVoter(range, this.#roomyInNeed, members, avoided)
+  }
+
+  /** Whether a store has room to become a voter. A second voter on a machine is not worth a crowded disk. */
+  hasRoom(range: RangeId, store: StoreId, { voters, learners }: Members): boolean {
+    if (learners.includes(store)) return true
+    const { bytes } = this.weightsOf(range)
+    if (this.domains.sharesMachine(store, voters) && this.headroom.isCrowded(store, bytes)) return false
+    return this.headroom.hasSpace(store, bytes)
   }
 
   #forVoter(
+    range: RangeId,
     stores: readonly StoreId[],
-    { voters, learners }: Members,
+    members: Members,
     avoided: readonly StoreId[],
   ): StoreId | undefined {
-    const free = stores.filter((id) => !voters.includes(id))
+    const { voters, learners } = members
+    const { bytes } = this.weightsOf(range)
+    const free = stores.filter((id) => !voters.includes(id) && this.hasRoom(range, id, members))
     const isOnSet = (id: StoreId): boolean => this.copysets?.contains([...voters, id]) === true
     return least(free, (id) => [
       avoided.indexOf(id),
       this.domains.overlap(id, voters),
-      this.hasSpace(id, 0) ? 0 : 1,
+      this.headroom.isCrowded(id, bytes) ? this.headroom.fill(id, bytes) : 0,
       this.#healthy.has(id) ? 0 : 1,
       learners.includes(id) ? 0 : 1,
       this.copysets?.isWorthCopies && isOnSet(id) ? 0 : 1,
@@ -230,7 +275,7 @@ export class Placement {
     ])
   }
 
-  /** The voter to remove. The leader goes only for a clear reason. This is also the last step of a leader's own move. */
+  /** The voter to remove. The leader goes only for a clear reason. */
   voterToDrop(voters: readonly StoreId[], leader: StoreId): StoreId | undefined {
     return least(voters, (id) => {
       const isLeader = id === leader ? 1 : 0
@@ -245,7 +290,7 @@ export class Placement {
   }
 
   forLearner(taken: readonly StoreId[]): StoreId | undefined {
-    const free = this.#roomy.filter((id) => !taken.includes(id) && this.hasSpace(id, 0))
+    const free = this.#roomy.filter((id) => !taken.includes(id) && this.headroom.hasSpace(id, 0))
     return least(free, (id) => [this.#learnersOf(id), this.#votersOf(id)])
   }
 
@@ -278,18 +323,25 @@ export class Placement {
     const from = least(shared, (id) => [-this.domains.overlap(id, voters), -this.#votersOf(id)])
     if (from === undefined) return undefined
     const rest = voters.filter((id) => id !== from)
-    const to = this.forVoter({ voters: rest, learners: [] }, avoided)
+    const to = this.forVoter(range, { voters: rest, learners: [] }, avoided)
     if (to === undefined || avoided.includes(to) || this.domains.overlap(to, rest) >= this.domains.overlap(from, rest))
       return undefined
-    if (!this.hasSpace(to, this.weightsOf(range).bytes)) return undefined
     return { from, to, why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
   }
 
   /** The store that takes over from a full or hung one. Machines and zones outrank disk space, so they must not get worse. */
   refuge({ range, voters, avoided }: Giver, from: StoreId): StoreId | undefined {
-    const { bytes } = this.weightsOf(range)
-    const stores = this.#roomy.filter((to) => this.hasSpace(to, bytes) && this.domains.change(voters, from, to) <= 0)
-    return this.#forVoter(stores, { voters: voters.filter((id) => id !== from), learners: [] }, avoided)
+    const stores = this.#roomy.filter((to) => this.domains.change(voters, from, to) <= 0)
+    return this.#forVoter(range, stores, { voters: voters.filter((id) => id !== from), learners: [] }, avoided)
+  }
+
+  /** The emptiest store that should take the replica off a crowded disk. */
+  relief(giver: Giver, from: StoreId): StoreId | undefined {
+    const { bytes } = this.weightsOf(giver.range)
+    const stores = this.#roomy.filter(
+      (to) => this.headroom.relieves(from, to, bytes) && this.veto(giver, from, to, 'load') === null,
+    )
+    return least(stores, (id) => [this.headroom.fill(id, bytes)])
   }
 
   /** The higher priority that forbids moving a voter for the sake of `purpose`; null if none does. */
@@ -303,7 +355,7 @@ export class Placement {
     if (!this.#healthy.has(to))
       return rebalanceProblem(this.#stores.get(to) as StoreDescriptor, this.#view)?.reason ?? null
     const { load, pastLoad, bytes } = this.weightsOf(range)
-    if (!this.hasSpace(to, bytes)) return 'it has too little disk space'
+    if (!this.headroom.allows(from, to, bytes)) return 'it has too little disk space'
     if (purpose !== 'load' && !this.load.allows(from, to, load)) return 'the load would become unbalanced'
     if (purpose !== 'load' && !this.#pastLoad.allows(from, to, pastLoad))
       return "the last day's load would become unbalanced"
@@ -320,7 +372,8 @@ export class Placement {
   ): boolean {
     const { load, pastLoad, bytes } = this.weightsOf(range)
     if (from.some((id) => stay.includes(id) || !this.#steady.has(id))) return false
-    if (to.some((id) => avoided.includes(id) || !this.hasSpace(id, bytes))) return false
+    const fits = (id: StoreId): boolean => from.some((source) => this.headroom.allows(source, id, bytes))
+    if (to.some((id) => avoided.includes(id) || !fits(id))) return false
     if (this.domains.totalOverlap(next) > this.domains.totalOverlap(voters)) return false
     if (purpose === 'copyset' || purpose === 'load') return true
     if (!this.load.allowsAll(from, to, load) || !this.#pastLoad.allowsAll(from, to, pastLoad)) return false
@@ -351,10 +404,6 @@ export class Placement {
     return hasMore(count, share) ? 1 : hasLess(count, share) ? -1 : 0
   }
 
-  hasSpace(store: StoreId, bytes: number): boolean {
-    return (this.#spareBytes.get(store) ?? 0) >= bytes
-  }
-
   /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. Stores that may take the replica come first. */
   imbalance(giver: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
     const { range, voters } = giver
@@ -367,6 +416,10 @@ export class Placement {
       if (to)
         return { from, to, purpose: 'load', why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
     }
+    const crowded = voters.find((id) => this.headroom.isCrowded(id))
+    const emptiest = crowded && (this.relief(giver, crowded) ?? least(free, (id) => [this.headroom.fill(id)]))
+    if (crowded && emptiest && !this.headroom.isCrowded(emptiest))
+      return { from: crowded, to: emptiest, purpose: 'load', why: this.headroom.evidence(crowded, this.#name(crowded)) }
     for (const purpose of weighings) {
       const distribution = this[purpose]
       const weight = this.weightsOf(range)[purpose]
@@ -509,10 +562,6 @@ function newestOf(landscape: Landscape, route: EffectiveRoute): RangeDescriptor[
   }
   return [...newest.values()]
 }
-
-/** A change in progress counts as completed. */
-const futureMembers = (config: RangeDescriptor['config']): Members =>
-  config.nextVoters.length > 0 ? { voters: config.nextVoters, learners: config.nextLearners } : config
 
 /** An even distribution: each store has `fewest` voters, and `withMore` stores have one more. */
 interface Share {

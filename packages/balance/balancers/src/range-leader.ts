@@ -25,6 +25,7 @@ import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
 import { leastOf } from './least.ts'
 import { heldBack, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
+import { speedWeights } from './store-weights.ts'
 
 /** After a leader change, only health moves the leader again within this time. */
 const COOL_DOWN_MS = 15_000
@@ -115,7 +116,7 @@ class LeaderPlan {
         if (this.#counts.has(id)) loads.set(id, nodeWorkOf(view.nodes?.get(host), 'leader', by))
       for (const [id, { leader }] of leaders)
         if (loads.has(leader)) loads.set(leader, (loads.get(leader) ?? 0) + loadOf(id, by))
-      return new Distribution(LOAD, loads, leaders.size)
+      return new Distribution(LOAD, loads, leaders.size, speedWeights(view.landscape))
     }
     const { scale, pastScale } = TRANSFER_POLICY
     this.#load = measure(scale)

@@ -3,6 +3,7 @@ import type { StoreId } from '@base-kv/base/internal'
 import {
   FIRST_LEVEL,
   levelOf,
+  type RangeDescriptor,
   type RouteEntry,
   type SplitHint,
   type StoreDescriptor,
@@ -67,14 +68,27 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
 ]
 
-/** It keeps no state; the type is that of release 0.2.0. */
+/** Splits for load wait this long for a move from the same store, after which the load is measured in other places. */
+const MOVE_WAIT_MS = 20_000
+/** And this long for a busier store whose ranges have changed. That outlasts the cool-down before their next move. */
+const CHANGE_WAIT_MS = 40_000
+
 export const rangeSplit: Balancer<CoolDownState | null> = {
   initial: CoolDowns.none,
-  balance: (_state, view) => new SplitPlan(view).outcome(),
+  balance: (state, view) => new SplitPlan(state ?? CoolDowns.none, view).outcome(),
 }
 
 /** What one criterion concludes; null if it does not apply. */
 type Conclusion = Split | Finding | null
+
+/** Setting one of these replaces the comparison of benefit and cost. */
+const REPLACING_RULES = ['maxIODensityPerRange', 'maxLoadPerRange']
+
+function noting(conclusion: Conclusion, rules: readonly string[]): Conclusion {
+  if (conclusion === null || rules.length === 0) return conclusion
+  const note = `setting ${rules.join(' and ')} has replaced the default comparison of benefit and cost`
+  return { ...conclusion, reason: `${conclusion.reason} (${note})` }
+}
 
 class SplitPlan {
   readonly #view: View
@@ -84,7 +98,15 @@ class SplitPlan {
   readonly #cap: RangeCap
   #loadSplits: LoadSplits | undefined
 
-  constructor(view: View) {
+  readonly #changes: CoolDowns
+
+  constructor(state: CoolDownState, view: View) {
+    this.#changes = new CoolDowns(state, view, {
+      firstSeen: 'isOver',
+      markOf: ({ store, range }) =>
+        `${range.ver.high} ${store.id} ${(range.target ?? range.config).voters.toSorted().join()}`,
+      longestMs: CHANGE_WAIT_MS,
+    })
     this.#view = view
     this.#findings = new Findings(view)
     this.#defaults = new SplitDefaults(view)
@@ -94,12 +116,13 @@ class SplitPlan {
 
   outcome(): Outcome<CoolDownState> {
     const moves: Move[] = []
+    const replaced = REPLACING_RULES.filter((rule) => this.#isSet(rule))
     for (const entry of this.#view.route) {
       const { store, range } = entry
       for (const conclusion of [
         this.#byFanOut(entry),
-        this.#byDensity(entry),
-        this.#byLoad(entry),
+        noting(this.#byDensity(entry), replaced),
+        noting(this.#byLoad(entry), replaced),
         this.#bySize(entry),
       ]) {
         if (conclusion === null) continue
@@ -118,7 +141,10 @@ class SplitPlan {
         break
       }
     }
-    return this.#findings.outcome(CoolDowns.none, moves, 'no range is hot or too large')
+    for (const ms of this.#loadSplits ? [MOVE_WAIT_MS, CHANGE_WAIT_MS] : [])
+      this.#findings.wakeIn(this.#changes.waitMs(ms))
+    const { state, timestamps } = this.#changes
+    return { ...this.#findings.outcome(state, moves, 'no range is hot or too large'), timestamps }
   }
 
   #byFanOut({ range }: RouteEntry): Conclusion {
@@ -144,9 +170,24 @@ class SplitPlan {
       : // An operator who sets only the density rule has defined "hot" by it.
         this.#isSet('maxIODensityPerRange')
         ? null
-        : (this.#loadSplits ??= new LoadSplits(this.#view)).judge(entry)
+        : (this.#loadSplits ??= this.#newLoadSplits()).judge(entry)
     if (conclusion === null || 'status' in conclusion || !this.#isSet('ioNanosLimitPerRange')) return conclusion
     return this.#slowIo(busiestFirst(entry)[0] as SplitHint) ?? conclusion
+  }
+
+  #newLoadSplits(): LoadSplits {
+    const changedWithin = (ms: number): RouteEntry[] =>
+      this.#view.route.filter(({ range }) => this.#changes.leftMs(range.id, ms) > 0)
+    return new LoadSplits(this.#view, {
+      canSplit: (range) => this.#canSplit(range),
+      justMoving: changedWithin(MOVE_WAIT_MS).flatMap(({ range }) => (range.target ? range : [])),
+      changedLeaders: changedWithin(CHANGE_WAIT_MS).map(({ store }) => store.id),
+    })
+  }
+
+  #canSplit(range: RangeDescriptor): boolean {
+    const obstacle = this.#findings.changing(range) ?? this.#findings.incomplete(range) ?? this.#cap.obstacle(range)
+    return obstacle === null && !this.#view.backingOff.has(range.id)
   }
 
   #byKeyRate(entry: RouteEntry): Conclusion {

@@ -11,6 +11,9 @@ import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
 import { explainBalance, rebalance } from './replica-rebalance.ts'
 import { repair } from './replica-repair.ts'
 
+/** Gossip reports a range that exists within this time. One that is still missing is on no live store, and changes no count. */
+const UNREPORTED_MS = 30_000
+
 export interface ReplicaCountDefaults {
   readonly votersPerRange: number
   readonly learnersPerRange: number
@@ -27,8 +30,10 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
   {
     key: 'replaceDeadAfterMs',
     initial: 60_000,
+    initialText: '1 to 30 minutes',
     ...notNegative,
-    about: 'How long a store must be down before its replicas are replaced.',
+    about:
+      'How long a store must be down before its replicas are replaced. The default is a minute, and longer for a node that has much data, has returned before, or would be replaced on a machine that has a voter.',
   },
   {
     key: 'copysets',
@@ -47,15 +52,18 @@ export const replicaCount: Balancer<PlacementState> = {
     // Largest first, so that the small ones can even out what the large ones leave.
     const bytesOf = ({ range }: RouteEntry): number => range.statistics.dataSize ?? 0
     for (const entry of view.route.toSorted((a, b) => bytesOf(b) - bytesOf(a))) repair(plan, entry)
-    // Counts are unreliable while a replica is being added, or a range is unreported.
     const isComplete = placement.isComplete()
-    if (plan.growing === null && isComplete) rebalance(plan)
+    const gapSinceMs = isComplete ? undefined : (before.gapSinceMs ?? view.nowMs)
+    const gapWaitMs = (gapSinceMs ?? Number.NEGATIVE_INFINITY) + UNREPORTED_MS - view.nowMs
+    if (gapWaitMs > 0) plan.uncertainty = 'part of the key space has no live replica'
+    findings.wakeIn(gapWaitMs)
+    if (plan.uncertainty === null) rebalance(plan)
     if (view.explain) explainBalance(plan)
     findings.wakeIn(coolDowns.waitMs(COOL_DOWN_MS))
     const allOk = isComplete
       ? 'every range has its target number of replicas'
       : 'part of the key space has no live replica'
     const { state, timestamps } = remembered(coolDowns, plan.gate)
-    return { ...findings.outcome(state, moves, allOk), timestamps }
+    return { ...findings.outcome({ ...state, targets: plan.targets, gapSinceMs }, moves, allOk), timestamps }
   },
 }

@@ -5,12 +5,13 @@ import type { Evidence, Move, View } from '@base-kv/runtime/internal'
 import { CoolDowns } from './cool-downs.ts'
 import { Findings, isStable } from './findings.ts'
 import { COPY_POLICY, heldBack, LoadGate } from './load-gate.ts'
-import { type Giver, type Members, Placement } from './placement.ts'
+import { type Members, type MoveTargets, moveTargets } from './move-targets.ts'
+import { type Giver, Placement } from './placement.ts'
 import type { PlacementState } from './placement-state.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
-/** Other moves wait this long for a membership change. Only that of a large range may take longer. */
+/** A membership change takes at most this long, unless its range is large. */
 export const CHANGE_MAX_MS = 600_000
 /** A leader executes only a few moves at once, and by then there is a new plan. */
 export const MOVES_PER_LEADER_MAX = 8
@@ -28,25 +29,24 @@ export class ReplicaPlan {
   readonly moves: Move[] = []
   /** The ranges that have a move, or will have one after their cool-down. */
   readonly planned = new Set<RangeId>()
-  /** A range whose extra learner is probably a future voter that is fetching the data. */
-  growing: RangeId | null = null
+  readonly targets: MoveTargets
+  /** Why replicas cannot be counted reliably at the moment; null if they can. */
+  uncertainty: string | null = null
   /** The benefit and cost of the moves for load that are due. */
   readonly #sides = new Map<RangeId, string>()
 
   constructor(state: PlacementState, view: View) {
-    const learners = view.rules.learnersPerRange as number
     this.view = view
     this.findings = new Findings(view)
     this.coolDowns = new CoolDowns(state.coolDowns, view, {
       firstSeen: 'isOver',
       // `ver.low` counts membership changes, but a new learner is visible a moment before it is counted.
       markOf: ({ range: { ver, config } }) => `${ver.low} ${config.learners.length}`,
-      // An election aborts a membership change. The learner that it leaves behind must not hold up all rebalancing.
-      endsOnElection: ({ range }) => learners >= 0 && range.config.learners.length > learners,
       endsOnOperatorChange: true,
       longestMs: CHANGE_MAX_MS,
     })
-    this.placement = new Placement(view)
+    this.targets = moveTargets(state.targets, view)
+    this.placement = new Placement(view, this.targets)
     this.gate = new LoadGate(state.load, view, COPY_POLICY, {
       planned: this.placement.load,
       measure: (measure) => this.placement.measureLoad(measure),
@@ -56,12 +56,13 @@ export class ReplicaPlan {
     this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
   }
 
-  /** Stable ranges whose members are all live, and that have no move yet. */
+  /** Stable ranges whose members are all live, that have no move yet, and whose last move did not just fail. */
   movable(): RouteEntry[] {
     return this.view.route.filter(
       ({ range }) =>
         isStable(range) &&
         !this.planned.has(range.id) &&
+        !this.view.backingOff.has(range.id) &&
         range.config.voters.every((id) => this.live.has(id)) &&
         range.config.learners.every((id) => this.live.has(id)),
     )

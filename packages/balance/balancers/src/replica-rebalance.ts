@@ -1,5 +1,5 @@
 /**
- * Moves replicas of healthy ranges for machines, zones, copysets, load, bytes and count. One evaluation plans one kind of move.
+ * Moves replicas of healthy ranges for machines, zones, disk space, copysets, load, bytes and count. One evaluation plans one kind of move.
  *
  * Load and bytes outrank count by vetoing its moves. Counts are evened out first all the same, because that usually
  * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
@@ -25,6 +25,7 @@ export function rebalance(plan: ReplicaPlan): void {
   const steps: (() => void)[] = [
     ...(copysets ? [() => spreadOnCopysets(plan, copysets)] : []),
     () => spreadVoters(plan, 'apart'),
+    () => relieveDisks(plan),
     ...(copysets ? [() => evenCountsOnCopysets(plan, copysets), () => gatherStrays(plan, copysets)] : []),
     () => spreadVoters(plan, 'evener'),
     () => spreadVoters(plan, 'evenerInZone'),
@@ -34,18 +35,35 @@ export function rebalance(plan: ReplicaPlan): void {
   spreadLearners(plan)
 }
 
+/** Moves the largest replicas that fit elsewhere off each crowded disk, the fullest first. */
+function relieveDisks(plan: ReplicaPlan): void {
+  const { placement, planned, findings } = plan
+  const { headroom } = placement
+  const crowded = [...plan.live.keys()].filter((id) => headroom.isCrowded(id))
+  if (crowded.length === 0) return
+  const bytesOf = ({ range }: RouteEntry): number => placement.weightsOf(range.id).bytes
+  const ranges = plan.movable().sort((a, b) => bytesOf(b) - bytesOf(a))
+  for (const from of crowded.sort((a, b) => headroom.fill(b) - headroom.fill(a))) {
+    for (const entry of ranges) {
+      if (planned.has(entry.range.id) || !entry.range.config.voters.includes(from)) continue
+      const to = !plan.pinned(entry).includes(from) && placement.relief(plan.giver(entry, []), from)
+      if (to) swapVoter(plan, entry, { from, to, why: headroom.evidence(from, findings.name(from)) })
+    }
+  }
+}
+
 function spreadVoters(plan: ReplicaPlan, kind: 'apart' | 'evener' | 'evenerInZone'): void {
   if (!plan.placement.needs(kind)) return
   // Ranges that have changed least go first, because they are least likely to be in a cool-down.
   const ranges = plan.movable().sort((a, b) => a.range.ver.low - b.range.ver.low)
   const perLeader = new Map<StoreId, number>()
-  // The leader's replica moves only if no other will do, because it has to transfer leadership first.
+  // The leader's replica moves only if no other will do, because that pauses the range's writes for an election.
   for (const keepsLeader of [true, false]) {
     for (const entry of ranges) {
       const leader = entry.store.id
       const moves = perLeader.get(leader) ?? 0
       if (moves >= MOVES_PER_LEADER_MAX || plan.planned.has(entry.range.id)) continue
-      // The second step of a leader's move would return the range to its copyset.
+      // A difference in counts is not worth both an election and a range that leaves its copyset.
       if (!keepsLeader && kind !== 'apart' && plan.placement.copysets?.contains(entry.range.config.voters)) continue
       const swap = plan.placement[kind](plan.giver(entry, [...plan.pinned(entry), ...(keepsLeader ? [leader] : [])]))
       if (swap === undefined) continue
@@ -61,25 +79,26 @@ function evenWeight(plan: ReplicaPlan, by: Weighing): void {
   const unmeasured = unmeasuredStores(plan, by)
   const before = planned.size
   if (placement.copysets) evenWeightOnCopysets(plan, placement.copysets, { by, unmeasured })
-  if (planned.size === before) swapFollowers(plan, by, unmeasured)
+  if (planned.size === before) swapByWeight(plan, by, unmeasured)
 }
 
-/** A leader's replica moves in two steps, and the second step could undo the first. */
-function swapFollowers(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<StoreId>): void {
+function swapByWeight(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<StoreId>): void {
   const { placement, planned } = plan
   const distribution = placement[by]
-  const followers = new Map([...plan.live.keys()].map((id) => [id, [] as { entry: RouteEntry; weight: number }[]]))
+  const replicas = new Map([...plan.live.keys()].map((id) => [id, [] as { entry: RouteEntry; weight: number }[]]))
   for (const entry of plan.movable()) {
     const weight = placement.weightsOf(entry.range.id)[by]
     for (const id of distribution.matters(weight) ? entry.range.config.voters : []) {
-      if (id !== entry.store.id && !plan.pinned(entry).includes(id)) followers.get(id)?.push({ entry, weight })
+      // Of equally useful moves the first is made, so followers come before leaders.
+      if (!plan.pinned(entry).includes(id))
+        replicas.get(id)?.[id === entry.store.id ? 'push' : 'unshift']({ entry, weight })
     }
   }
   const planOne = (): boolean => {
     for (const [from, to] of distribution.imbalances()) {
       if (unmeasured.has(from) || unmeasured.has(to)) continue
       let best: { entry: RouteEntry; gain: number } | undefined
-      for (const { entry, weight } of followers.get(from) ?? []) {
+      for (const { entry, weight } of replicas.get(from) ?? []) {
         const gain = distribution.gain(from, to, weight)
         if (gain <= (best?.gain ?? 0) || planned.has(entry.range.id) || entry.range.config.learners.includes(to))
           continue
@@ -102,7 +121,9 @@ function swapFollowers(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<
 /** The stores whose total is not reliable at the moment. Load needs no such wait, because a new range inherits it. */
 function unmeasuredStores({ view }: ReplicaPlan, by: Weighing): Set<StoreId> {
   const usages = by === 'bytes' ? [...rangeUsage(view.landscape).values()] : []
-  return new Set(usages.flatMap(({ bytes, range }) => (bytes === null ? range.config.voters : [])))
+  return new Set(
+    usages.flatMap(({ bytes, leader, range }) => (bytes === null && leader !== null ? range.config.voters : [])),
+  )
 }
 
 function swapVoter(plan: ReplicaPlan, entry: RouteEntry, { from, to, why }: Swap): void {
@@ -135,7 +156,6 @@ function spreadLearners(plan: ReplicaPlan): void {
 export function explainBalance(plan: ReplicaPlan): void {
   const { placement, findings } = plan
   const unmeasured = { load: unmeasuredStores(plan, 'load'), bytes: unmeasuredStores(plan, 'bytes'), count: new Set() }
-  const isComplete = placement.isComplete()
   for (const entry of plan.movable()) {
     const { id, config } = entry.range
     if (plan.heldBack.has(id)) continue
@@ -150,12 +170,11 @@ export function explainBalance(plan: ReplicaPlan): void {
       findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}`, ...(waitMs && { waitMs }) })
     const veto = placement.veto(giver, from, to, purpose)
     const weights = placement.weightsOf(id)
-    // An imbalance of machines or zones is reported with the purpose `load`, but its move needs no gain.
+    // An imbalance of machines, zones or disks is reported with the purpose `load`, but its move needs no gain.
     const isWeighed = purpose !== 'count' && why.rule === placement[purpose].quantity.rule
     const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
     const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
-    if (plan.growing !== null) add('waiting', `range ${plan.growing} is adding a replica`)
-    else if (!isComplete) add('blocked', 'part of the key space has no live replica')
+    if (plan.uncertainty !== null) add('waiting', plan.uncertainty)
     else if (veto !== null) {
       const problem = rebalanceProblem(plan.live.get(to) as StoreDescriptor, plan.view)
       const waitMs = problem?.reason === veto ? problem.waitMs : undefined
@@ -170,13 +189,7 @@ export function explainBalance(plan: ReplicaPlan): void {
       add('waiting', `a node in the copyset of ${findings.name(to)} is restarting`)
     else if (placement.copysets?.allowsSwap(config.voters, to) === false)
       add('ok', 'moving this range to another copyset brings no clear gain')
-    else
-      add(
-        'ok',
-        purpose !== 'count' && from === entry.store.id
-          ? 'it leads this range'
-          : 'moving this range brings no clear gain',
-      )
+    else add('ok', 'moving this range brings no clear gain')
   }
 }
 
@@ -202,7 +215,7 @@ function placed(plan: ReplicaPlan, { range: { config } }: RouteEntry): Finding {
   })
   if (!copysets.isComplete) return stray('ok', 'some nodes have no copyset that can take ranges')
   if (!isGathering(plan, copysets)) return stray('ok', 'the rule copysets=2 would move it')
-  return plan.planned.size > 0 || plan.growing !== null
+  return plan.planned.size > 0 || plan.uncertainty !== null
     ? stray('waiting', 'other ranges move first')
     : stray('blocked', 'a pin or a failed move keeps it there')
 }

@@ -6,9 +6,8 @@
  * change leaves a range with fewer healthy voters than it has now or than its target, whichever is less.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import type { RangeDescriptor, RouteEntry } from '@base-kv/landscape/internal'
+import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
 import type { Evidence } from '@base-kv/runtime/internal'
-import { resumeMove } from './copyset-moves.ts'
 import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from './eligible.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, type ReplicaPlan } from './replica-plan.ts'
 
@@ -24,12 +23,31 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   // A leader that has lost its quorum has not stepped down yet, but can commit nothing.
   if (2 * config.voters.filter((voter) => plan.live.has(voter)).length <= config.voters.length) return
   const voterChange = repairVoters(plan, entry) ?? evacuate(plan, entry)
+  if (!voterChange && resumeMove(plan, entry)) return
   const voters = voterChange?.ids ?? config.voters
   const learners = config.learners.filter((learner) => !voters.includes(learner))
   const learnerChange = repairLearners(plan, entry.range, voters, learners)
   const why = voterChange?.why ?? learnerChange?.why
-  if (!voterChange && learnerChange && resumeMove(plan, entry)) return
   if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
+}
+
+/** Completes a move that an election interrupted, unless its stores have had trouble since. @returns whether it does */
+function resumeMove(plan: ReplicaPlan, entry: RouteEntry): boolean {
+  const { view, live, placement, findings } = plan
+  const { id, config } = entry.range
+  const target = plan.targets.get(id)
+  if (target === undefined || target.voters.length !== view.rules.votersPerRange) return false
+  const isFit = (voter: StoreId): boolean => {
+    const store = live.get(voter)
+    if (!store || isRetired(plan, voter) || placement.evacuating.has(voter)) return false
+    return (
+      config.voters.includes(voter) ||
+      !(replacementProblem(store, view) ?? view.failedNewcomers.get(id)?.includes(voter))
+    )
+  }
+  if (!target.voters.every(isFit) || !plan.pinned(entry).every((pin) => target.voters.includes(pin))) return false
+  plan.change(entry, target, { rule: 'state', reason: `the move to ${findings.names(target.voters)} was interrupted` })
+  return true
 }
 
 function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
@@ -40,7 +58,9 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
   if (voters.length === target && voters.every((id) => live.has(id) && !isRetired(plan, id))) return null
   const living = voters.filter((id) => live.has(id))
   const down = voters.filter((id) => !live.has(id))
-  const dead = down.filter((id) => isDead(plan, range, id))
+  const next = down.length > 0 && placement.forVoter(range.id, { voters: living, learners: range.config.learners }, [])
+  const sharesMachine = next ? placement.domains.sharesMachine(next, living) : false
+  const dead = down.filter((id) => isDead(plan, range, id, sharesMachine))
   // Live voters come first, because they are the ones to keep if there are too few replacements.
   const replaceable = [...living.filter((id) => isRetired(plan, id)), ...dead]
   const kept = voters.filter((id) => !replaceable.includes(id))
@@ -115,12 +135,19 @@ function repairLearners(
   const reason = `the range has ${ids.length} usable learners and the target is ${target === -1 ? 'one on every other store' : target}`
   const why = { rule: 'learnersPerRange', measured: ids.length, limit: target, reason }
   if (target !== -1 && ids.length > target) {
-    const changeMs = coolDowns.leftMs(range.id, CHANGE_MAX_MS)
-    if (changeMs > 0) plan.growing ??= range.id
+    // Releases up to 0.3.0 publish no target, so the extra learner may be a future voter.
+    const leader = range.leader && plan.live.get(range.leader)
+    const changeMs = leader && !supportsHeadroom([leader]) ? coolDowns.leftMs(range.id, CHANGE_MAX_MS) : 0
+    if (changeMs > 0) plan.uncertainty ??= `range ${range.id} is adding a replica`
     findings.wakeIn(changeMs)
     const waitMs = coolDowns.leftMs(range.id, COOL_DOWN_MS)
     if (waitMs > 0) {
-      findings.add(range.id, { ...why, status: 'waiting', waitMs, reason: 'a new replica is catching up' })
+      findings.add(range.id, {
+        ...why,
+        status: 'waiting',
+        waitMs,
+        reason: `${reason}, but the members changed recently`,
+      })
       return null
     }
   }
@@ -152,7 +179,9 @@ function chooseVoters(
   const chosen: StoreId[] = []
   while (chosen.length < (avoided.length > 0 ? 1 : count)) {
     const members = { voters: [...kept, ...chosen], learners }
-    const best = isInNeed ? placement.forVoterInNeed(members, avoided) : placement.forVoter(members, avoided)
+    const best = isInNeed
+      ? placement.forVoterInNeed(range.id, members, avoided)
+      : placement.forVoter(range.id, members, avoided)
     if (best === undefined) break
     chosen.push(best)
   }
@@ -170,7 +199,7 @@ function noStore(
     .slice(0, 3)
     .map((store) => {
       const domain = placement.domains.sharesMachine(store.id, config.voters) ? 'on a machine' : 'in a zone'
-      const cause = placement.hasSpace(store.id, placement.weightsOf(id).bytes)
+      const cause = placement.hasRoom(id, store.id, config)
         ? `is ${domain} that has a voter`
         : 'has too little disk space'
       return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
@@ -186,9 +215,9 @@ function isRetired({ live, view }: ReplicaPlan, id: StoreId): boolean {
 }
 
 /** Whether an absent member may be replaced. If not, records the wait. */
-function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId): boolean {
+function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId, sharesMachine = false): boolean {
   const measured = plan.view.health.get(id)?.forMs ?? Number.POSITIVE_INFINITY
-  const limit = plan.view.rules.replaceDeadAfterMs as number
+  const { limit, reason } = plan.placement.outageWaits.of(id, sharesMachine)
   if (measured >= limit || isRetired(plan, id)) return true
   plan.findings.add(range.id, {
     status: 'waiting',
@@ -196,7 +225,7 @@ function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId): boolean
     measured,
     limit,
     waitMs: limit - measured,
-    reason: `store ${id} is down and may still return`,
+    reason: `store ${id} is down ${reason}`,
   })
   return false
 }

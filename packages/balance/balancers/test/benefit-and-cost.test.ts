@@ -70,6 +70,7 @@ describe('a split', () => {
   test('by a rule that is set is made whatever it gains', () => {
     const made = first(balancer('range-split', { maxLoadPerRange: 1_000 }), cluster({ writes: 5_000, cpu: saturated }))
     expect(made).toMatchObject({ command: { kind: 'split' }, rule: 'maxLoadPerRange' })
+    expect(made.reason).toContain('setting maxLoadPerRange has replaced the default comparison')
   })
 
   /** The first whole second at which writes that began at second 0 cause a split. */
@@ -95,15 +96,11 @@ describe('a split', () => {
     expect(large).toBeGreaterThan(2 * small)
   })
 
-  test.each([[{ learners: [4, 5, 6] }], [{ leader: 4, voters: [4, 5, 6, 2] }]])(
-    'waits for a move with %j',
-    (members) => {
-      const model = cluster({ reads: 5_000, stores: 6, ranges: 2 })
-      expect(first(balancer('range-split'), model)).toHaveProperty('command')
-      Object.assign(model.range(2), members)
-      expect(first(balancer('range-split'), model)).toMatchObject({ status: 'waiting', rule: 'state' })
-    },
-  )
+  test('does not wait for a range that has more members than the others', () => {
+    const model = cluster({ reads: 5_000, stores: 6, ranges: 2 })
+    Object.assign(model.range(2), { voters: [...model.range(2).voters, 4, 5], hints: [] })
+    expect(first(balancer('range-split'), model)).toHaveProperty('command')
+  })
 
   test('is not made just because a new leader has not measured its CPU usage yet', () => {
     expect(first(balancer('range-split'), cluster({ ...mix, cpu: [0.4, 1, 0.4] }))).toMatchObject(gainsTooLittle)

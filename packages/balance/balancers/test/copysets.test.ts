@@ -163,12 +163,9 @@ describe('copysets', () => {
     expect(lateMoves).toBeLessThanOrEqual(5)
   })
 
-  test.each([
-    ['the former leader is still a voter', { voters: [4, 5, 6, 1], leader: 4 }],
-    ['an election left the new set as learners', { learners: [4, 5, 6] }],
-  ])('a move is completed when %s', (_name, halfMoved) => {
+  test('a move is completed that a leader of release 0.3.0 left with four voters', () => {
     const model = cluster(6, 7, '123', '456', '456')
-    Object.assign(model.range(1), halfMoved)
+    Object.assign(model.range(1), { voters: [4, 5, 6, 1], leader: 4 })
     model.carryOut(evaluate(model).moves[0]!.command)
     expect(model.range(1).voters.toSorted((a, b) => a - b)).toEqual([4, 5, 6])
   })

@@ -232,14 +232,19 @@ describe('replicas', () => {
     expect(moves).toMatchObject([{ command: { voters: voters.map(modelStore) } }])
   })
 
-  test('keep moving when an election aborts one move', () => {
-    const model = cluster(4, 12)
+  test.each([
+    ['is completed by the next leader', () => {}, [[2, 3, 4]]],
+    ['is given up if the new voter has died', (model: ModelCluster) => model.kill(4), [[1, 2, 3]]],
+  ])('a move that an election interrupts %s', (_name, happen, expected) => {
+    const model = cluster(4, 1)
     const replicas = balancer('replica-count')
-    replicas.look(model)
-    Object.assign(model.range(1), { learners: [4], ver: 1 })
+    Object.assign(model.range(1), { learners: [4], ver: 1, target: { voters: [2, 3, 4], learners: [], term: 1 } })
     expect(replicas.look(model).moves).toEqual([])
     Object.assign(model.range(1), { leader: 2, term: 2 })
-    expect(replicas.look(model).moves.length).toBeGreaterThan(1)
+    happen(model)
+    expect(replicas.look(model).moves).toMatchObject(
+      expected.map((voters) => ({ command: { voters: voters.map(modelStore) } })),
+    )
   })
 
   test('a lost quorum is the reason for doing nothing', () => {

@@ -258,14 +258,29 @@ describe('replica count balancer: evenness', () => {
     expect(spread(voterCounts(model))).toBeLessThanOrEqual(1)
   })
 
-  test('rebalancing waits for a range that is getting a new voter, even before its version shows it', () => {
+  test('a move in progress counts as done, and the others go on beside it', () => {
     const model = new ModelCluster(3)
     model.addRanges(30, () => [1, 2, 3])
     const evaluator = newEvaluator()
     evaluator.settle(model)
     model.addStore(4)
+    const before = evaluator.look(model).moves.length
+    for (const range of model.ranges.slice(0, 20))
+      Object.assign(range, { learners: [4], ver: 1, target: { voters: [1, 2, 4], learners: [], term: 1 } })
+    expect(before).toBe(8)
+    // The share of the new store is 22.
+    expect(evaluator.look(model).moves.map(({ command }) => command.range)).toEqual(['1_21', '1_22'])
+  })
+
+  test('rebalancing waits while a leader of release 0.3.0, which publishes no target, adds a learner', () => {
+    const model = new ModelCluster(3)
+    model.addRanges(30, () => [1, 2, 3])
+    model.stores.get(1)!.isOld = true
+    const evaluator = newEvaluator()
+    evaluator.settle(model)
+    model.addStore(4)
     Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
-    expect(evaluator.look(model)).toMatchObject({ moves: [], reason: 'range 1_1: a new replica is catching up' })
+    expect(evaluator.look(model).moves).toEqual([])
     Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })
     expect(evaluator.look(model).moves).not.toEqual([])
   })

@@ -33,6 +33,8 @@ export interface View {
   readonly splitSizeBytes?: number | undefined
   /** True if `range-split` runs without rules that an operator has set, so that it splits only where that pays. */
   readonly hasDefaultSplits?: boolean | undefined
+  /** The kinds of move that no enabled balancer makes. Absent: both are made. */
+  readonly disabledMoves?: { readonly transfers: boolean; readonly copies: boolean } | undefined
   /** The store that evaluates the balancer. The moves must not depend on it. */
   readonly local: StoreId
   /** Monotonic, in milliseconds. */

@@ -25,14 +25,22 @@ import { Conflicts } from './conflicts.ts'
 import { type BalancerInstance, type Decision, decide, type Situation, viewOf } from './decide.ts'
 import { type Decided, DecisionLog } from './decision-log.ts'
 import { HistoryExchange } from './history-exchange.ts'
-import { type Configured, hasDefaultSplits, instantiate, type Override, settingsOf, splitSizeOf } from './instance.ts'
+import {
+  type Configured,
+  disabledMovesOf,
+  hasDefaultSplits,
+  instantiate,
+  type Override,
+  settingsOf,
+  splitSizeOf,
+} from './instance.ts'
 import { MoveLog, type MoveRecord } from './move-log.ts'
 import { NewLeaderships } from './new-leaderships.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import { RangeGuards } from './range-guards.ts'
 import { problemsOf } from './rules.ts'
 import { agreedHistory, type HistoryReport } from './shared-history.ts'
-import { healthOf, observeStores, type StoreHistory } from './store-history.ts'
+import { healthOf, notableRecords, observeStores, type StoreHistory } from './store-history.ts'
 import { Waivers, waiversByRange } from './waivers.ts'
 
 export type CommandResult =
@@ -192,11 +200,12 @@ export class Controller {
 
   snapshot(): ControllerSnapshot {
     const { local, commandsMax } = this.#options
+    const { underWay, copying } = this.#guards
     const landscape = this.#landscape
     const nowMs = this.#deps.clock.monotonicMs()
     const own = this.#ownReport(new Map(), nowMs)
     const reports = this.#exchange.reports(landscape, local, own)
-    const history = agreedHistory(own.stores, reports, nowMs)
+    const history = agreedHistory(this.#history ?? new Map(), reports, nowMs)
     const route = effectiveRoute(landscape)
     const situation = {
       ...this.#deps.context?.(landscape),
@@ -207,13 +216,15 @@ export class Controller {
       nowMs,
       splitSizeBytes: splitSizeOf(this.#instances),
       hasDefaultSplits: hasDefaultSplits(this.#instances),
+      disabledMoves: disabledMovesOf(this.#instances),
       reports,
       failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
       moves: [...reports.values()].flatMap(({ moves = [] }) => moves),
       newlyLed: this.#leaderships.at(nowMs),
       waivedUntilMs: waiversByRange(route, reports),
       guards: this.#guards,
-      places: commandsMax - this.#guards.underWay,
+      places: Math.max(0, commandsMax - underWay),
+      quickPlaces: Math.min(copying, commandsMax + copying - underWay),
     }
     return { instances: this.#instances, situation, history }
   }
@@ -304,9 +315,11 @@ export class Controller {
   }
 
   #ownReport(timestamps: ReadonlyMap<string, Timestamps>, nowMs: number): HistoryReport {
+    const isWitness = this.#exchange.isWitness(this.#landscape, this.#options.local, this.#startedWallMs)
     return {
       startedMs: this.#startedMs,
-      stores: this.#history ?? new Map(),
+      stores: isWitness && this.#history ? notableRecords(this.#history, nowMs) : new Map(),
+      ...(!isWitness && { omitsStores: true }),
       timestamps,
       failures: this.#guards.failures(nowMs),
       failedNewcomers: this.#guards.newcomers.at(nowMs),
@@ -330,7 +343,7 @@ export class Controller {
       isAnswered = true
       const nowMs = this.#deps.clock.monotonicMs()
       this.#waivers.ended(command, nowMs)
-      if (move !== null && !result.done && !handsOver(command)) this.#moves.remove(move)
+      if (move !== null && !result.done) this.#moves.remove(move)
       if (result.done) {
         this.#guards.accepted(balancer, command, { term: range.term, reached: result.ver, nowMs })
         this.#record(balancer, 'done', command, 'completed')
@@ -350,10 +363,6 @@ export class Controller {
     this.#log.add({ atWallMs: this.#deps.clock.wallMs(), balancer, what, command, reason })
   }
 }
-
-/** A change that removes the leader fails there when it hands over, but has taken effect in part. */
-const handsOver = (command: Command): boolean =>
-  command.kind === 'changeReplicas' && !command.voters.includes(command.store)
 
 /** Setting a rule to its default is a change too, because some rules then apply more strictly. */
 const settingsText = (instances: readonly BalancerInstance[]): string =>

@@ -12,7 +12,7 @@ import { Conflicts, type Suppression } from './conflicts.ts'
 import type { BalancerFactory } from './factory.ts'
 import type { MoveRecord } from './move-log.ts'
 import { PluginRunner } from './plugin-runner.ts'
-import type { Failure, GuardedRanges } from './range-guards.ts'
+import { type Failure, type GuardedRanges, mayCopy } from './range-guards.ts'
 import type { HistoryReport } from './shared-history.ts'
 
 /** One balancer of one store. */
@@ -58,6 +58,7 @@ export interface Situation extends Pick<
   | 'nodes'
   | 'splitSizeBytes'
   | 'hasDefaultSplits'
+  | 'disabledMoves'
   | 'explain'
   | 'waivedUntilMs'
 > {
@@ -72,6 +73,8 @@ export interface Situation extends Pick<
   readonly newlyLed?: ReadonlyMap<RangeId, number>
   /** How many commands may be issued. */
   readonly places: number
+  /** How many leader transfers and splits may be issued besides, so that they never wait for long copies. Absent: none. */
+  readonly quickPlaces?: number
 }
 
 export interface Evaluation {
@@ -129,7 +132,16 @@ export function viewOf(
   { factory: { className }, rules, defaultedRules, isDefaulted }: BalancerInstance,
   situation: Situation,
 ): View {
-  const { guards, reports, failures = [], places: _places, moves: _moves, newlyLed: _newlyLed, ...shared } = situation
+  const {
+    guards,
+    reports,
+    failures = [],
+    places: _places,
+    quickPlaces: _quickPlaces,
+    moves: _moves,
+    newlyLed: _newlyLed,
+    ...shared
+  } = situation
   const backingOff = new Set(guards.backingOff(className, shared.nowMs))
   for (const { balancer, range } of failures) if (balancer === className) backingOff.add(range)
   const failedNewcomers = new Map(reports ? [] : guards.newcomers.at(shared.nowMs))
@@ -181,11 +193,13 @@ class Admission {
   readonly #entries: ReadonlyMap<RangeId, RouteEntry>
   readonly #taken = new Set<RangeId>()
   #places: number
+  #quickPlaces: number
 
   constructor(situation: Situation, conflicts: Conflicts) {
     this.#conflicts = conflicts
     this.#situation = situation
     this.#places = situation.places
+    this.#quickPlaces = situation.quickPlaces ?? 0
     this.#entries = new Map(situation.route.map((entry) => [entry.range.id, entry]))
   }
 
@@ -214,8 +228,9 @@ class Admission {
     }
     const taken = rangesOf(command).find((id) => this.#taken.has(id))
     if (taken !== undefined) return { verdict: 'busy', obstacle: `another move of range ${taken} goes first` }
-    if (this.#places <= 0) return { verdict: 'full', obstacle: 'too many commands are in flight' }
-    this.#places--
+    if (this.#places > 0) this.#places--
+    else if (this.#quickPlaces > 0 && !mayCopy(command)) this.#quickPlaces--
+    else return { verdict: 'full', obstacle: 'too many commands are in flight' }
     for (const id of rangesOf(command)) this.#taken.add(id)
     return { verdict: 'issue', obstacle: '' }
   }

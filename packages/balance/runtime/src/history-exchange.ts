@@ -1,10 +1,13 @@
 /** Sends this controller's history report when it changes, and keeps the reports of the other controllers. */
 import type { Clock, StoreId } from '@base-kv/base/internal'
-import type { Landscape } from '@base-kv/landscape/internal'
+import { type Landscape, MACHINE_ATTRIBUTE, supportsHeadroom } from '@base-kv/landscape/internal'
 import { decodeReport, encodeReport, type HistoryReport, withSendTime } from './shared-history.ts'
 
 /** Limits the gossip traffic of a report that keeps changing. */
 const BYTES_PER_MS = 8
+
+/** Enough that a partitioned or restarted one is outvoted. */
+const WITNESSES = 5
 
 interface ExchangeDeps {
   readonly clock: Clock
@@ -48,6 +51,26 @@ export class HistoryExchange {
       if (report) reports.set(id, report)
     }
     return reports.set(local, own)
+  }
+
+  /**
+   * Whether the local store publishes its observations of the other stores. Only the few that have run longest do, on
+   * different machines if possible. Releases up to 0.3.0 take a report without observations to mean that nothing happened.
+   * @param run when the local controller started, by the wall clock
+   */
+  isWitness({ stores }: Landscape, local: StoreId, run: number): boolean {
+    if (stores.length <= WITNESSES || !supportsHeadroom(stores)) return true
+    const runOf = (id: StoreId): number =>
+      id === local ? run : (this.#received.get(id)?.report?.run ?? Number.MAX_VALUE)
+    const perMachine = new Map<string, number>()
+    const ranked = stores
+      .toSorted((a, b) => runOf(a.id) - runOf(b.id))
+      .map(({ id, attributes: { [MACHINE_ATTRIBUTE]: machine = id } }) => {
+        const rank = perMachine.get(machine) ?? 0
+        perMachine.set(machine, rank + 1)
+        return { id, rank }
+      })
+    return ranked.sort((a, b) => a.rank - b.rank).findIndex(({ id }) => id === local) < WITNESSES
   }
 
   /** @returns when to call again, if the rate limit held the report back */

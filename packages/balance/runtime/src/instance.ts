@@ -1,8 +1,8 @@
 /** Creates the instance of a balancer for one store, and resolves its settings. */
 import type { Clock } from '@base-kv/base/internal'
-import type { Balancer } from './balancer.ts'
+import type { Balancer, View } from './balancer.ts'
 import type { BalancerInstance } from './decide.ts'
-import type { BalancerFactory } from './factory.ts'
+import type { BalancerFactory, BalancingStep } from './factory.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import { effectiveRules, problemsOf, type Rules } from './rules.ts'
 
@@ -69,3 +69,10 @@ export const hasDefaultSplits = (instances: readonly BalancerInstance[]): boolea
     ({ factory, isDisabled, defaultedRules }) =>
       factory.step === 'split' && !factory.isCustom && !isDisabled && defaultedRules?.size === factory.specs.length,
   )
+
+/** A custom balancer may make any move. */
+export function disabledMovesOf(instances: readonly BalancerInstance[]): View['disabledMoves'] {
+  const lacks = (step: BalancingStep): boolean =>
+    !instances.some(({ factory, isDisabled }) => !isDisabled && [step, 'other'].includes(factory.step))
+  return { transfers: lacks('leaders'), copies: lacks('replicas') }
+}

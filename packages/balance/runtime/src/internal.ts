@@ -19,7 +19,15 @@ export { explain, type Explanation, type RangeExplanation } from './explain.ts'
 export { balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'
 export { FactoryRegistry, type FoundFactory } from './factory-registry.ts'
-export { type Configured, hasDefaultSplits, instantiate, type Override, settingsOf, splitSizeOf } from './instance.ts'
+export {
+  type Configured,
+  disabledMovesOf,
+  hasDefaultSplits,
+  instantiate,
+  type Override,
+  settingsOf,
+  splitSizeOf,
+} from './instance.ts'
 export { LoadRecorder, type RecordedReplica } from './load-recorder.ts'
 export { type Aspect, aspects } from './move-effect.ts'
 export { MoveLog, type MoveRecord } from './move-log.ts'
@@ -31,4 +39,11 @@ export { sustainedWorkOf, windowWorkOf, workOf } from './range-usage.ts'
 export type { LoadMeasure, RangeUsage, RangeWork } from './range-usage.ts'
 export { ambiguitiesOf, effectiveRules, initialRules, payloadProblems, problemsOf, rulesByKey } from './rules.ts'
 export type { RuleProblem } from './rules.ts'
-export { healthOf, observeStores, recentDeaths, type StoreHistory, type StoreRecord } from './store-history.ts'
+export {
+  healthOf,
+  observeStores,
+  OUTAGE_MAX_MS,
+  recentDeaths,
+  type StoreHistory,
+  type StoreRecord,
+} from './store-history.ts'

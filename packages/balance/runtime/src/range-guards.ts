@@ -65,6 +65,7 @@ export class RangeGuards implements GuardedRanges {
   readonly #failures = new Map<string, Failure>()
   readonly #retryMs: number
   #inFlight = 0
+  #copying = 0
 
   /** @param retryMs back-off after the first failure; each further failure doubles it */
   constructor(retryMs: number) {
@@ -74,6 +75,11 @@ export class RangeGuards implements GuardedRanges {
   /** The number of commands in flight. */
   get underWay(): number {
     return this.#inFlight
+  }
+
+  /** Those of them that may be copying data. */
+  get copying(): number {
+    return this.#copying
   }
 
   obstacle(balancer: string, command: Command, { range }: RouteEntry, nowMs: number): Obstacle | null {
@@ -122,6 +128,7 @@ export class RangeGuards implements GuardedRanges {
   begin(command: Command): void {
     for (const id of rangesOf(command)) this.#busy.add(id)
     this.#inFlight++
+    if (mayCopy(command)) this.#copying++
   }
 
   /** `term` is the range's term when the command was issued; `reached` is its version now, if known. */
@@ -170,8 +177,11 @@ export class RangeGuards implements GuardedRanges {
   #end(command: Command): void {
     for (const id of rangesOf(command)) this.#busy.delete(id)
     this.#inFlight--
+    if (mayCopy(command)) this.#copying--
   }
 }
+
+export const mayCopy = ({ kind }: Command): boolean => kind === 'changeReplicas' || kind === 'merge'
 
 const keyOf = (balancer: string, range: RangeId): string => `${balancer} ${range}`
 

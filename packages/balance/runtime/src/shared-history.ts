@@ -10,13 +10,15 @@ import type { Timestamps } from './balancer.ts'
 import { aspects } from './move-effect.ts'
 import type { MoveRecord } from './move-log.ts'
 import type { Failure } from './range-guards.ts'
-import { recentDeaths, type StoreHistory, type StoreRecord } from './store-history.ts'
+import { deathsOf, type Outage, recentOutage, type StoreHistory, type StoreRecord } from './store-history.ts'
 
 export interface HistoryReport {
   /** When the sender began to observe the cluster. */
   readonly startedMs: number
   /** May omit stores that have been live for long. */
   readonly stores: StoreHistory
+  /** The sender is no witness (history-exchange.ts), so `stores` is empty and says nothing. */
+  readonly omitsStores?: boolean | undefined
   /** By the balancer's class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
   readonly failures: readonly Failure[]
@@ -31,6 +33,7 @@ export interface HistoryReport {
 interface Encoded {
   readonly startedMs: number
   readonly stores: [StoreId, StoreRecord][]
+  readonly omitsStores?: boolean | undefined
   readonly timestamps: [string, [string, number][]][]
   readonly failures: Failure[]
   readonly failedNewcomers: [RangeId, readonly StoreId[]][]
@@ -48,6 +51,7 @@ export function encodeReport(report: HistoryReport): string {
   const encoded: Encoded = {
     startedMs: report.startedMs,
     stores: [...report.stores].filter(([, { sinceMs }]) => Number.isFinite(sinceMs)),
+    omitsStores: report.omitsStores,
     timestamps: [...report.timestamps]
       .filter(([, { size }]) => size <= TIMESTAMPS_MAX)
       .map(([balancer, times]) => [balancer, [...times].map(([key, ms]) => [key, Math.round(ms)])]),
@@ -75,9 +79,15 @@ export function decodeReport(text: string, nowMs: number): HistoryReport | null 
       stores: new Map(
         report.stores.map(([id, one]) => [
           id,
-          { ...one, sinceMs: local(one.sinceMs), deathsMs: one.deathsMs.map(local) },
+          {
+            ...one,
+            sinceMs: local(one.sinceMs),
+            deathsMs: one.deathsMs.map(local),
+            outage: one.outage && { fromMs: local(one.outage.fromMs), forMs: Number(one.outage.forMs) || 0 },
+          },
         ]),
       ),
+      omitsStores: report.omitsStores,
       timestamps: new Map(
         report.timestamps.map(([balancer, times]) => [balancer, new Map(times.map(([key, ms]) => [key, local(ms)]))]),
       ),
@@ -114,15 +124,21 @@ export function agreedHistory(
   nowMs: number,
 ): StoreHistory {
   const agreed = new Map<StoreId, StoreRecord>()
+  const witnesses = [...reports].filter(([, { omitsStores }]) => !omitsStores)
   for (const [id, record] of own) {
     const observations: Observation[] = []
-    for (const [observer, { startedMs, stores }] of reports) {
+    for (const [observer, { startedMs, stores }] of witnesses) {
       if (observer !== id) observations.push({ startedMs, record: stores.get(id) })
     }
+    const deathsMs = agreedDeaths(observations, nowMs)
+    // An observer that started after the store's death, such as one on the same machine, takes it to have always been live.
+    const informed = observations.filter((one) => one.record || one.startedMs <= (deathsMs.at(-1) ?? Infinity))
     agreed.set(id, {
       ...record,
-      sinceMs: agreedSince(record, observations),
-      deathsMs: agreedDeaths(observations, nowMs),
+      sinceMs: agreedSince(record, informed),
+      deathsMs,
+      outage: agreedOutage(observations, nowMs),
+      machine: record.machine ?? observations.find((one) => one.record?.machine)?.record?.machine,
     })
   }
   return agreed
@@ -151,13 +167,24 @@ function agreedSince(own: StoreRecord, observations: readonly Observation[]): nu
 function agreedDeaths(observations: readonly Observation[], nowMs: number): readonly number[] {
   let agreed: readonly number[] = []
   for (const { record } of observations) {
-    const seen = recentDeaths(record?.deathsMs ?? [], nowMs)
+    const seen = deathsOf(record, nowMs)
     for (let count = agreed.length + 1; count <= seen.length; count++) {
       const deaths = seen.slice(-count)
       const running = observations.filter(({ startedMs }) => startedMs <= (deaths[0] as number))
-      const confirming = running.filter((other) => recentDeaths(other.record?.deathsMs ?? [], nowMs).length >= count)
+      const confirming = running.filter((other) => deathsOf(other.record, nowMs).length >= count)
       if (2 * confirming.length > running.length) agreed = deaths
     }
   }
   return agreed
+}
+
+/** The longest outage that most observers that were running saw for at least half as long. */
+function agreedOutage(observations: readonly Observation[], nowMs: number): Outage | undefined {
+  const outages = observations.flatMap(({ record }) => recentOutage(record?.outage, nowMs) ?? [])
+  return outages
+    .toSorted((a, b) => b.forMs - a.forMs)
+    .find(({ fromMs, forMs }) => {
+      const running = observations.filter(({ startedMs }) => startedMs <= fromMs)
+      return 2 * outages.filter((other) => 2 * other.forMs >= forMs).length > running.length
+    })
 }

@@ -3,7 +3,7 @@
  * having always been live. shared-history.ts combines the observations of all nodes.
  */
 import type { HostId, StoreId } from '@base-kv/base/internal'
-import type { Landscape } from '@base-kv/landscape/internal'
+import { type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 
 export interface StoreHealth {
   readonly isLive: boolean
@@ -15,6 +15,10 @@ export interface StoreHealth {
   readonly restarts?: number
   /** Time until `isFlapping` may change by itself; null if it will not. */
   readonly settlesInMs: number | null
+  /** The longest outage of up to ten minutes from which the store returned in the last day. Absent if there was none. */
+  readonly outageMs?: number
+  /** Of an absent store: the machine that it ran on, if it named one and this node saw it. */
+  readonly machine?: string
 }
 
 export interface StoreRecord {
@@ -23,6 +27,13 @@ export interface StoreRecord {
   readonly isLive: boolean
   readonly sinceMs: number
   readonly deathsMs: readonly number[]
+  readonly outage?: Outage | undefined
+  readonly machine?: string | undefined
+}
+
+export interface Outage {
+  readonly fromMs: number
+  readonly forMs: number
 }
 
 export type StoreHistory = ReadonlyMap<StoreId, StoreRecord>
@@ -32,25 +43,28 @@ const DEATHS_COUNT_FOR_MS = 600_000
 const DEATHS_MAX = 1
 /** A restarted store counts as flapping for this long. */
 const SETTLES_AFTER_MS = 60_000
-/** An absent store is forgotten after this time, unless it is still a member of a range. */
+/** Leaders keep their log for an absent follower this long. A store that returns later needs a copy of its data anyway. */
+export const OUTAGE_MAX_MS = 600_000
+/** An outage is forgotten after this time. So is an absent store, unless it is still a member of a range. */
 const FORGOTTEN_AFTER_MS = 86_400_000
 
 /** Adds a landscape to the history. @param history null for the first landscape */
 export function observeStores(history: StoreHistory | null, landscape: Landscape, nowMs: number): StoreHistory {
   const next = new Map<StoreId, StoreRecord>()
-  for (const { id, host } of landscape.stores) {
+  for (const { id, host, attributes } of landscape.stores) {
     const known = history?.get(id)
+    const live = { host, isLive: true, machine: attributes[MACHINE_ATTRIBUTE] }
     if (history === null) {
-      next.set(id, { host, isLive: true, sinceMs: Number.NEGATIVE_INFINITY, deathsMs: [] })
+      next.set(id, { ...live, sinceMs: Number.NEGATIVE_INFINITY, deathsMs: [] })
     } else if (known === undefined) {
       // A new store can take replicas at once.
-      next.set(id, { host, isLive: true, sinceMs: nowMs, deathsMs: [] })
+      next.set(id, { ...live, sinceMs: nowMs, deathsMs: [] })
     } else if (known.isLive && known.host === host) {
       next.set(id, known)
     } else {
       // A new host ID means a restart, even if the store never left the landscape.
-      const deathsMs = known.isLive ? [...known.deathsMs, nowMs] : known.deathsMs
-      next.set(id, { host, isLive: true, sinceMs: nowMs, deathsMs: recentDeaths(deathsMs, nowMs) })
+      const deathsMs = known.isLive ? recentDeaths([...known.deathsMs, nowMs], nowMs) : deathsOf(known, nowMs)
+      next.set(id, { ...live, sinceMs: nowMs, deathsMs, outage: longestOutage(known, nowMs) })
     }
   }
   for (const [id, known] of history ?? []) {
@@ -71,6 +85,29 @@ export function observeStores(history: StoreHistory | null, landscape: Landscape
     if (!next.has(id)) next.set(id, { host: null, isLive: false, sinceMs: nowMs, deathsMs: [] })
   }
   return next
+}
+
+/** Including the one that has just ended. */
+function longestOutage({ isLive, host, sinceMs, outage }: StoreRecord, nowMs: number): Outage | undefined {
+  const [before, forMs] = [recentOutage(outage, nowMs), Math.round(nowMs - sinceMs)]
+  const counts = !isLive && host !== null && forMs <= OUTAGE_MAX_MS && forMs >= (before?.forMs ?? 0)
+  return counts ? { fromMs: sinceMs, forMs } : before
+}
+
+export const recentOutage = (outage: Outage | undefined, nowMs: number): Outage | undefined =>
+  outage && nowMs - outage.fromMs < FORGOTTEN_AFTER_MS ? outage : undefined
+
+/** Leaves out the stores that have been live for long, except the one that joined last. */
+export function notableRecords(history: StoreHistory, nowMs: number): StoreHistory {
+  let joinedMs = Number.NEGATIVE_INFINITY
+  for (const { isLive, sinceMs, deathsMs } of history.values())
+    if (isLive && deathsMs.length === 0) joinedMs = Math.max(joinedMs, sinceMs)
+  const isNotable = ({ isLive, sinceMs, outage }: StoreRecord): boolean =>
+    !isLive ||
+    sinceMs === joinedMs ||
+    nowMs - sinceMs < DEATHS_COUNT_FOR_MS ||
+    recentOutage(outage, nowMs) !== undefined
+  return new Map([...history].filter(([, record]) => isNotable(record)))
 }
 
 /** Followers count too: during an election no leader reports the range. */
@@ -94,16 +131,30 @@ function membersOf(landscape: Landscape): Set<StoreId> {
 
 export function healthOf(history: StoreHistory, nowMs: number): ReadonlyMap<StoreId, StoreHealth> {
   const health = new Map<StoreId, StoreHealth>()
-  for (const [id, { isLive, sinceMs, deathsMs }] of history) {
+  for (const [id, { isLive, sinceMs, deathsMs, outage, machine }] of history) {
     const deaths = recentDeaths(deathsMs, nowMs)
     const forMs = nowMs - sinceMs
     const isFlapping = deaths.length > DEATHS_MAX || (deaths.length > 0 && forMs < SETTLES_AFTER_MS)
     const changesInMs = [SETTLES_AFTER_MS - forMs, ...deaths.map((atMs) => atMs + DEATHS_COUNT_FOR_MS - nowMs)]
     const settlesInMs = isLive && isFlapping ? Math.min(...changesInMs.filter((ms) => ms > 0)) : null
-    health.set(id, { isLive, forMs, isFlapping, restarts: deaths.length, settlesInMs })
+    health.set(id, {
+      isLive,
+      forMs,
+      isFlapping,
+      restarts: deaths.length,
+      settlesInMs,
+      ...(outage && { outageMs: outage.forMs }),
+      ...(!isLive && machine !== undefined && { machine }),
+    })
   }
   return health
 }
 
 export const recentDeaths = (deathsMs: readonly number[], nowMs: number): readonly number[] =>
   deathsMs.filter((atMs) => nowMs - atMs < DEATHS_COUNT_FOR_MS).slice(-8)
+
+/** The recent deaths. A store that has been absent for long has one too, so that it must settle when it returns. */
+export function deathsOf(record: StoreRecord | undefined, nowMs: number): readonly number[] {
+  const recent = recentDeaths(record?.deathsMs ?? [], nowMs)
+  return recent.length === 0 && record?.isLive === false && record.host !== null ? [nowMs - SETTLES_AFTER_MS] : recent
+}

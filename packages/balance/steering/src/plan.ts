@@ -63,7 +63,8 @@ function afterCommands(landscape: Landscape, commands: readonly PlannedCommand[]
   const expected = new Map<RangeId, ExpectedRange[]>()
   for (const { boundary, store, range } of effectiveRoute(landscape)) {
     const { voters, learners, nextVoters, nextLearners } = range.config
-    const members = nextVoters.length > 0 ? { voters: nextVoters, learners: nextLearners } : { voters, learners }
+    const joint = nextVoters.length > 0 ? { voters: nextVoters, learners: nextLearners } : { voters, learners }
+    const members = range.target ? { voters: range.target.voters, learners: range.target.learners } : joint
     // A stale range can appear in several pieces, between newer ranges.
     expected.set(range.id, [
       ...(expected.get(range.id) ?? []),

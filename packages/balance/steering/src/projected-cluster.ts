@@ -29,17 +29,21 @@ export class ProjectedCluster {
     const usage = rangeUsage(landscape)
     const hints = busiestHints(landscape, usage)
     for (const one of usage.values()) {
-      const { range, leader } = one
+      const { target, ...range } = one.range
       const { config } = range
-      // A membership change in progress completes if it still has its quorum.
-      const completes = config.nextVoters.length > 0 && this.#hasQuorum(config)
+      // A membership change in progress completes if it still has its quorum, and its new members.
+      const isJoint = config.nextVoters.length > 0
+      const next = isJoint
+        ? configOf(config.nextVoters, config.nextLearners)
+        : target && configOf(target.voters, target.learners)
+      const completes = this.#hasQuorum(config) && (isJoint || target?.voters.every((id) => this.#stores.has(id)))
       this.#set({
         ...range,
         statistics: continuedStatistics(one),
         hints: hints.get(range.id) ?? [],
         state: 'Normal',
-        leader,
-        config: completes ? configOf(config.nextVoters, config.nextLearners) : config,
+        leader: one.leader,
+        config: completes && next ? next : config,
       })
     }
   }

@@ -8,6 +8,7 @@ import {
   evaluate,
   explain,
   hasDefaultSplits,
+  disabledMovesOf,
   healthOf,
   instantiate,
   observeStores,
@@ -79,6 +80,7 @@ export async function project(
     pins: pins && { splits: lasting(pins.splits), leaders: lasting(pins.leaders) },
     splitSizeBytes: splitSizeOf(instances),
     hasDefaultSplits: hasDefaultSplits(instances),
+    disabledMoves: disabledMovesOf(instances),
     waivedUntilMs: isChange
       ? new Map(snapshot.situation.route.map(({ range }) => [range.id, snapshot.situation.nowMs]))
       : snapshot.situation.waivedUntilMs,

@@ -149,21 +149,28 @@ test('unpinning ends the cool-down of the leader; pinning does not', async () =>
 })
 
 describe('loadRules has only the rules that apply', () => {
+  const SPECIFIED = {
+    maxCpuUsagePerRange: 0.8,
+    maxIODensityPerRange: 100,
+    ioNanosLimitPerRange: 30_000,
+    maxRangesPerStore: 16,
+  }
+
   async function stateAfter(balancer: string, ...changes: [string, Record<string, number>][]) {
     const { control } = start(1)
     for (const [name, rules] of changes) await control.change(KV, name, { rules })
     return control.states(KV).get(className(balancer))!.get(modelStore(1))!
   }
 
-  test('not the unset BifroMQ rules, nor computed defaults', async () => {
+  test("the specification's four rules with their defaults, but not a computed default", async () => {
     const { loadRules, inactiveRules } = await stateAfter('RangeSplit')
-    expect(Object.keys(loadRules)).toEqual(['maxLoadPerRange'])
-    expect(inactiveRules?.maxIODensityPerRange).toEqual({ reason: 'not used unless it is set' })
+    expect(loadRules).toEqual({ ...SPECIFIED, maxLoadPerRange: 1_000 })
+    expect(Object.keys(inactiveRules!)).toEqual(['maxSizePerRange'])
   })
 
   test('a rule applies when it is set to its default, and may replace another', async () => {
     const { loadRules, inactiveRules } = await stateAfter('RangeSplit', ['range-split', { maxIODensityPerRange: 100 }])
-    expect(loadRules).toEqual({ maxIODensityPerRange: 100, ioNanosLimitPerRange: 30_000 })
+    expect(loadRules).toEqual(SPECIFIED)
     expect(inactiveRules?.maxLoadPerRange).toEqual({ reason: 'replaced by maxIODensityPerRange' })
   })
 

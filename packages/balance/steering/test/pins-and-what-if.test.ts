@@ -134,11 +134,11 @@ describe('what-if', () => {
       await expect(whatIf({ newNodes: [place] }, new Map(), model)).rejects.toMatchObject({ code: 'BadRequest' })
   })
 
-  test('new nodes have disks like the others, and take no more than fits', async () => {
+  test('new nodes have disks like the others, and are not filled beyond 70%', async () => {
     const model = cluster()
     for (const store of model.stores.values()) Object.assign(store, { diskBytes: 100e6, free: 0.5 })
     const { after } = await whatIf({ addNodes: 1 }, new Map(), model)
-    expect(after.nodes[3]).toMatchObject({ node: 'new-1', bytes: 80e6 })
+    expect(after.nodes[3]).toMatchObject({ node: 'new-1', bytes: 60e6 })
   })
 
   const splitRules = (rules: object) =>

@@ -62,6 +62,8 @@ export interface ModelRange extends ModelMembers {
   term: number
   /** The target of the membership change in progress, or null. */
   next: ModelMembers | null
+  /** The target that the leader of that term publishes, from the start of its change. */
+  target?: (ModelMembers & { readonly term: number }) | undefined
   hints: SplitHint[]
   size: number
   /** What its leader reports besides the size. */
@@ -85,6 +87,8 @@ export interface ModelStore {
   free: number
   diskBytes?: number
   delayMs?: number
+  /** Relative to a usual node. */
+  speed?: number
   lowSpace: boolean
   /** Counts the restarts of its node. */
   run: number
@@ -206,6 +210,7 @@ export class ModelCluster {
         'disk.total': one.diskBytes ?? 1e9,
         'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
+        ...(one.speed && { 'cpu.speed': one.speed }),
         ...(!one.isOld && { 'placement.version': PLACEMENT_VERSION }),
       },
       hlc: 0n,
@@ -282,6 +287,7 @@ export class ModelCluster {
   #describeRange(range: ModelRange, n: number): RangeDescriptor {
     const isLeader = range.leader === n
     const { next } = range
+    const target = isLeader && range.target?.term === range.term && !this.stores.get(n)?.isOld && range.target
     return {
       id: idOf(range),
       ver: { high: range.high, low: range.shownVer ?? range.ver },
@@ -294,6 +300,7 @@ export class ModelCluster {
         nextVoters: next?.voters.map(modelStore) ?? [],
         nextLearners: next?.learners.map(modelStore) ?? [],
       },
+      ...(target && { target: { voters: target.voters.map(modelStore), learners: target.learners.map(modelStore) } }),
       term: term(range.term),
       leader: range.leader === 0 ? null : modelStore(range.leader),
       commit: logIndex(100),

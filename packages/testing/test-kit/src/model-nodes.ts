@@ -18,7 +18,14 @@ import {
   type Decision,
   type Override,
 } from '@base-kv/runtime/internal'
-import { type ModelCluster, type ModelMembers, type ModelRange, modelStore, modelStoreNumber } from './model-cluster.ts'
+import {
+  type ModelCluster,
+  type ModelMembers,
+  type ModelRange,
+  type ModelStore,
+  modelStore,
+  modelStoreNumber,
+} from './model-cluster.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
 export interface ModelNodesOptions {
@@ -152,8 +159,9 @@ export class ModelNodes {
   }
 
   /** Starts a new store, or restarts one with its data. */
-  start(n: number, zone?: string): void {
+  start(n: number, zone?: string, hardware: Partial<ModelStore> = {}): void {
     this.#model.addStore(n, zone)
+    Object.assign(this.#model.stores.get(n) ?? {}, hardware)
     this.#startedMs.set(n, this.#deps.time.monotonicMs())
     this.#deps.onLife?.(n, true)
     this.#begin(n)
@@ -233,37 +241,30 @@ export class ModelNodes {
     })
   }
 
-  /** New replicas are learners until they have the data. A leader that is being removed transfers leadership first. */
-  #changeReplicas(range: ModelRange, command: ChangeReplicas, end: End): void {
-    const { leader } = range
+  /** New replicas are learners until they have the data. A leader that is removed hands over at the end. */
+  #changeReplicas(range: ModelRange, command: ChangeReplicas, answer: End): void {
+    const { leader, term } = range
+    const isSameLeader = (): boolean => range.leader === leader && range.term === term
     const before = { voters: range.voters, learners: range.learners }
     const next = { voters: command.voters.map(modelStoreNumber), learners: command.learners.map(modelStoreNumber) }
     const newcomers = [...next.voters, ...next.learners].filter((n) => !isMember(range, n))
-    const fail = (why: string): void => end(why, newcomers.length)
+    range.target = { ...next, term }
+    const end: End = (...result) => {
+      if (range.target?.term === term) range.target = undefined
+      this.changed(range)
+      answer(...result)
+    }
     if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers] })
     this.#deps.time.after(newcomers.length > 0 ? 1 + this.#upTo(this.#options.copyMs) : 0, () => {
-      if (range.leader !== leader) return fail('leadership moved during the change')
+      if (!isSameLeader()) return end('leadership moved during the change', newcomers.length)
       const promoted = next.voters.filter((n) => !range.voters.includes(n))
       if (![...newcomers, ...promoted].every((n) => this.#model.stores.get(n)?.isDeaf === false)) {
         this.#change(range, { learners: range.learners.filter((n) => !newcomers.includes(n)) })
         return end('a new member does not answer', newcomers.length, true)
       }
-      if (next.voters.includes(leader)) {
-        const onCommitted = (): void => end(range.leader === leader ? null : 'leadership moved', newcomers.length)
-        return this.#commit(range, { before, next, onCommitted })
-      }
-      // A leader that is being removed stays until the new voters are in place.
-      const voters = [...next.voters, leader]
-      const handOver = (): void => {
-        if (range.leader !== leader) return fail('leadership moved during the change')
-        range.leader = next.voters.find((n) => this.#model.stores.has(n)) ?? leader
-        range.term++
-        this.changed(range)
-        fail('the leader is to be removed and hands over first')
-      }
-      if (voters.length === range.voters.length && voters.every((n) => range.voters.includes(n))) return handOver()
-      const learners = next.learners.filter((n) => !voters.includes(n))
-      this.#commit(range, { before, next: { voters, learners }, onCommitted: handOver })
+      const onCommitted = (): void =>
+        end(isSameLeader() || !next.voters.includes(leader) ? null : 'leadership moved', newcomers.length)
+      this.#commit(range, { before, next, onCommitted })
     })
   }
 

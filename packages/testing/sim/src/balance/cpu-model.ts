@@ -40,6 +40,8 @@ export interface Resources {
   readonly nodes: readonly number[]
   readonly capacity?: number
   readonly inFlight?: number
+  /** As a share of `capacity`. */
+  readonly speedOf?: (node: number) => number
   /** The share of a node's CPU time that is not available for requests. */
   readonly otherUsage?: (node: number) => number
 }
@@ -55,6 +57,7 @@ export interface Service {
 }
 
 interface NodeCost {
+  readonly capacity: number
   available: number
   /** Per second, of the offered load. */
   work: number
@@ -64,7 +67,7 @@ interface NodeCost {
 }
 
 export function serviceOf(all: readonly ServedRange[], resources: Resources): Service {
-  const { capacity = WHOLE_CORE, inFlight: inFlightMax = IN_FLIGHT } = resources
+  const { inFlight: inFlightMax = IN_FLIGHT } = resources
   const ranges = all.filter(({ leader }) => leader !== 0)
   const offered = ranges.reduce((sum, { reads, writes }) => sum + reads.keysPerSecond + writes.keysPerSecond, 0)
   if (offered === 0) return { share: 1, keysPerSecond: 0, latencyMs: 0, roundsPerSecond: 0, usage: new Map() }
@@ -93,7 +96,7 @@ export function serviceOf(all: readonly ServedRange[], resources: Resources): Se
   const latencyS = latencyAt(share)
   // A request waits for a round on its leader and one on a follower.
   const roundsPerSecond = Math.min(share * offered, 1 / TICK_S, 2 / (latencyS + FIXED_LATENCY_S))
-  const usageOf = ({ available, work, perRound }: NodeCost): number =>
+  const usageOf = ({ capacity, available, work, perRound }: NodeCost): number =>
     Math.min(1, (capacity - available + share * work + roundsPerSecond * perRound) / capacity)
   const usage = new Map([...costs].map(([n, cost]) => [n, usageOf(cost)]))
   return { share, keysPerSecond: share * offered, latencyMs: 1_000 * latencyS, roundsPerSecond, usage }
@@ -101,12 +104,15 @@ export function serviceOf(all: readonly ServedRange[], resources: Resources): Se
 
 function costsOf(
   ranges: readonly ServedRange[],
-  { nodes, capacity = WHOLE_CORE, otherUsage = () => 0 }: Resources,
+  { nodes, capacity = WHOLE_CORE, speedOf = () => 1, otherUsage = () => 0 }: Resources,
   offered: number,
   inFlight: number,
 ): Map<number, NodeCost> {
   const costs = new Map(
-    nodes.map((n) => [n, { available: capacity * (1 - otherUsage(n)), work: 0, perRound: 0, visits: 0 }]),
+    nodes.map((n) => {
+      const own = capacity * speedOf(n)
+      return [n, { capacity: own, available: own * (1 - otherUsage(n)), work: 0, perRound: 0, visits: 0 }]
+    }),
   )
   const inRound = (keysPerSecond: number): number => 1 - Math.exp((-inFlight * keysPerSecond) / offered)
   const links = new Map<NodeCost, Map<NodeCost, number>>()

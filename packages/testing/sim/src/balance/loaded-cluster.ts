@@ -4,14 +4,8 @@
  * Nodes have limited CPU time (cpu-model.ts), and measure only the load that they serve.
  */
 import type { Clock, Random, RangeId } from '@base-kv/base/internal'
-import {
-  type Command,
-  HINT_WINDOW_MS,
-  type Landscape,
-  type RangeDescriptor,
-  type StoreDescriptor,
-} from '@base-kv/landscape/internal'
-import { differsForGossip } from '@base-kv/overlay/internal'
+import { type Command, type Landscape, type RangeDescriptor, type StoreDescriptor } from '@base-kv/landscape/internal'
+import { isReplicaDue, isStoreDue } from '@base-kv/overlay/internal'
 import { LoadRecorder } from '@base-kv/runtime/internal'
 import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
 import { COPY_COST_PER_MIB, type Service, serviceOf, WHOLE_CORE } from './cpu-model.ts'
@@ -36,7 +30,7 @@ interface Measured {
 
 interface Reporter {
   readonly recorder: LoadRecorder
-  cpu?: number
+  own?: { readonly statistics: Record<string, number>; readonly atMs: number }
   published: Map<RangeId, { readonly high: number; readonly atMs: number; readonly metrics: LoadMetrics }>
 }
 
@@ -72,7 +66,11 @@ export class LoadedCluster extends ModelCluster {
   override addStore(n: number): void {
     const { zones } = this.#workload
     super.addStore(n, zones ? `zone-${(n - 1) % zones}` : undefined)
-    Object.assign(this.stores.get(n) ?? {}, { diskBytes: 1e12, isOld: this.#workload.oldNodes?.includes(n) })
+    Object.assign(this.stores.get(n) ?? {}, {
+      diskBytes: 1e12,
+      isOld: this.#workload.oldNodes?.includes(n),
+      speed: this.#workload.speedOf?.(n),
+    })
     this.#reporters.set(n, { recorder: new LoadRecorder(), published: new Map() })
   }
 
@@ -177,13 +175,14 @@ export class LoadedCluster extends ModelCluster {
     })
     const histories = isOld ? null : reporter.recorder.record(replicas, nowMs)
     const published: Reporter['published'] = new Map()
+    const members = this.stores.size
     let hasChanged = false
     const ranges = replicas.map(({ range, id, high, hints }) => {
       const inherited = reporter.recorder.inheritedHints(id)
       const own = hints.filter((hint) => !inherited.some(({ type }) => type === hint.type))
       const metrics = { hints: [...inherited, ...own], statistics: { ...range.statistics, ...histories?.get(id) } }
       let last = reporter.published.get(id)
-      if (last?.high !== high || (nowMs - last.atMs >= HINT_WINDOW_MS && differsForGossip(last.metrics, metrics))) {
+      if (last?.high !== high || isReplicaDue(last.metrics, metrics, { ageMs: nowMs - last.atMs, members })) {
         last = { high, atMs: nowMs, metrics }
         hasChanged = true
       }
@@ -191,9 +190,9 @@ export class LoadedCluster extends ModelCluster {
       return { ...range, ...last.metrics }
     })
     reporter.published = published
-    const cpu = store.statistics['cpu.usage']
-    hasChanged ||= differsForGossip(reporter.cpu, cpu)
-    if (hasChanged) reporter.cpu = cpu
+    const { statistics, atMs } = reporter.own ?? { statistics: {}, atMs: Number.NEGATIVE_INFINITY }
+    hasChanged ||= isStoreDue(statistics, { ...store.statistics }, { ageMs: nowMs - atMs, members })
+    if (hasChanged) reporter.own = { statistics: { ...store.statistics }, atMs: nowMs }
     return { descriptor: { ...store, ranges }, hasChanged }
   }
 

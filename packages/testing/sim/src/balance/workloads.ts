@@ -28,6 +28,8 @@ export interface Workload {
   readonly oldNodes?: readonly number[]
   /** Units of load per second that a node can serve; a whole core by default. */
   readonly capacity?: number
+  /** The share of that which a node has; by default all. */
+  readonly speedOf?: (node: number) => number
   /** The most requests that the clients keep in flight; 512 by default. */
   readonly inFlight?: number
   readonly seconds: number

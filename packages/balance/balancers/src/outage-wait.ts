@@ -1,0 +1,53 @@
+/**
+ * How long a store must be down before its replicas are rebuilt elsewhere. A rebuild copies all its data, and copies it back if
+ * the store returns. Unless an operator has set the rule, the wait therefore grows with the data and with the chance of a return.
+ */
+import type { StoreId } from '@base-kv/base/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
+
+/** A quarter of the time that a busy node needs to copy it. */
+const WAIT_MS_PER_GIB = 30_000
+const OUTAGE_FACTOR = 2
+/** A second voter on a machine does not help against the loss of another machine. */
+const SHARED_MACHINE_WAIT_MS = 30 * 60_000
+
+export interface OutageWait {
+  readonly limit: number
+  /** Why the store is still waited for; it follows "is down". */
+  readonly reason: string
+}
+
+export class OutageWaits {
+  readonly #view: View
+  readonly #bytes = new Map<StoreId, number>()
+
+  constructor(view: View) {
+    this.#view = view
+    for (const { range } of rangeUsage(view.landscape).values())
+      for (const id of range.config.voters)
+        if (view.health.get(id)?.isLive === false)
+          this.#bytes.set(id, (this.#bytes.get(id) ?? 0) + (range.statistics.dataSize ?? 0))
+  }
+
+  /** @param sharesMachine whether the replacement would be on a machine that has another voter of the range */
+  of(store: StoreId, sharesMachine = false): OutageWait {
+    const { rules, defaultedRules, health } = this.#view
+    const least = { limit: rules.replaceDeadAfterMs as number, reason: 'and may still return' }
+    if (!defaultedRules?.has('replaceDeadAfterMs')) return least
+    if (sharesMachine && !this.#hasLiveSibling(store))
+      return { limit: SHARED_MACHINE_WAIT_MS, reason: 'and its replacement would share a machine with another voter' }
+    const forData = least.limit + Math.floor((this.#bytes.get(store) ?? 0) / 2 ** 30) * WAIT_MS_PER_GIB
+    const forReturn = OUTAGE_FACTOR * (health.get(store)?.outageMs ?? 0)
+    const limit = Math.min(OUTAGE_MAX_MS, Math.max(forData, forReturn))
+    if (forReturn > forData) return { limit, reason: 'and has returned from such an outage before' }
+    return limit > least.limit ? { limit, reason: 'and holds much data that would have to be copied' } : least
+  }
+
+  /** If so, the machine is running, and voters shared it before. */
+  #hasLiveSibling(store: StoreId): boolean {
+    const { health, landscape } = this.#view
+    const machine = health.get(store)?.machine
+    return machine !== undefined && landscape.stores.some(({ attributes }) => attributes[MACHINE_ATTRIBUTE] === machine)
+  }
+}
