@@ -34,7 +34,12 @@ export const usePlacement = (service: string): Polled<Cluster> =>
       return {
         ...next,
         service,
-        nodes: next.nodes.toSorted((a, b) => compareNames(a.zone ?? '', b.zone ?? '') || compareNames(a.name, b.name)),
+        nodes: next.nodes.toSorted(
+          (a, b) =>
+            compareNames(a.zone ?? '', b.zone ?? '') ||
+            compareNames(a.machine ?? '', b.machine ?? '') ||
+            compareNames(a.name, b.name),
+        ),
         rangesById: new Map(next.ranges.map((range) => [range.id, range])),
       }
     },

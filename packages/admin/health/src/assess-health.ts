@@ -1,5 +1,6 @@
 /** Computes a cluster's health from an observation. Pure. */
 import { type Boundary, showBytes } from '@base-kv/base/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -245,6 +246,7 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
       {
         name,
         address: own[0]?.address ?? '',
+        machine: reachable[0]?.attributes?.[MACHINE_ATTRIBUTE] ?? null,
         state: reachable.length > 0 ? 'up' : 'down',
         lifecycle,
         lowDisk: reachable.some(({ lowSpace }) => lowSpace),

@@ -56,6 +56,8 @@ export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommis
 export interface NodeHealth {
   readonly name: string
   readonly address: string
+  /** Its `node.machine`; null if it has none, or is down. */
+  readonly machine?: string | null
   readonly state: 'up' | 'down'
   readonly lifecycle: NodeLifecycle
   readonly lowDisk: boolean

@@ -8,13 +8,14 @@ export function addNodeCommands(
   slot: ExitSlot,
 ): void {
   const node = command('node', 'Run, list, drain or remove nodes')
-  const start = command('start', 'Run one node in the foreground; SIGTERM drains it')
+  const start = command('start', 'Run a node, or all nodes of this machine, in the foreground; SIGTERM drains them')
     .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
+    .option('--processes <n>', 'number of nodes, or auto for one per two cores (default: node.processes, else 1)')
     .action(async (flags) => {
       const { startNodeCommand } = await import('./commands/node-start.ts')
-      await startNodeCommand(flags.config)
+      slot.exitCode = await startNodeCommand(flags)
     })
-  withExamples(start, 'node start --config n1.yaml')
+  withExamples(start, 'node start --config n1.yaml', 'node start --config machine.yaml --processes auto')
   const check = command('check', 'Validate a configuration without starting a node; exit code 78 if invalid')
     .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
     .option('--strict', 'treat warnings as errors')

@@ -44,6 +44,8 @@ export function checkValue(spec: SettingSpec, given: Given, folder: string): Set
       return value
     case 'integer':
     case 'bytes':
+      if ('orWord' in type && typeof given.value === 'string' && given.value.toLowerCase() === type.orWord)
+        return type.orWord
       if (!isIntegerIn(value, type)) throw refuse()
       return value
     case 'address':

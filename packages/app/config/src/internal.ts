@@ -1,5 +1,5 @@
 /** app/config: the settings of nodes and brokers, and the process code that both use. Start with settings.ts. */
-export { isPackageExport, isUnspecified } from './check-value.ts'
+export { checkValue, isPackageExport, isUnspecified } from './check-value.ts'
 export { environmentName, environmentNames } from './environment.ts'
 export { fileFault } from './file-fault.ts'
 export { configError, type Origin, originText } from './origin.ts'

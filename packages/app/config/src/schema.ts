@@ -24,6 +24,8 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: null,
     required: true,
+    requiredUnless: 'node.processes',
+    defaultText: 'required, or the host name if `node.processes` is set',
     about: 'Name shown in tables and accepted by commands, such as n1. Must be unique in the cluster.',
   },
   {
@@ -37,8 +39,18 @@ export const schema: readonly SettingSpec[] = [
     key: 'node.machine',
     type: { kind: 'text', pattern: NAME, allowed: NAME_TEXT },
     default: null,
+    defaultText: 'none, or `node.name` if `node.processes` is set',
     about:
       'Machine that this node shares with other nodes; unique across zones. The voters of every range are spread across machines.',
+  },
+  {
+    key: 'node.processes',
+    type: { kind: 'integer', min: 1, max: 64, orWord: 'auto' },
+    default: null,
+    defaultText: '1',
+    about:
+      'Number of [nodes that this machine runs](deploy.md#several-nodes-per-machine). `auto` runs one for every two cores and every GiB of memory.',
+    tradeOff: 'A node serves requests on one core. Lowering the number requires decommissioning the last nodes.',
   },
   {
     key: 'cluster.name',
@@ -334,7 +346,8 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'bytes', min: 1, max: 1024 * GIB },
     default: null,
     defaultText: "the container's memory limit, if any",
-    about: 'Memory that the node [sizes its buffers for](limits.md#memory); at least 256 MiB.',
+    about:
+      'Memory that the node [sizes its buffers for](limits.md#memory); at least 256 MiB. With `node.processes`, the nodes share it.',
     tradeOff: 'Set it if the node shares its container or runs on a small machine.',
   },
   {
@@ -420,7 +433,7 @@ export function allowedText(type: SettingType): string {
     case 'boolean':
       return 'true or false'
     case 'integer':
-      return `an integer from ${type.min} to ${type.max}`
+      return `an integer from ${type.min} to ${type.max}${type.orWord ? `, or ${type.orWord}` : ''}`
     case 'bytes':
       return `bytes from ${bytesText(type.min)} to ${bytesText(type.max)}, such as 65536 or "4 MiB"`
     case 'address':

@@ -7,7 +7,7 @@ export type SettingType =
   | { readonly kind: 'text'; readonly pattern: RegExp; readonly allowed: string }
   | { readonly kind: 'choice'; readonly of: readonly string[] }
   | { readonly kind: 'boolean' }
-  | { readonly kind: 'integer'; readonly min: number; readonly max: number }
+  | { readonly kind: 'integer'; readonly min: number; readonly max: number; readonly orWord?: string }
   /** A number, or a string such as `4 MiB`. */
   | { readonly kind: 'bytes'; readonly min: number; readonly max: number }
   /** `host:port`. Wildcard addresses (0.0.0.0, [::]) are accepted only if `unspecified` is true. */
@@ -55,6 +55,8 @@ export interface SettingSpec {
   readonly default: SettingValue | null
   /** Start-up fails if it is not set. */
   readonly required?: true
+  /** The key of a setting that makes this one optional. */
+  readonly requiredUnless?: string
   /** Documents a default that depends on other settings. */
   readonly defaultText?: string
   /** One sentence. */

@@ -52,7 +52,8 @@ export function loadSettings(schema: readonly SettingSpec[], options: LoadOption
   take(flags(schema, options.overrides ?? {}, page), '.')
   for (const spec of schema) {
     if (settings.has(spec.key)) continue
-    if (spec.required) throw missing(spec, options.file)
+    const isWaived = (settings.get(spec.requiredUnless ?? '')?.value ?? null) !== null
+    if (spec.required && !isWaived) throw missing(spec, options.file)
     settings.set(spec.key, { value: spec.default, origin: DEFAULT })
   }
 

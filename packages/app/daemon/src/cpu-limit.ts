@@ -1,5 +1,10 @@
 /** Reads the CPU limit of this process's cgroup. `availableParallelism()` will not do: it counts only whole cores. */
 import { readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+
+/** A node's share of the machine's whole cores. */
+export const coresOf = ({ node }: { readonly node: { readonly processes?: number } }): number =>
+  Math.ceil(availableParallelism() / (node.processes ?? 1))
 
 /** @returns the lowest quota of the group and its parents, in cores; Infinity if there is none */
 export function cpuLimitCores(read: (path: string) => string = readOrEmpty): number {

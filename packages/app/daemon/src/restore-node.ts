@@ -21,6 +21,7 @@ import { FIRST_LEVEL } from '@base-kv/landscape/internal'
 import { initialProposals, type DurableFile } from '@base-kv/overlay/internal'
 import { durableFile, MemoryBudget, openStorage, type Storage, syncDirectory } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
+import { OTHER_NODES, storedNodes } from './config/machine-settings.ts'
 import { serviceOf } from './hosted-services.ts'
 
 const STAGING = 'stores.restoring'
@@ -200,7 +201,9 @@ const notHosted = (service: string): KvError =>
 
 /** @throws KvError BadRequest unless the directory is absent, empty or left by an interrupted restore */
 async function checkTarget(dataDir: string): Promise<'empty' | 'interrupted'> {
-  const names = existsSync(dataDir) ? (await readdir(dataDir)).filter((name) => name !== 'lost+found') : []
+  // The disks of a machine's other nodes may be mounted there already.
+  const ignored = ['lost+found', ...(storedNodes(dataDir) === 1 ? [OTHER_NODES] : [])]
+  const names = existsSync(dataDir) ? (await readdir(dataDir)).filter((name) => !ignored.includes(name)) : []
   if (names.length === 0) return 'empty'
   if (!names.includes(STAGING) || names.some((name) => name !== STAGING && !LEFTOVERS.includes(name))) {
     throw new KvError('BadRequest', `data directory ${dataDir} is not empty`, {

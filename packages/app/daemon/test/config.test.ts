@@ -59,7 +59,7 @@ describe('a valid file', () => {
     }
     const config = loadNodeConfig({ file: write(minimal), env: {} })
     expect(config).toEqual({
-      node: { name: 'n1', zone: null, machine: null },
+      node: { name: 'n1', zone: null, machine: null, processes: 1 },
       cluster: { name: 'base-kv', seeds: [], secret: null, deadKeptMs: 60_000 },
       bootstrap: { expect: 1 },
       stores: ['kv.store', 'dist.worker', 'inbox.store', 'retain.store'],

@@ -7,11 +7,12 @@ import { time } from '../format.ts'
 import { setParams } from '../route.ts'
 import { ProjectionResult, whatIf } from './projection.tsx'
 
-/** @param lose `node:NAME`, `zone:NAME` or empty */
+/** @param lose `node:NAME`, `machine:NAME`, `zone:NAME` or empty */
 export function LossScenario({ lose }: { lose: string }) {
   const live = useCluster().nodes.filter(({ up }) => up)
   const zones = live.flatMap(({ zone }) => (zone === null ? [] : `zone:${zone}`))
-  const choices = new Set(['', ...zones, ...live.map(({ name }) => `node:${name}`), lose])
+  const machines = live.flatMap(({ machine }) => (machine ? `machine:${machine}` : []))
+  const choices = new Set(['', ...zones, ...machines, ...live.map(({ name }) => `node:${name}`), lose])
   const options = [...choices].map((choice) => [choice, choice.replace(':', ' ') || 'choose…'] as const)
   return (
     <Panel
@@ -21,7 +22,7 @@ export function LossScenario({ lose }: { lose: string }) {
       {lose ? (
         <Simulation key={lose} lose={lose} />
       ) : (
-        <Empty>Choose a node or zone to simulate its permanent loss. Nothing is changed.</Empty>
+        <Empty>Choose a node, machine or zone to simulate its permanent loss. Nothing is changed.</Empty>
       )}
     </Panel>
   )
@@ -31,7 +32,8 @@ function Simulation({ lose }: { lose: string }) {
   const { service } = useCluster()
   const [result, setResult] = useState<{ projection: Projection; atMs: number }>()
   const { run, isBusy, error } = useAction()
-  const scenario = { [lose.startsWith('zone:') ? 'loseZones' : 'loseNodes']: [lose.slice(lose.indexOf(':') + 1)] }
+  const field = lose.startsWith('zone:') ? 'loseZones' : lose.startsWith('machine:') ? 'loseMachines' : 'loseNodes'
+  const scenario = { [field]: [lose.slice(lose.indexOf(':') + 1)] }
   const simulate = () => run(async () => setResult({ projection: await whatIf(service, scenario), atMs: Date.now() }))
   useEffect(simulate, [])
   return (

@@ -23,6 +23,7 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
   const [change, setChange] = useState<Change>()
   const loadMax = Math.max(1, ...nodes.map(({ load }) => load))
   const hasZones = nodes.some(({ zone }) => zone !== null)
+  const hasMachines = nodes.some(({ machine }) => machine)
   return (
     <Panel title="Nodes">
       <div class="scroll nodes">
@@ -32,6 +33,7 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
               <th>Node</th>
               <th>State</th>
               {hasZones && <th>Zone</th>}
+              {hasMachines && <th>Machine</th>}
               <th>Address</th>
               <th>Version</th>
               {NUMBER_COLUMNS.map((name) => (
@@ -73,6 +75,7 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
                     {lowDisk && <Badge tone="warn">low disk</Badge>}
                   </td>
                   {hasZones && <td data-label="Zone">{node.zone ?? '–'}</td>}
+                  {hasMachines && <td data-label="Machine">{node.machine ?? '–'}</td>}
                   <td data-label="Address">{known?.address ?? member?.address ?? '–'}</td>
                   <td data-label="Version">{known?.version || '–'}</td>
                   {cells.map((cell, index) => (

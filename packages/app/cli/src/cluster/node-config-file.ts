@@ -24,7 +24,7 @@ const OWN_KEYS = [
 
 /** The environment overrides a node's file, so these variables would give all nodes one directory or port. */
 export function environmentForNodes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const own = schema.filter(({ key }) => OWN_KEYS.some((one) => one === key))
+  const own = schema.filter(({ key }) => key === 'node.processes' || OWN_KEYS.some((one) => one === key))
   const names = new Set(
     own.flatMap(({ key, aliases = [] }) => [key, ...aliases].flatMap((one) => [...environmentNames(one)])),
   )

@@ -69,7 +69,7 @@ export async function requireFreePorts(processes: readonly (NodePorts | BrokerPo
     const uses = isNode ? { gRPC: one.rpc, 'the admin API': one.admin } : { MQTT: one.mqtt, 'health checks': one.admin }
     for (const [what, address] of Object.entries(uses)) {
       const port = portOf(address)
-      if (!claimed.has(port) && (await isFree(port))) {
+      if (!claimed.has(port) && (await isFree(`${LOOPBACK}:${port}`))) {
         claimed.add(port)
         continue
       }
@@ -116,17 +116,17 @@ export async function reserveBasePort(count: number): Promise<PortReservation> {
 
 export const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
 
-async function isFree(port: number): Promise<boolean> {
-  const server = await listen(port)
+export async function isFree(address: string): Promise<boolean> {
+  const server = await listen(portOf(address), address.slice(0, address.lastIndexOf(':')).replace(/^\[|]$/g, ''))
   if (server) await close(server)
   return server !== undefined
 }
 
-function listen(port: number): Promise<Server | undefined> {
+function listen(port: number, host = LOOPBACK): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy())
     server.once('error', () => resolve(undefined))
-    server.listen({ port, host: LOOPBACK, exclusive: true }, () => resolve(server))
+    server.listen({ port, host, exclusive: true }, () => resolve(server))
   })
 }
 

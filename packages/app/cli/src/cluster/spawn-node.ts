@@ -18,11 +18,7 @@ export interface SpawnedNode extends ProcessIdentity {
   readonly child: ChildProcess
 }
 
-/**
- * Starts one node or broker as a process of its own session: a Ctrl-C at the terminal reaches the supervisor only, which then stops
- * the nodes in order. With a `supervisor` the node watches that process and ends with it, however that one ends. `through` is
- * a command that becomes the node, such as one that enters a network namespace.
- */
+/** Starts one node or broker of a local cluster. `through` is a command that becomes the node, such as one that enters a network namespace. */
 export function spawnNode(
   folder: string,
   name: string,
@@ -34,28 +30,42 @@ export function spawnNode(
   rmSync(exitPath(folder, name), { force: true })
   const output = openSync(log, 'a')
   try {
-    const watched = supervisor ?? inheritedSupervisor()
-    const [command, ...args] = [...through, process.execPath]
     const isBroker = isBrokerName(name)
     const { flags, environment } = nodeProcess()
     const program = isBroker ? [main, 'mqtt', 'start'] : [...flags, main, 'node', 'start']
-    const child = spawn(command, [...args, ...program, '--config', configPath(folder, name)], {
-      detached: true,
-      stdio: ['ignore', output, output],
+    const command = [...through, process.execPath, ...program, '--config', configPath(folder, name)]
+    return spawnSupervised(name, command, supervisor ?? inheritedSupervisor(), {
+      output,
       env: {
         ...(isBroker ? environmentForBrokers(process.env) : { ...environment, ...environmentForNodes(process.env) }),
         BASE_KV_EXIT_FILE: exitPath(folder, name),
-        BASE_KV_SUPERVISOR: watched ? `${watched.pid}:${watched.startTicks}` : '',
       },
     })
-    child.unref()
-    if (child.pid === undefined) {
-      throw new KvError('InternalError', `cannot start ${name}`, { hint: 'is the machine out of processes?' })
-    }
-    return { child, ...identify(child.pid) }
   } finally {
     closeSync(output)
   }
+}
+
+/**
+ * Starts a process in a session of its own: a Ctrl-C at the terminal reaches the supervisor only, which then stops the nodes in
+ * order. With a `supervisor` the node watches that process and ends with it, however that one ends.
+ */
+export function spawnSupervised(
+  name: string,
+  [command = '', ...args]: readonly string[],
+  supervisor: ProcessIdentity | null,
+  { output, env }: { readonly output: number | 'inherit'; readonly env: NodeJS.ProcessEnv },
+): SpawnedNode {
+  const child = spawn(command, args, {
+    detached: true,
+    stdio: ['ignore', output, output],
+    env: { ...env, BASE_KV_SUPERVISOR: supervisor ? `${supervisor.pid}:${supervisor.startTicks}` : '' },
+  })
+  child.unref()
+  if (child.pid === undefined) {
+    throw new KvError('InternalError', `cannot start ${name}`, { hint: 'is the machine out of processes?' })
+  }
+  return { child, ...identify(child.pid) }
 }
 
 /** Tests and other callers may want even detached nodes to end with a process of theirs. */

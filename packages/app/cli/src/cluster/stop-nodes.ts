@@ -1,12 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ClusterProcess } from './cluster-folder.ts'
 import { isAlive, type ProcessIdentity, signal } from './process-identity.ts'
 
 const GRACE_PERIOD_MS = 6_000
 const POLL_MS = 25
 
 /** Sends SIGTERM, and SIGKILL after `withinMs`. @returns the names of the processes that had to be killed */
-export async function stopNodes(nodes: readonly ClusterProcess[], withinMs = GRACE_PERIOD_MS): Promise<string[]> {
+export async function stopNodes(
+  nodes: readonly (ProcessIdentity & { readonly name: string })[],
+  withinMs = GRACE_PERIOD_MS,
+): Promise<string[]> {
   const running = nodes.filter(isAlive)
   for (const node of running) {
     signal(node, 'SIGTERM')

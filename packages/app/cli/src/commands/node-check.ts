@@ -12,7 +12,8 @@ interface CheckFlags {
 }
 
 /** The settings shown in the table. The other formats have all of them. */
-const SUMMARY = /^(node\.name|cluster\.(name|seeds)|bootstrap\.expect|stores|dataDir|\w+\.(bind|advertise)|tls\.cert)$/
+const SUMMARY =
+  /^(node\.(name|processes)|cluster\.(name|seeds)|bootstrap\.expect|stores|dataDir|\w+\.(bind|advertise)|tls\.cert)$/
 
 /** Validates the file and the environment without starting a node. @throws KvError BadConfig */
 export async function checkNodeCommand({ config: file, strict, output }: CheckFlags): Promise<void> {

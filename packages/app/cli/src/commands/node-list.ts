@@ -7,17 +7,31 @@ import { table } from '../output/table.ts'
 export async function listNodes(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const { nodes } = (await clusterHealth(flags)).health
-  const rows = nodes.map(({ name, address, state, lifecycle, replicas, leaders, stores }) => {
+  const hasMachines = nodes.some(({ machine }) => machine)
+  const rows = nodes.map(({ name, address, state, lifecycle, replicas, leaders, stores, machine }) => {
     const services = [...new Set(stores.map(({ service }) => service))].sort().join(',')
-    return [name, address, state, lifecycle, replicas, leaders, services]
+    return [name, address, state, lifecycle, replicas, leaders, services, ...(hasMachines ? [machine ?? ''] : [])]
   })
   await print(format, {
     json: nodes,
     table: (screen) =>
-      table(['NODE', 'ADDRESS', 'STATE', 'LIFECYCLE', 'REPLICAS', 'LEADERS', 'SERVICES'], rows, {
-        screen,
-        optional: ['SERVICES'],
-      }),
+      table(
+        [
+          'NODE',
+          'ADDRESS',
+          'STATE',
+          'LIFECYCLE',
+          'REPLICAS',
+          'LEADERS',
+          'SERVICES',
+          ...(hasMachines ? ['MACHINE'] : []),
+        ],
+        rows,
+        {
+          screen,
+          optional: ['SERVICES'],
+        },
+      ),
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

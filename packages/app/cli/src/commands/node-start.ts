@@ -1,17 +1,26 @@
-import { loadNodeConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
+import { openLog } from '@base-kv/config/internal'
+import { checkNode, loadMachineConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
 import { joinLocalCluster } from '../cluster/local-process.ts'
+import { NODE_NUMBER_VARIABLE, superviseMachine } from '../cluster/supervise-machine.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 
-/** Runs until a signal stops the node. @throws KvError if it cannot start */
-export async function startNodeCommand(file: string | undefined): Promise<void> {
+/** Runs until a signal stops the node, or the machine's nodes. @returns the exit code @throws KvError if it cannot start */
+export async function startNodeCommand({
+  config: file,
+  processes,
+}: {
+  config?: string
+  processes?: string
+}): Promise<number> {
   joinLocalCluster()
   const warnings: string[] = []
-  let config: NodeConfig
+  let nodes: [NodeConfig, ...NodeConfig[]]
   try {
-    config = loadNodeConfig({
+    nodes = loadMachineConfig({
       ...(file === undefined ? {} : { file }),
       env: process.env,
+      overrides: { 'node.processes': processes },
       memoryLimitBytes: memoryLimitBytes(),
       onWarning: (text) => warnings.push(text),
     })
@@ -20,5 +29,9 @@ export async function startNodeCommand(file: string | undefined): Promise<void> 
     warnings.forEach(printWarning)
     throw thrown
   }
-  await runNode(config, warnings)
+  const own = nodes.length === 1 ? nodes[0] : nodes[Number(process.env[NODE_NUMBER_VARIABLE]) - 1]
+  if (own) return runNode(own, warnings)
+  // The nodes log the warnings themselves.
+  await checkNode(nodes[0], () => {})
+  return superviseMachine(nodes, file, openLog(nodes[0].log.level).child({ machine: nodes[0].node.machine }))
 }

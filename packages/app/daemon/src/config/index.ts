@@ -1,3 +1,3 @@
 /** A node's validated configuration, built from the settings of `@base-kv/config`. */
-export { loadNodeConfig } from './load.ts'
+export { loadMachineConfig, loadNodeConfig } from './load.ts'
 export type { NodeConfig, TlsPaths } from './node-config.ts'

@@ -10,23 +10,45 @@ import {
   type Settings,
 } from '@base-kv/config/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { limitPerNode, processCount, settingsOfNode } from './machine-settings.ts'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { checkRelations, checkTls } from './relations.ts'
 
-/** @throws KvError BadConfig with the position, the key, the given value and the allowed ones */
-export function loadNodeConfig(options: LoadOptions): NodeConfig {
-  const settings = loadSettings(schema, options)
-  const limitBytes = settings.get<number | null>('limits.memoryBytes') ?? options.memoryLimitBytes ?? null
-  if (limitBytes !== null) refuseSmallLimit(limitBytes, settings.origin('limits.memoryBytes'))
-  const config = assemble(settings, limitBytes)
+/**
+ * The configuration of the node, or of the first one if `node.processes` asks for several.
+ * @throws KvError BadConfig with the position, the key, the given value and the allowed ones
+ */
+export const loadNodeConfig = (options: LoadOptions): NodeConfig => loadMachineConfig(options)[0]
+
+/** The configurations of all nodes that `node.processes` asks for. @throws KvError BadConfig */
+export function loadMachineConfig(options: LoadOptions): [NodeConfig, ...NodeConfig[]] {
+  const machine = loadSettings(schema, options)
+  const limitBytes = machine.get<number | null>('limits.memoryBytes') ?? options.memoryLimitBytes ?? null
+  if (limitBytes !== null) refuseSmallLimit(limitBytes, machine.origin('limits.memoryBytes'))
+  const processes = processCount(machine, limitBytes)
+  const share = { limitBytes: limitPerNode(machine, limitBytes, processes), processes }
+  const others = Array.from({ length: processes - 1 }, (_, at) => at + 2)
+  return [
+    configOf(settingsOfNode(machine, 1), share, options),
+    ...others.map((number) => configOf(settingsOfNode(machine, number), share, {})),
+  ]
+}
+
+interface MachineShare {
+  readonly limitBytes: number | null
+  readonly processes: number
+}
+
+function configOf(settings: Settings, share: MachineShare, options: Pick<LoadOptions, 'onWarning'>): NodeConfig {
+  const config = assemble(settings, share)
   const warning = oversizedBuffers(config, settings.origin)
   if (warning) options.onWarning?.(warning)
   checkRelations(config, settings.origin, settings.origin('bootstrap.expect').kind !== 'default')
   return deepFreeze(config)
 }
 
-function assemble({ get, origin }: Settings, limitBytes: number | null): NodeConfig {
+function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineShare): NodeConfig {
   // Each value was validated against the schema. A test checks that the schema matches NodeConfig.
   const advertise = get<string | null>('rpc.advertise')
   const isDerived = limitBytes !== null && origin('storage.memoryBytes').kind === 'default'
@@ -51,7 +73,7 @@ function assemble({ get, origin }: Settings, limitBytes: number | null): NodeCon
     get<string | null>(`tls.${name}`),
   ])
   return {
-    node: { name: get('node.name'), zone: get('node.zone'), machine },
+    node: { name: get('node.name'), zone: get('node.zone'), machine, processes },
     cluster: {
       name: get('cluster.name'),
       seeds: get('cluster.seeds'),

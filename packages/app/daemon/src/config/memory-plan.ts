@@ -4,7 +4,7 @@ import { configError, type Origin, originText } from '@base-kv/config/internal'
 import type { NodeConfig } from './node-config.ts'
 
 const MIB = 1024 * 1024
-const LIMIT_BYTES_MIN = 256 * MIB
+export const LIMIT_BYTES_MIN = 256 * MIB
 /** What no setting shrinks: code, the JavaScript heap and a few of the largest requests. */
 const FIXED_BYTES = 160 * MIB
 /** Of the rest. Copies of requests, garbage and fragmentation take more than storage does. */

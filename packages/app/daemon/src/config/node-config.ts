@@ -5,7 +5,13 @@ import type { TopicLimits } from '@base-kv/topics/internal'
 
 /** A validated, frozen configuration, with defaults applied and absolute paths. */
 export interface NodeConfig {
-  readonly node: { readonly name: string; readonly zone?: string | null; readonly machine?: string | null }
+  readonly node: {
+    readonly name: string
+    readonly zone?: string | null
+    readonly machine?: string | null
+    /** How many nodes the machine runs from this configuration. */
+    readonly processes?: number
+  }
   readonly cluster: {
     readonly name: string
     /** Addresses used to discover the cluster; may include this node's. Empty for a single-node cluster. */

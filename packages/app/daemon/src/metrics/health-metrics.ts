@@ -3,7 +3,13 @@ import { type ClusterHealth, healthSeverities } from '@base-kv/health/internal'
 import type { MetricFamily } from '@base-kv/http/internal'
 import { metric, ofEach, reading } from './builders.ts'
 
-export const healthMetrics = ({ services, nodes, problems, faultTolerance }: ClusterHealth): MetricFamily[] => [
+export const healthMetrics = ({
+  services,
+  nodes,
+  problems,
+  faultTolerance,
+  machineFaultTolerance,
+}: ClusterHealth): MetricFamily[] => [
   ...ofEach(new Map(services.map((service) => [service.name, service])), [
     [
       'base_kv_ranges_unavailable',
@@ -17,6 +23,11 @@ export const healthMetrics = ({ services, nodes, problems, faultTolerance }: Clu
     ],
   ]),
   metric('base_kv_fault_tolerance_nodes', 'Further node failures that every range can survive', faultTolerance),
+  metric(
+    'base_kv_fault_tolerance_machines',
+    'The same for machines; a node without node.machine is a machine of its own',
+    machineFaultTolerance ?? faultTolerance,
+  ),
   {
     name: 'base_kv_member_degraded',
     about: '1 while this member answers, but has a slow or stalled disk, a slow link, or lags',

@@ -91,7 +91,7 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
     timers: realTimers,
     loopBusyMs: realLoopBusyMs,
     processCpuMs: realProcessCpuMs,
-    limitCores: cpuLimitCores,
+    limitCores: () => cpuLimitCores() / (config.node.processes ?? 1),
   })
   stopSteps.add('event-loop monitor', () => cpu.close())
   return { stores, identity, eviction: eviction.promise, clusterClock, peers, kv, cpu, changed }
