@@ -54,6 +54,8 @@ test('one node grows into three, which are restarted, stopped together and not a
   expect(machine.stdout.match(/"msg":"stops"/g)).toHaveLength(3)
   expect(running.filter(isAlive)).toEqual([])
   expect(await start().ended).toMatchObject({ code: 78, stderr: expect.stringContaining('start with --processes 3') })
+  const check = ['node', 'check', '--config', cluster.writeConfig('n1', settings), '--processes', '3', '-o', 'table']
+  expect(await cluster.ok(check)).toMatch(/^n1-3 .*nodes\/3$/m)
 })
 
 test('three machines bootstrap with one voter each, and the nodes end with a killed supervisor', async () => {

@@ -246,7 +246,7 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
       {
         name,
         address: own[0]?.address ?? '',
-        machine: reachable[0]?.attributes?.[MACHINE_ATTRIBUTE] ?? null,
+        machine: reachable[0]?.attributes?.[MACHINE_ATTRIBUTE] ?? observation.machines?.get(name) ?? null,
         state: reachable.length > 0 ? 'up' : 'down',
         lifecycle,
         lowDisk: reachable.some(({ lowSpace }) => lowSpace),

@@ -56,7 +56,7 @@ export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommis
 export interface NodeHealth {
   readonly name: string
   readonly address: string
-  /** Its `node.machine`; null if it has none, or is down. */
+  /** Its `node.machine`; null if it has none, or has stopped without being drained. */
   readonly machine?: string | null
   readonly state: 'up' | 'down'
   readonly lifecycle: NodeLifecycle
@@ -97,6 +97,8 @@ export interface ClusterObservation {
   readonly members: readonly ClusterMember[]
   /** By node name; the default is `active`. */
   readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
+  /** By node name. Supplies the machines of unreachable nodes. */
+  readonly machines?: ReadonlyMap<string, string>
   /** By service. */
   readonly votersPerRange?: ReadonlyMap<string, number | null>
   /** Problems that descriptors do not show. */

@@ -40,6 +40,7 @@ export function observeCluster(
     stores,
     members: members ?? peers,
     lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
+    machines: new Map(context?.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : []))),
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
     reported: [
       ...foreign.map(({ address }) => healthProblem('IdentityConflict', `${address} belongs to another cluster`)),

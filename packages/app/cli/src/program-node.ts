@@ -18,6 +18,7 @@ export function addNodeCommands(
   withExamples(start, 'node start --config n1.yaml', 'node start --config machine.yaml --processes auto')
   const check = command('check', 'Validate a configuration without starting a node; exit code 78 if invalid')
     .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
+    .option('--processes <n>', 'as for node start')
     .option('--strict', 'treat warnings as errors')
     .action(async (flags) => (await import('./commands/node-check.ts')).checkNodeCommand(flags))
   withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')

@@ -73,6 +73,14 @@ test('every range serves after the loss of a machine', async () => {
   }
 })
 
+test('node list keeps the machine of a drained node that has stopped', async () => {
+  const c = await startMachines(3, 1)
+  await eventually('the drain', () => ok(c, 'node drain --machine m3'))
+  await c.named('n3').stop()
+  await sleep(30_000)
+  expect(JSON.parse(await ok(c, 'node list -o json'))[2]).toMatchObject({ name: 'n3', state: 'down', machine: 'm3' })
+})
+
 test('with two machines, status and what-if show that one of them must not fail', async () => {
   const c = await startMachines(2, 2)
   await eventually('status names the shared machine', async () => {

@@ -49,7 +49,7 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     defaultText: '1',
     about:
-      'Number of [nodes that this machine runs](deploy.md#several-nodes-per-machine). `auto` runs one for every two cores and every GiB of memory.',
+      'Number of [nodes that this machine runs](deploy.md#several-nodes-per-machine). `auto` runs as many as can each have two cores and 1 GiB of memory.',
     tradeOff: 'A node serves requests on one core. Lowering the number requires decommissioning the last nodes.',
   },
   {

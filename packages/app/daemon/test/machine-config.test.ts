@@ -61,6 +61,7 @@ test.each([
   [{ 'node.processes': 0 }, 'an integer from 1 to 64, or auto'],
   [{ 'node.processes': 'many' }, 'an integer from 1 to 64, or auto'],
   [{ 'node.processes': 2, 'rpc.bind': '127.0.0.1:65535', 'admin.bind': '127.0.0.1:8091' }, '127.0.0.1:65536'],
+  [{ 'node.processes': 2, 'rpc.bind': '127.0.0.1:7701', 'admin.bind': '127.0.0.1:7702' }, 'port 7702 would be'],
   [{ 'node.processes': 2, 'node.name': 'n'.repeat(64) }, 'a name of 1 to 64'],
 ])('%j is refused', (settings, message) => {
   expect(() => load(settings)).toThrow(message)

@@ -26,7 +26,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 0.8,
     ...share,
     about:
-      'CPU usage that stops load splits: of the leader if the rule is set. Otherwise that of every voter, for splits by another rule that is set.',
+      'If set, a range is not split for load while its leader has this CPU usage. The default stops splits by maxLoadPerRange or maxIODensityPerRange when all voters have it.',
   },
   {
     key: 'maxIODensityPerRange',

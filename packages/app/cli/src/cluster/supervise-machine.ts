@@ -28,7 +28,7 @@ export async function superviseMachine(
   log: Log,
 ): Promise<number> {
   const interrupted = interruption()
-  await requireOwnPorts(nodes)
+  await requireFreePorts(nodes)
   const stopping = new AbortController()
   const running = new Map<string, SpawnedNode>()
   const keepRunning = async (config: NodeConfig, number: number): Promise<void> => {
@@ -88,13 +88,12 @@ function spawnOne({ node, limits }: NodeConfig, number: number, file: string | u
 }
 
 /** Otherwise only the node with the taken port would fail, and the others would run without it. */
-async function requireOwnPorts(nodes: readonly NodeConfig[]): Promise<void> {
+async function requireFreePorts(nodes: readonly NodeConfig[]): Promise<void> {
   const addresses = nodes.flatMap(({ node, rpc, admin }) => [rpc.bind, admin.bind].map((bind) => ({ node, bind })))
-  for (const [at, { node, bind }] of addresses.entries()) {
-    const isShared = addresses.slice(0, at).some((other) => other.bind === bind)
-    if (!isShared && (await isFree(bind))) continue
+  for (const { node, bind } of addresses) {
+    if (await isFree(bind)) continue
     throw new KvError('BadConfig', `${node.name} cannot listen on ${bind}`, {
-      hint: `${nodes.length} ports from each of rpc.bind and admin.bind must be free on this machine, and must not overlap`,
+      hint: `${nodes.length} ports from each of rpc.bind and admin.bind must be free on this machine`,
     })
   }
 }

@@ -1,5 +1,5 @@
 import { KvError } from '@base-kv/base/internal'
-import { checkNode, effectiveSettings, loadNodeConfig } from '@base-kv/daemon/internal'
+import { checkNode, effectiveSettings, loadMachineConfig } from '@base-kv/daemon/internal'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -7,6 +7,7 @@ import { table } from '../output/table.ts'
 
 interface CheckFlags {
   readonly config?: string
+  readonly processes?: string
   readonly strict?: boolean
   readonly output?: string
 }
@@ -16,19 +17,21 @@ const SUMMARY =
   /^(node\.(name|processes)|cluster\.(name|seeds)|bootstrap\.expect|stores|dataDir|\w+\.(bind|advertise)|tls\.cert)$/
 
 /** Validates the file and the environment without starting a node. @throws KvError BadConfig */
-export async function checkNodeCommand({ config: file, strict, output }: CheckFlags): Promise<void> {
+export async function checkNodeCommand({ config: file, processes, strict, output }: CheckFlags): Promise<void> {
   const format = parseFormat(output)
   const warnings: string[] = []
   const onWarning = (message: string) => {
     warnings.push(message)
     printWarning(message)
   }
-  const config = loadNodeConfig({
+  const nodes = loadMachineConfig({
     ...(file === undefined ? {} : { file }),
     env: process.env,
+    overrides: { 'node.processes': processes },
     memoryLimitBytes: memoryLimitBytes(),
     onWarning,
   })
+  const [config] = nodes
   await checkNode(config, onWarning)
   if (strict && warnings.length > 0) {
     throw new KvError('BadConfig', 'the configuration has warnings', { hint: 'fix them, or omit --strict' })
@@ -38,13 +41,15 @@ export async function checkNodeCommand({ config: file, strict, output }: CheckFl
     key,
     typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value),
   ])
+  const nodeRows = nodes.map(({ node, rpc, admin, dataDir }) => [node.name, rpc.bind, admin.bind, dataDir])
+  const nodeTable = nodes.length > 1 ? `\n${table(['NODE', 'RPC', 'ADMIN', 'DATA'], nodeRows)}` : ''
   await print(format, {
     json: { ok: true, warnings, settings },
     table: () =>
       `${table(
         ['SETTING', 'VALUE'],
         rows.filter(([key]) => SUMMARY.test(key)),
-      )}\nThe configuration is valid.\n`,
+      )}${nodeTable}\nThe configuration is valid.\n`,
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

@@ -10,7 +10,7 @@ import {
   type Settings,
 } from '@base-kv/config/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import { limitPerNode, processCount, settingsOfNode } from './machine-settings.ts'
+import { limitPerNode, processCount, refuseSharedPorts, settingsOfNode } from './machine-settings.ts'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { checkRelations, checkTls } from './relations.ts'
@@ -29,10 +29,12 @@ export function loadMachineConfig(options: LoadOptions): [NodeConfig, ...NodeCon
   const processes = processCount(machine, limitBytes)
   const share = { limitBytes: limitPerNode(machine, limitBytes, processes), processes }
   const others = Array.from({ length: processes - 1 }, (_, at) => at + 2)
-  return [
+  const nodes: [NodeConfig, ...NodeConfig[]] = [
     configOf(settingsOfNode(machine, 1), share, options),
     ...others.map((number) => configOf(settingsOfNode(machine, number), share, {})),
   ]
+  refuseSharedPorts(machine, nodes)
+  return nodes
 }
 
 interface MachineShare {

@@ -18,6 +18,7 @@ import { parseAddress } from '@base-kv/rpc/internal'
 import { cpuLimitCores } from '../cpu-limit.ts'
 import { OWNER_FILE } from '../data-dir-owner.ts'
 import { LIMIT_BYTES_MIN } from './memory-plan.ts'
+import type { NodeConfig } from './node-config.ts'
 
 /** In the first node's data directory. It has a directory for each further node, named by its number. */
 export const OTHER_NODES = 'nodes'
@@ -95,6 +96,23 @@ export function settingsOfNode(machine: Settings, number: number): Settings {
   return {
     get: <T>(key: string): T => (Object.hasOwn(derived, key) ? (derived[key] as T) : get<T>(key)),
     origin: (key) => origin(key === 'bootstrap.expect' && number > 1 ? 'node.processes' : key),
+  }
+}
+
+/** @throws KvError BadConfig if one node's RPC port is the admin port of another */
+export function refuseSharedPorts({ origin }: Settings, nodes: readonly NodeConfig[]): void {
+  for (const one of nodes.length > 1 ? nodes : []) {
+    const rpc = parseAddress(one.rpc.bind)
+    const other = nodes.find(({ admin: { bind } }) => {
+      const { host, port } = parseAddress(bind)
+      return port === rpc.port && (host === rpc.host || isUnspecified(bind) || isUnspecified(one.rpc.bind))
+    })
+    if (other === undefined || other === one) continue
+    throw configError(
+      origin('node.processes'),
+      `port ${rpc.port} would be the RPC port of ${one.node.name} and the admin port of ${other.node.name}`,
+      `choose ports for rpc.bind and admin.bind that are at least ${nodes.length} apart`,
+    )
   }
 }
 

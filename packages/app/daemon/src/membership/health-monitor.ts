@@ -76,6 +76,7 @@ export class HealthMonitor {
       stores,
       members,
       lifecycles: roster.lifecycles(),
+      machines: roster.machines(members),
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
       reported: [
         ...roster.reportedProblems(),

@@ -26,7 +26,7 @@ import {
   type NodeSelection,
   type StopCheck,
 } from '@base-kv/http/internal'
-import { impairmentLimits, MACHINE_ATTRIBUTE, poorlyLinked } from '@base-kv/landscape/internal'
+import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import {
   type LifecycleRequest,
@@ -84,7 +84,7 @@ export class LifecycleControl implements Lifecycle {
       repairHint(this.#withRunning(observation), nodes) ?? 'start, undrain or add another node first',
     )
     const storesOf = (node: string) => allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
-    const machines = this.#machines()
+    const machines = this.#deps.roster.machines()
     await this.#request(
       new Map(nodes.map((node) => [node, { kind: 'drain', stores: storesOf(node), machine: machines.get(node) }])),
     )
@@ -135,7 +135,8 @@ export class LifecycleControl implements Lifecycle {
       )
       .every(({ descriptor }) => (descriptor.leaving === 'no') === (lifecycle === 'active'))
     let waitingFor = ''
-    if (lifecycle === 'decommissioning' && replicas > 0) waitingFor = `${replicas} replicas to move`
+    if (lifecycle === 'decommissioning' && replicas > 0)
+      waitingFor = `${replicas} ${replicas === 1 ? 'replica' : 'replicas'} to move`
     else if (lifecycle !== 'active' && leaders > 0)
       waitingFor = `${leaders} ${leaders === 1 ? 'leader' : 'leaders'} to move`
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
@@ -149,7 +150,7 @@ export class LifecycleControl implements Lifecycle {
 
   async checkStop(...nodes: NodeNames): Promise<StopCheck> {
     const { observation: answers, connected } = await this.#observeFor(nodes)
-    const machines = this.#machines()
+    const machines = this.#deps.roster.machines()
     const drained = [...machines].flatMap(([node, machine]) => {
       const isSibling = !nodes.includes(node) && nodes.some((asked) => machines.get(asked) === machine)
       return isSibling && answers.lifecycles?.get(node) === 'drained' ? node : []
@@ -231,22 +232,9 @@ export class LifecycleControl implements Lifecycle {
     return { ...observation, stores: [...observation.stores, ...running] }
   }
 
-  /** The machine of each node that names one, and that runs, has just stopped or is drained. */
-  #machines(): Map<string, string> {
-    const { overlay, roster } = this.#deps
-    const machines = new Map(
-      [...lifecycleRequests(overlay.choices())].map(([node, { machine = '' }]) => [node, machine]),
-    )
-    // A running process comes last, and so replaces what an earlier one of its name published.
-    for (const { descriptor } of overlay.landscape().stores.toSorted((a, b) => Number(a.live) - Number(b.live)))
-      machines.set(descriptor.node ?? '', descriptor.attributes?.[MACHINE_ATTRIBUTE] ?? '')
-    const members = new Set(roster.members().map(({ node }) => node))
-    return new Map([...machines].filter(([node, machine]) => machine !== '' && members.has(node)))
-  }
-
   /** @throws KvError NotFound if there are none */
   #nodesOf(machine: string): string[] {
-    const machines = this.#machines()
+    const machines = this.#deps.roster.machines()
     const nodes = [...machines].flatMap(([node, one]) => (one === machine ? node : []))
     if (nodes.length > 0) return nodes.sort()
     const known = [...new Set(machines.values())].sort()
@@ -274,7 +262,7 @@ export class LifecycleControl implements Lifecycle {
     const { roster } = this.#deps
     const names = new Set(roster.members().map((member) => member.node))
     if (names.has(node) || roster.lifecycles().has(node)) return
-    const isMachine = [...this.#machines().values()].includes(node)
+    const isMachine = [...this.#deps.roster.machines().values()].includes(node)
     const hint = isMachine ? `select its nodes with --machine ${node}` : `nodes: ${[...names].sort().join(', ')}`
     throw new KvError('NotFound', `no node named "${node}"`, { hint })
   }

@@ -5,6 +5,7 @@
 import { type HostId, parseStoreId, type StoreId } from '@base-kv/base/internal'
 import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/health/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
 import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
@@ -72,6 +73,18 @@ export class Roster {
       if (applies) lifecycles.set(name, request.kind === 'drain' ? 'drained' : 'decommissioning')
     }
     return lifecycles
+  }
+
+  /** The machine of each node that names one, and that runs, has just stopped or is drained. */
+  machines(members = this.members()): Map<string, string> {
+    const machines = new Map(
+      [...lifecycleRequests(this.#overlay.choices())].map(([node, { machine = '' }]) => [node, machine]),
+    )
+    // A running process comes last, and so replaces what an earlier one of its name published.
+    for (const { descriptor } of this.#overlay.landscape().stores.toSorted((a, b) => Number(a.live) - Number(b.live)))
+      machines.set(descriptor.node ?? '', descriptor.attributes?.[MACHINE_ATTRIBUTE] ?? '')
+    const names = new Set(members.map(({ node }) => node))
+    return new Map([...machines].filter(([node, machine]) => machine !== '' && names.has(node)))
   }
 
   /** Live nodes that publish no report, and therefore ignore drain and decommission requests. */
