@@ -30,6 +30,7 @@ export const slowUnitFiles: readonly string[] = [
     'displayed-load',
     'inherited-load',
     'join-obstacles',
+    'leader-removal',
     'links',
     'load-splits',
     'slow-disks',

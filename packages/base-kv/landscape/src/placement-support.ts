@@ -24,7 +24,7 @@ export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => al
 export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
 /** Also version 4. An older leader would move data back to a crowded disk, and load back to a slow node. */
-export const supportsHeadroom = supportsLargeRanges
+export const supportsHeadroom = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>
   stores.every(({ statistics }) => (statistics['placement.version'] ?? 1) >= version)

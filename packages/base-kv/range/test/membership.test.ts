@@ -26,6 +26,7 @@ function leaderWith(changeMembers: (nowMs: number, target: ReplicaTarget) => obj
     nowMs: () => 0,
     state: firstState(config),
     proposeRangeCommand: () => {},
+    descriptorChanged: () => {},
     schedule: () => {},
     wake: () => {},
   }

@@ -6,6 +6,7 @@ import type { GossipScenario } from './gossip-scenarios.ts'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
 const REPLICAS = 10
+const MEASURED_SECONDS = 60
 const WINDOW_S = HINT_WINDOW_MS / 1_000
 /** Clients as a whole are this much faster or slower from one window to the next. */
 const DRIFT = 0.05
@@ -30,7 +31,7 @@ export const busy: GossipScenario = {
 }
 
 /** Bytes per second and node. The nodes have had their load for different times, so they do not publish in step. */
-export function busyGossipCost(count: number, seed = 1, seconds = 60): number {
+function busyGossipCost(count: number, seed: number): number {
   const world = new GossipWorld(seed)
   for (let i = 1; i <= count; i++) world.start(`m${i}:1`, ['m1:1', 'm2:1'])
   world.acquaint()
@@ -43,8 +44,8 @@ export function busyGossipCost(count: number, seed = 1, seconds = 60): number {
   }
   run(2 * WINDOW_S)
   const before = world.packetBytes + world.callBytes
-  run(seconds)
-  return Math.round((world.packetBytes + world.callBytes - before) / count / seconds)
+  run(MEASURED_SECONDS)
+  return Math.round((world.packetBytes + world.callBytes - before) / count / MEASURED_SECONDS)
 }
 
 class BusyNode {
