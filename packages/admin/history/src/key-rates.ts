@@ -18,14 +18,17 @@ export interface KeyRates {
 export function keyRates(landscape: Landscape): Map<RangeId, KeyRates> {
   const usage = rangeUsage(landscape)
   const reports = new Map<RangeId, Record<keyof KeyRates, SplitLoad[]>>()
-  for (const { ranges } of landscape.stores) {
+  for (const { id: store, ranges } of landscape.stores) {
     for (const { id, ver, hints } of ranges) {
-      if (hints.length === 0 || usage.get(id)?.range.ver.high !== ver.high) continue
+      const newest = usage.get(id)?.range
+      if (hints.length === 0 || newest?.ver.high !== ver.high) continue
+      // A removed replica has stopped applying writes, but reports its last window until it is deleted.
+      const appliesWrites = Object.values(newest.config).some((members: readonly string[]) => members.includes(store))
       const loads = reports.get(id) ?? { reads: [], writes: [] }
       reports.set(id, loads)
       for (const { type, load } of hints) {
         if (type === 'kv_io_query') loads.reads.push(load)
-        else if (type === 'kv_io_mutation') loads.writes.push(load)
+        else if (type === 'kv_io_mutation' && appliesWrites) loads.writes.push(load)
       }
     }
   }
