@@ -57,10 +57,12 @@ test('draining a node ends the cool-downs that began earlier', async () => {
   expect(await learners(c)).toBe(0)
 })
 
-test('no command shows a rule as effective that is not, and all use the same names', async () => {
+test("commands show the specification's rules, mark those that are turned off, and use the same names", async () => {
   const c = await startReady(3)
   const list = () => ok(c, 'balancer list -o table')
-  expect(await list()).toMatch(/range-split +enabled +maxLoadPerRange=\d+ +org/)
+  expect(await list()).toMatch(
+    /range-split +enabled +maxCpuUsagePerRange=0.8 maxIODensityPerRange=100 ioNanosLimitPerRange=30000 maxRangesPerStore=\d+ maxLoadPerRange=\d+ +org/,
+  )
   expect(await ok(c, 'balancer rules set replica-count copysets=2 learnersPerRange=1 -o table')).toContain(
     'copysets is not in effect: not used with learners',
   )

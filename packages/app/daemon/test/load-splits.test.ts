@@ -13,7 +13,9 @@ interface Why {
 }
 
 async function start(keys = KEYS): Promise<NodeCluster> {
-  const cluster = await startNodes(3, { settings: withBalancers({ 'replica-count': {}, 'range-split': {} }) })
+  const cluster = await startNodes(3, {
+    settings: withBalancers({ 'replica-count': {}, 'range-leader': {}, 'range-split': {} }),
+  })
   await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 2))
   await Promise.all(Array.from({ length: keys }, (_, i) => cluster.client.put(key(i), 'v')))
   return cluster

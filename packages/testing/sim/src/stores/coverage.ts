@@ -92,7 +92,6 @@ export const nodeSituations = [
   'drained',
   'stopApproved',
   'stopRefused',
-  'machineStopped',
   'decommissioned',
   'decommissionRefused',
   'majorityLost',
@@ -101,7 +100,7 @@ export const nodeSituations = [
 ] as const
 
 /** Counted, but too rare to expect in a short search. */
-type RareSituation = 'majorityMoved' | 'stoppedAnyway'
+type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway'
 
 export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number] | RareSituation
 
