@@ -40,7 +40,10 @@ const FILES = [
   'growth-fill-1',
   'growth-fill-3',
   'scale',
+  'scale-process',
   'elastic',
+  'elastic-9',
+  'elastic-process',
   'data',
   'overload',
   'snapshot',
@@ -129,7 +132,10 @@ export const sections: Readonly<Record<string, () => string>> = {
     const results = read<ScaleResults>('scale')
     return `${schedule(results)}\n\n${markdown(scaleTable(results))}`
   },
+  'scale-process': () => markdown(scaleTable(read('scale-process'))),
   elastic: () => markdown(elasticTable(read('elastic'))),
+  'elastic-nine': () => markdown(elasticTable(read('elastic-9'))),
+  'elastic-process': () => markdown(elasticTable(read('elastic-process'))),
   'catch-up': () => markdown(catchUpTable(read('snapshot'))),
   overload: () => markdown(overloadTable(read('overload'))),
   data: () => markdown(withoutTargets(dataTable(read('data')))),

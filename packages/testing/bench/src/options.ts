@@ -33,6 +33,10 @@ export interface BenchOptions {
   readonly baseline?: string
   /** Of the suites `scale` and `elastic`: the CPU time that each node may use. */
   readonly capCores: number
+  /** The cap covers all threads of a node, instead of only the JavaScript thread. */
+  readonly capsProcess?: true
+  /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
+  readonly grownNodes?: number
   /** Of the suite `growth`: turns splits off. */
   readonly oneRange?: true
   /** Of the suite `growth`: measures the fill curve instead. */
@@ -94,11 +98,12 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding and --suite entry also measure this built checkout, alternately, and print the ratios;
                    --suite elastic measures it instead; --fill fills it too, up to 8 GB
-  --cpu-cap N      percent of a core for each node of --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
+  --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
+  --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
-  --nodes N        of --fill (default 1; 1 to 3)
+  --nodes N        of --fill (default 1; 1 to 3), or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
@@ -130,7 +135,8 @@ const SUITE_FLAGS = [
   ['workload', 'sharding'],
   ['baseline', 'sharding', 'entry', 'elastic', 'growth'],
   ['fill', 'growth'],
-  ['nodes', 'growth'],
+  ['nodes', 'growth', 'elastic'],
+  ['cap-process', 'scale', 'elastic'],
   ['cpu-cap', 'scale', 'elastic'],
   ['one-range', 'growth'],
 ] as const
@@ -162,10 +168,15 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   if (alone === 'growth' && !fill && (values.nodes ?? values.baseline) !== undefined)
     throw usage('in --suite growth, --nodes and --baseline need --fill')
   const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
-  const file = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
+  const grownNodes = alone === 'elastic' && values.nodes !== undefined && wholeNumber('--nodes', values.nodes, 24, 4)
+  const capsProcess = values['cap-process']
+  const name = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
+  const file = [name, grownNodes !== 6 && grownNodes, capsProcess && 'process'].filter(Boolean).join('-')
   return {
     ...(oneRange && { oneRange }),
     ...(fill && { fill }),
+    ...(grownNodes && { grownNodes }),
+    ...(capsProcess && { capsProcess }),
     ...(twoRanges && { twoRanges }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
@@ -223,6 +234,7 @@ function parse(args: readonly string[]) {
         workload: { type: 'string', multiple: true },
         baseline: { type: 'string' },
         'cpu-cap': { type: 'string' },
+        'cap-process': { type: 'boolean' },
         'one-range': { type: 'boolean' },
         fill: { type: 'string' },
         nodes: { type: 'string' },

@@ -1,9 +1,10 @@
 /** Limits the CPU time of the benchmark's nodes through cgroups, version 1 or 2, with one new cgroup for each node. */
-import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import type { Child, Children } from '../children.ts'
+import { percent } from '../report.ts'
 
 /**
  * With the default of 100 ms, a capped node would run in bursts and stall for most of each period. A much shorter
@@ -12,11 +13,14 @@ import type { Child, Children } from '../children.ts'
 const PERIOD_MICROSECONDS = 20_000
 /** Left to the load generator. On saturated cores the machine is the limit, not the cap. */
 const RESERVED_CORES = 0.5
+const THREAD_CHECK_MS = 250
 
 /** A cgroup under which to create the nodes' cgroups. */
 export interface CgroupParent {
   readonly version: 1 | 2
   readonly path: string
+  /** The cgroups hold only each node's main thread, as if its other threads had a core to spare. */
+  readonly isForThreads?: boolean
 }
 
 /** Lists the places to try, best first, from the texts of /proc/self/mountinfo and /proc/self/cgroup. */
@@ -47,7 +51,11 @@ export function controlFiles(version: 1 | 2, cores: number | null): Readonly<Rec
 
 /** @returns null if this process cannot create cgroups, after saying why @throws KvError BadRequest if the caps exceed the machine */
 export function parentForSuite(
-  { nodes, capCores }: { readonly nodes: number; readonly capCores: number },
+  {
+    nodes,
+    capCores,
+    capsProcess,
+  }: { readonly nodes: number; readonly capCores: number; readonly capsProcess?: boolean | undefined },
   say: (line: string) => void,
 ): CgroupParent | null {
   const parent = findCgroupParent(capCores)
@@ -55,8 +63,12 @@ export function parentForSuite(
     say(`skipped: the suite caps each node's CPU through cgroups, but ${parent.reason}`)
     return null
   }
+  if (!capsProcess && parent.version === 2) {
+    say('skipped: the suite caps a single thread only with cgroups of version 1; use --cap-process')
+    return null
+  }
   const cores = availableParallelism()
-  if (nodes * capCores + RESERVED_CORES <= cores) return parent
+  if (nodes * capCores + RESERVED_CORES <= cores) return { ...parent, isForThreads: !capsProcess }
   throw new KvError('BadRequest', `${nodes} nodes of ${capCores} cores and the load generator exceed ${cores} cores`, {
     hint: `use --cpu-cap ${Math.floor((100 * (cores - RESERVED_CORES)) / nodes)} or less`,
   })
@@ -98,7 +110,8 @@ export class CpuGroups {
       node.check()
       const path = groupPath(parent, node.name)
       children.createCgroup(path)
-      writeFileSync(join(path, 'cgroup.procs'), String(node.pid))
+      writeFileSync(join(path, parent.isForThreads ? 'tasks' : 'cgroup.procs'), String(node.pid))
+      if (parent.isForThreads) keepOnlyThread(parent, path, String(node.pid))
       return path
     })
   }
@@ -113,6 +126,20 @@ export class CpuGroups {
   }
 }
 
+/** A new thread inherits the cgroup of its creator, so it is moved back out. This ends when the cgroup is removed. */
+function keepOnlyThread(parent: CgroupParent, path: string, threadId: string): void {
+  const timer = setInterval(() => {
+    if (!existsSync(path)) return clearInterval(timer)
+    for (const other of readFileSync(join(path, 'tasks'), 'utf8').split('\n')) {
+      try {
+        if (other !== '' && other !== threadId) writeFileSync(join(parent.path, 'tasks'), other)
+      } catch (thrown) {
+        if ((thrown as NodeJS.ErrnoException).code !== 'ESRCH') throw thrown
+      }
+    }
+  }, THREAD_CHECK_MS).unref()
+}
+
 const groupPath = ({ path }: CgroupParent, name: string): string => join(path, `base-kv-bench-${process.pid}-${name}`)
 
 function configure({ version }: CgroupParent, path: string, cores: number | null): void {
@@ -121,3 +148,12 @@ function configure({ version }: CgroupParent, path: string, cores: number | null
     writeFileSync(join(path, name), text, { flag: 'r+' })
   }
 }
+
+export const capText = ({
+  capCores,
+  capsProcess,
+}: {
+  readonly capCores: number
+  readonly capsProcess?: boolean | undefined
+}): string =>
+  `each node's ${capsProcess ? 'whole process' : 'JavaScript thread'} is capped at ${percent(capCores)} of a core`

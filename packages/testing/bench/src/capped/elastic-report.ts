@@ -1,6 +1,7 @@
 /** The table of `--suite elastic`. */
-import { columns, count, percent, ratio, type Table } from '../report.ts'
+import { columns, count, ratio, type Table } from '../report.ts'
 import { sum } from '../statistics.ts'
+import { capText } from './cpu-groups.ts'
 import { type ElasticResults, type ElasticRun, PERIOD_SECONDS, type Step, STEP_SECONDS } from './elastic-suite.ts'
 
 const PERIOD_STEPS = PERIOD_SECONDS / STEP_SECONDS
@@ -12,7 +13,7 @@ function lowestPeriod(steps: readonly Step[]): readonly Step[] {
   return periods.sort((a, b) => rateOf(a) - rateOf(b))[0] ?? []
 }
 
-export function elasticTable({ offBefore, offAfter, three, growing, shrinking }: ElasticRun): Table {
+export function elasticTable({ offBefore, offAfter, three, growing, shrinking, grownNodes = 6 }: ElasticRun): Table {
   const off = rateOf([...offBefore, ...offAfter])
   const before = three.slice(-PERIOD_STEPS)
   const best = Math.max(off, rateOf(before))
@@ -28,9 +29,14 @@ export function elasticTable({ offBefore, offAfter, three, growing, shrinking }:
     [`Period of ${PERIOD_SECONDS} s`, 'Ranges', 'Operations/s', 'Errors', 'Ratio', 'To'],
     row('Three nodes without balancers, first', offBefore, off, 'both without balancers'),
     row('Three nodes', before, off, 'both without balancers'),
-    row('Three more join: the slowest', lowestPeriod(growing), rateOf(before), 'three nodes'),
-    row(`Six nodes, until ${growing.length * STEP_SECONDS} s`, growing.slice(-PERIOD_STEPS), best, 'the best three'),
-    row('Three are removed: the slowest', lowestPeriod(shrinking), rateOf(before), 'three nodes'),
+    row('More nodes join: the slowest', lowestPeriod(growing), rateOf(before), 'three nodes'),
+    row(
+      `${grownNodes} nodes, until ${growing.length * STEP_SECONDS} s`,
+      growing.slice(-PERIOD_STEPS),
+      best,
+      'the best three',
+    ),
+    row('They are removed: the slowest', lowestPeriod(shrinking), rateOf(before), 'three nodes'),
     row(
       `Three nodes again, until ${shrinking.length * STEP_SECONDS} s`,
       shrinking.slice(-PERIOD_STEPS),
@@ -42,9 +48,9 @@ export function elasticTable({ offBefore, offAfter, three, growing, shrinking }:
 }
 
 export function elasticReport(results: ElasticResults): string {
-  const { version, keys, inFlight, capCores } = results
+  const { version, keys, inFlight } = results
   const load = `${inFlight} gets and puts in flight on ${count(keys)} keys`
-  return ['', `base-kv ${version}; ${load}; each node is capped at ${percent(capCores)} of a core`, '']
+  return ['', `base-kv ${version}; ${load}; ${capText(results)}`, '']
     .concat(columns(elasticTable(results)), '')
     .join('\n')
 }

@@ -1,4 +1,4 @@
-/** `--suite elastic`: three capped nodes with default settings are saturated, three more join, and those are removed again. */
+/** `--suite elastic`: three capped nodes with default settings are saturated, more join, and those are removed again. */
 import { KvError } from '@base-kv/base/internal'
 import type { Child } from '../children.ts'
 import { fill } from '../load/generator.ts'
@@ -28,6 +28,8 @@ export interface Step extends Sample {
 
 export interface ElasticRun {
   readonly version: string
+  /** Absent means 6. */
+  readonly grownNodes?: number
   /** Three nodes without balancers, before and after the other phases. Their difference shows the machine's drift. */
   readonly offBefore: readonly Step[]
   readonly offAfter: readonly Step[]
@@ -40,15 +42,16 @@ export interface ElasticResults extends Mix, ElasticRun, Pick<BenchOptions, 'war
   readonly startedAt: string
   readonly machine: Machine
   readonly keys: number
+  readonly capsProcess?: boolean | undefined
 }
 
 /** @returns null if this process cannot create cgroups, after saying why */
 export async function runElasticBench(
-  { warmUpSeconds, capCores, baseline: clone = CLONE }: BenchOptions,
+  { warmUpSeconds, capCores, capsProcess, grownNodes = 6, baseline: clone = CLONE }: BenchOptions,
   { say, signal }: BenchDeps,
 ): Promise<ElasticResults | null> {
   checkCheckout(clone)
-  const parent = parentForSuite({ nodes: 6, capCores }, say)
+  const parent = parentForSuite({ nodes: grownNodes, capCores, capsProcess }, say)
   if (parent === null) return null
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
@@ -82,7 +85,7 @@ export async function runElasticBench(
   await warmUp(off)
   const offBefore = await measureOff()
 
-  const on = await startOurs(children, clone, { spare: 3, balances: true })
+  const on = await startOurs(children, clone, { spare: grownNodes - 3, balances: true })
   await warmUp(on)
   const measureOn = async (): Promise<Pick<ElasticRun, 'three' | 'growing' | 'shrinking'>> => {
     await using load = loadOn(on)
@@ -97,7 +100,20 @@ export async function runElasticBench(
   const offAfter = await measureOff()
   await Promise.all([on.close(), off.close()])
   const version = versionOf(clone)
-  return { startedAt, machine, keys, warmUpSeconds, capCores, ...MIX, version, offBefore, offAfter, ...phases }
+  return {
+    startedAt,
+    machine,
+    keys,
+    warmUpSeconds,
+    capCores,
+    capsProcess,
+    grownNodes,
+    ...MIX,
+    version,
+    offBefore,
+    offAfter,
+    ...phases,
+  }
 }
 
 /** Empty if no node answers in time. */

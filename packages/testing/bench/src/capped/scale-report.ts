@@ -1,6 +1,7 @@
 /** The table of `--suite scale`. */
-import { columns, count, percent, ratio, type Table } from '../report.ts'
+import { columns, count, ratio, type Table } from '../report.ts'
 import { sum } from '../statistics.ts'
+import { capText } from './cpu-groups.ts'
 import { layoutName } from './fixed-layout.ts'
 import { mixName } from './mixed-load.ts'
 import type { ScaleResults, ScaleRow } from './scale-suite.ts'
@@ -20,11 +21,11 @@ export function scaleTable({ rows }: Pick<ScaleResults, 'rows'>): Table {
 }
 
 export function scaleReport(results: ScaleResults): string {
-  const { keys, rounds, seconds, capCores, rows } = results
+  const { keys, rounds, seconds, rows } = results
   const errors = sum(rows.flatMap((row) => row.rounds.map((sample) => sample.errors)))
   return [
     '',
-    `${count(keys)} keys; means of ${rounds} × ${seconds} s; each node is capped at ${percent(capCores)} of a core; ${errors} errors`,
+    `${count(keys)} keys; means of ${rounds} × ${seconds} s; ${capText(results)}; ${errors} errors`,
     '',
     ...columns(scaleTable(results)),
     '',

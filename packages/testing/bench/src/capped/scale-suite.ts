@@ -39,13 +39,14 @@ export interface ScaleResults extends Pick<BenchOptions, 'seconds' | 'rounds' | 
   readonly startedAt: string
   readonly machine: Machine
   readonly keys: number
+  readonly capsProcess?: boolean | undefined
   readonly rows: readonly ScaleRow[]
 }
 
 /** @returns null if this process cannot create cgroups, after saying why */
 export async function runScaleBench(options: BenchOptions, { say, signal }: BenchDeps): Promise<ScaleResults | null> {
-  const { seconds, rounds, warmUpSeconds, capCores } = options
-  const parent = parentForSuite({ nodes: NODES, capCores }, say)
+  const { seconds, rounds, warmUpSeconds, capCores, capsProcess } = options
+  const parent = parentForSuite({ nodes: NODES, capCores, capsProcess }, say)
   if (parent === null) return null
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
@@ -78,5 +79,5 @@ export async function runScaleBench(options: BenchOptions, { say, signal }: Benc
     }
   }
   await system.close()
-  return { startedAt, machine, keys, seconds, rounds, warmUpSeconds, capCores, rows: rows.flat() }
+  return { startedAt, machine, keys, seconds, rounds, warmUpSeconds, capCores, capsProcess, rows: rows.flat() }
 }
