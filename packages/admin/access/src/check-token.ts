@@ -60,14 +60,15 @@ export async function checkToken(token: string, deps: CheckDeps): Promise<Verifi
   if (typeof name !== 'string' || name === '') throw refusal(`has no name (the claim ${issuer.nameClaim} must be text)`)
 
   await keySet.restored
-  const { keys } = keySet
-  const attempt = (): Promise<string | undefined> => signingKey(token, { header, claims }, trusted, deps)
-  const hasItsKey = (): boolean => [...keySet.keys.values()].some(({ id }) => id !== undefined && id === header.kid)
+  let { keys } = keySet
+  const attempt = (): Promise<string | undefined> => signingKey(token, { header, claims }, { issuer, keys }, deps)
+  const hasItsKey = (): boolean => [...keys.values()].some(({ id }) => id !== undefined && id === header.kid)
   let key = await attempt()
-  if (key === undefined && !hasItsKey()) {
-    // The issuer may have a new key. A source that fails is being retried anyway.
-    if (!keySet.failure) await keySet.reload()
-    if (keySet.keys !== keys) key = await attempt()
+  // The issuer may have a new key. A source that fails is being retried anyway.
+  if (key === undefined && !hasItsKey() && keySet.keys === keys && !keySet.failure) await keySet.reload()
+  if (key === undefined && keySet.keys !== keys) {
+    keys = keySet.keys
+    key = await attempt()
   }
   if (key !== undefined) return { ...trusted, name, claims, expiresMs, key }
   if (hasItsKey()) throw refusal('has a wrong signature')
@@ -96,7 +97,7 @@ async function decode(token: string): Promise<Decoded> {
 async function signingKey(
   token: string,
   { header, claims }: Decoded,
-  { issuer, keySet }: TrustedIssuer,
+  { issuer, keys }: { readonly issuer: Issuer; readonly keys: KeySet['keys'] },
   { nowMs, inTurn }: CheckDeps,
 ): Promise<string | undefined> {
   const { errors, jwtVerify } = await import('jose')
@@ -107,7 +108,7 @@ async function signingKey(
     clockTolerance: CLOCK_SKEW_SECONDS,
     currentDate: new Date(nowMs()),
   }
-  for (const [key, { id, select }] of keySet.keys) {
+  for (const [key, { id, select }] of keys) {
     if (id !== undefined && header.kid !== undefined && id !== header.kid) continue
     try {
       await inTurn(() => jwtVerify(token, select, options))
