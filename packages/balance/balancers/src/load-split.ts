@@ -30,6 +30,9 @@ const BUSIEST_SHARE_MIN = 0.85
 /** Of plans whose results differ by less than this, the one with the fewest parts is chosen. */
 const SAME_LOAD_FACTOR = 1.02
 
+/** Nodes that are started together appear over a few seconds, and are busy with their start. */
+const JOINING_MS = 10_000
+
 interface Plan extends Relief {
   readonly parts: number
   readonly copies: boolean
@@ -179,6 +182,10 @@ export class LoadSplits {
     })
     const evidence = { ...sum, reason: `${effect}; ${sum.reason}` }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
+    // A split into halves for six nodes would leave nine unbalanced.
+    const joiningMs = copies ? JOINING_MS - newestStoreAgeMs(this.#view) : 0
+    if (joiningMs > 0)
+      return { status: 'waiting', rule: 'state', waitMs: joiningMs, reason: 'more nodes may be about to join' }
     return { ...evidence, key: (plan.parts % 2 === 1 && inside(range, thirdKey)) || (splitKey as Uint8Array) }
   }
 
@@ -193,6 +200,9 @@ export class LoadSplits {
     return plans.find(({ after }) => after <= SAME_LOAD_FACTOR * lowest) as Plan
   }
 }
+
+const newestStoreAgeMs = ({ health }: View): number =>
+  Math.min(...[...health.values()].flatMap(({ isLive, restarts, forMs }) => (isLive && !restarts ? forMs : [])))
 
 /** How long a range has had its present load, from how far the shortest mean has approached it. Under a minute. */
 function ageMsOf(usage: RangeUsage): number {

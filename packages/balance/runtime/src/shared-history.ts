@@ -10,7 +10,14 @@ import type { Timestamps } from './balancer.ts'
 import { aspects } from './move-effect.ts'
 import type { MoveRecord } from './move-log.ts'
 import type { Failure } from './range-guards.ts'
-import { deathsOf, type Outage, recentOutage, type StoreHistory, type StoreRecord } from './store-history.ts'
+import {
+  deathsOf,
+  type Outage,
+  recentOutage,
+  SETTLES_AFTER_MS,
+  type StoreHistory,
+  type StoreRecord,
+} from './store-history.ts'
 
 export interface HistoryReport {
   /** When the sender began to observe the cluster. */
@@ -135,7 +142,7 @@ export function agreedHistory(
     const informed = observations.filter((one) => one.record || one.startedMs <= (deathsMs.at(-1) ?? Infinity))
     agreed.set(id, {
       ...record,
-      sinceMs: agreedSince(record, informed),
+      sinceMs: Math.max(agreedSince(record, informed), recentStart(record, reports.get(id), nowMs)),
       deathsMs,
       outage: agreedOutage(observations, nowMs),
       machine: record.machine ?? observations.find((one) => one.record?.machine)?.record?.machine,
@@ -147,6 +154,15 @@ export function agreedHistory(
 interface Observation {
   readonly startedMs: number
   readonly record: StoreRecord | undefined
+}
+
+/**
+ * When a live store started, if that was just now. Observers that have not seen it yet, or that started after it, would
+ * take it to have always been live.
+ */
+function recentStart(own: StoreRecord, itsReport: HistoryReport | undefined, nowMs: number): number {
+  const startedMs = itsReport?.startedMs ?? (own.deathsMs.length === 0 ? own.sinceMs : Number.NEGATIVE_INFINITY)
+  return own.isLive && nowMs - startedMs < SETTLES_AFTER_MS ? startedMs : Number.NEGATIVE_INFINITY
 }
 
 function agreedSince(own: StoreRecord, observations: readonly Observation[]): number {

@@ -8,7 +8,7 @@ const SKEWED = ['zipfian-6', 'bursts-skewed', 'large-values', 'growth', 'zone-ou
 const RANGES_MAX: Record<string, number> = { wandering: 8, oversplit: 1, 'grow-to-nine': 3, 'grow-reads': 6 }
 
 /** Whether these meet their targets depends on the random order of the first decisions. Most of five seeds must. */
-const VARIABLE = ['mixed-releases', 'grow-to-nine']
+const VARIABLE = ['mixed-releases']
 
 test.each(workloads.map(({ name }) => name))(
   'balancers meet the targets under the workload %s',

@@ -110,7 +110,10 @@ const saturated = (name: string, about: string, writeShare: number, changes: Par
   ...changes,
 })
 
-const joining = (...start: number[]): Partial<Workload> => ({ events: [{ atS: 5 * MINUTE, start }] })
+/** Nodes that are started together become visible one after another. */
+const joining = (...nodes: number[]): Partial<Workload> => ({
+  events: nodes.map((node, at) => ({ atS: 5 * MINUTE + at, start: [node] })),
+})
 
 export const workloads: readonly Workload[] = [
   { ...sixNodes, name: 'steady', about: 'even load', cycleS: 1, noise: 0.3, streams: () => [uniform(9_000)] },
