@@ -6,7 +6,7 @@
 /** The level that every release supports. */
 export const FIRST_LEVEL = 1
 /** The highest level that this release supports. */
-export const LATEST_LEVEL = 3
+export const LATEST_LEVEL = 4
 
 /** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */
 export const levelOf = (described: { readonly level?: number | null | undefined }): number =>

@@ -13,7 +13,9 @@ const LEVELDB_LOG_FORMAT = 3
 const LEVEL_2_FORMAT = 2
 /** The format of a store at feature level 3, with either log engine. Only `logEngine` distinguishes them. */
 export const LEVEL_3_FORMAT = 4
-const LATEST_FORMAT = LEVEL_3_FORMAT
+/** The same for feature level 4. */
+const LEVEL_4_FORMAT = 5
+const LATEST_FORMAT = LEVEL_4_FORMAT
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
@@ -45,7 +47,10 @@ export async function readIdentity(directory: string, cluster: string): Promise<
 /** Also raises the format, which is the only field that makes an earlier release refuse the store. */
 export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity => ({
   ...identity,
-  formatVersion: Math.max(identity.formatVersion, level >= 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT),
+  formatVersion: Math.max(
+    identity.formatVersion,
+    level >= 4 ? LEVEL_4_FORMAT : level === 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT,
+  ),
   level,
 })
 
