@@ -16,6 +16,7 @@ const WORKSPACE_IMPORT = /(\b(?:from|import)\s*\(?\s*)(['"])@base-kv\/([\w-]+)(?
 const EXAMPLES = {
   'leaders-at-home': 'packages/balance/leaders-at-home/src/index.ts',
   'service-discovery': 'examples/service-discovery/discovery.ts',
+  'work-queue': 'examples/work-queue/queue.ts',
 }
 /** @type {Set<string>} Absolute paths of the files that belong in dist/. */
 const written = new Set()

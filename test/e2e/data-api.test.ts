@@ -329,3 +329,11 @@ test('the service discovery example runs', async () => {
   })
   expect(stdout).toContain('["10.0.0.1:80","10.0.0.2:80"]\nweb-1 shut down: ["10.0.0.2:80"]\nweb-2 crashed: []\n')
 })
+
+test('the work queue example completes each job once, also that of a crashed worker', async () => {
+  const env = { ...process.env, ...cluster.environment }
+  const { stdout } = await promisify(execFile)(process.execPath, [`${root}examples/work-queue/queue.ts`], { env })
+  const tasks = ['render video', 'resize image', 'send invoice', 'send reminder']
+  expect(stdout.match(/^completed: .*/gm)?.sort()).toEqual(tasks.map((task) => `completed: ${task}`))
+  expect(stdout).toContain('jobs completed: 4\n')
+})

@@ -133,7 +133,11 @@ test('the README examples and the samples compile under tsc --strict', async () 
     return blocks.map(([, code], i) => ({ name: `${path.split('/').at(-2) ?? 'root'}-${i}.ts`, code: code! }))
   })
   expect(examples.length).toBeGreaterThanOrEqual(4)
-  for (const path of ['packages/balance/leaders-at-home/src/index.ts', 'examples/service-discovery/discovery.ts']) {
+  for (const path of [
+    'packages/balance/leaders-at-home/src/index.ts',
+    'examples/service-discovery/discovery.ts',
+    'examples/work-queue/queue.ts',
+  ]) {
     examples.push({ name: `sample-${basename(path)}`, code: readFileSync(join(installed, path), 'utf8') })
   }
   for (const { name, code } of examples) project.write(name, code)

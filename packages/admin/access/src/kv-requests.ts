@@ -12,11 +12,18 @@ const writesKey =
 
 export function allowsTxn(user: User, store: string, txn: v1.TxnRequest.$Properties): boolean {
   const mayRead = (key: Uint8Array | null | undefined): boolean => user.hasKey('read', store, key)
+  const mayWrite = (key: Uint8Array | null | undefined): boolean => user.hasKey('write', store, key)
   return (
-    (txn.checks ?? []).every(({ key }) => mayRead(key)) &&
+    (txn.checks ?? []).every(
+      ({ key, span }) =>
+        ((span && !key?.length) || mayRead(key)) && (!span || user.hasSpan('read', store, span.span ?? {})),
+    ) &&
     (txn.gets ?? []).every(mayRead) &&
     [...(txn.writes ?? []), ...(txn.otherwise ?? [])].every(
-      ({ key, lease }) => user.hasKey('write', store, key) && (!lease || mayRead(lease.key)),
+      ({ key, lease, increment }) =>
+        ((increment && !key?.length) || mayWrite(key)) &&
+        (!increment || mayWrite(increment.key)) &&
+        (!lease || mayRead(lease.key)),
     )
   )
 }
@@ -37,9 +44,10 @@ export const keyChecks = {
   renew: writesKey(v1.KeyAt),
   increment: writesKey(v1.IncrementRequest),
   awaitLock: writesKey(v1.AwaitLockRequest),
+  awaitTurn: writesKey(v1.AwaitLockRequest),
   batch: (user, store, request) =>
     v1.BatchRequest.decode(request).ops.every((op) =>
-      [op.put, op.delete].every((write) => !write || user.hasKey('write', store, write.key)),
+      [op.put, op.delete, op.increment].every((write) => !write || user.hasKey('write', store, write.key)),
     ),
   remove: (user, store, request) =>
     v1.RemoveRequest.decode(request).keys.every(({ key }) => user.hasKey('write', store, key)),

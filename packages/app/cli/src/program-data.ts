@@ -93,6 +93,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
   withExamples(
     txn,
     `txn '{"checks":[{"key":"a","revision":0}], "writes":[{"put":{"key":"a","value":"1"}}]}'`,
+    `txn '{"checks":[{"prefix":"seats/","keys":[]}], "writes":[{"increment":{"key":"empty"}}]}'`,
     `txn '{"gets":["a","z"]}'`,
   )
 
@@ -106,11 +107,12 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .action(async (key: string | undefined, flags) => (await import('./commands/watch.ts')).watch(key, flags))
   withExamples(watch, 'watch --prefix services/ --initial', 'watch config --limit 1')
 
-  const renew = command('renew', 'Restart the TTL of a key')
+  const renew = command('renew', 'Restart or change the TTL of a key')
     .argument('<key>', BYTES)
     .option('--revision <n>', 'only if the key still has this revision')
+    .option('--ttl <time>', 'the new TTL (default: the present one)')
     .action(async (key: string, flags) => (await actions()).renew(key, flags))
-  withExamples(renew, 'renew session/42')
+  withExamples(renew, 'renew session/42', 'renew session/42 --ttl 5m')
 
   const lock = command('lock', 'Run a command while holding a lock, and exit with its exit code')
     .argument('<name>', 'the key of the lock')

@@ -59,8 +59,8 @@ export const DELETE_RANGE_OPTIONS: FieldRules = rules(
     matches(field, SELECTOR, /^dry_?run$/i) || (field.name === 'limit' && field.value === 0) || isCondition(field),
   { hint: () => 'deleteRange takes a span, and deletes all of it' },
 )
-export const RENEW_OPTIONS: FieldRules = rules(CALL, (field) => matches(field, LIFETIME), {
-  hint: () => 'a renewal restarts the TTL that the key has; write the key to change it',
+export const RENEW_OPTIONS: FieldRules = rules([...CALL, 'ttlMs'], (field) => matches(field, LIFETIME), {
+  hint: () => 'pass ttlMs to change the TTL',
 })
 export const GET_OPTIONS: FieldRules = rules([...CALL, 'consistency'], (field) => matches(field, SPAN, AS_OF), {
   hint: (field) =>
@@ -78,7 +78,7 @@ export const SCAN_OPTIONS: FieldRules = rules(
 export const CHANGE_FIELDS: FieldRules = rules(['expect', 'value', ...LIFETIME_FIELDS], isUnsafeForPut, {
   noun: 'field of the change',
 })
-export const BATCH_OP_FIELDS: FieldRules = rules(['put', 'delete'], isUnsafeForPut, {
+export const BATCH_OP_FIELDS: FieldRules = rules(['put', 'delete', 'increment'], isUnsafeForPut, {
   noun: 'field of a batch operation',
 })
 export const BATCH_PUT_FIELDS: FieldRules = rules(

@@ -14,15 +14,17 @@ import type {
   SplitResult,
   TransferOptions,
 } from './admin/management.ts'
+import type { Omissible } from './omissible.ts'
 import type { Bytes, CallOptions, ReadOptions } from './options.ts'
 import type { ClusterDescription, DescribeOptions } from './admin/describe-cluster.ts'
-import type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
+import type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './request.ts'
 import type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 import type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
 import type { KeySpan, KeyValue, ScanOptions, ScanRange } from './scan.ts'
 import type { Snapshot, SnapshotOptions } from './snapshot.ts'
-import type { TransactOptions, Tx } from './transact.ts'
-import type { PutOptions, Transaction, TxnResult } from './txn.ts'
+import type { TransactOptions } from './transact.ts'
+import type { SpanTx, Tx } from './tx.ts'
+import type { AnyTransaction, PutOptions, RenewOptions, Transaction, TxnResult } from './txn.ts'
 import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
 
 /** The calls of release 0.1.1. */
@@ -47,8 +49,8 @@ interface FirstCalls {
   deleteRange(span: DeleteSpan, options?: DeleteRangeOptions): Promise<number>
   /** Starts watching immediately, and reconnects until it is closed. @throws KvError BadRequest */
   watch(span: WatchSpan, options?: WatchOptions): Watch
-  /** Restarts the TTL of a key. @returns false if the key no longer has this revision, or has no TTL */
-  renew(key: KeyAt, options?: CallOptions): Promise<boolean>
+  /** Restarts or changes the TTL of a key. @returns false if the key no longer has this revision, or has no TTL */
+  renew(key: KeyAt, options?: RenewOptions): Promise<boolean>
   /** Creates a lease, and renews it in the background until it is released. */
   lease(options?: LeaseOptions): Promise<Lease>
   /** Waits in order of arrival, until `waitMs` has passed or `signal` aborts; `timeoutMs` applies to each request. */
@@ -103,10 +105,10 @@ declare namespace laterCalls {
    */
   function increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
   /**
-   * Runs `work` and commits its writes atomically, provided that no key it read has changed. Otherwise it runs `work`
+   * Runs `work` and commits its writes atomically, provided that nothing it read has changed. Otherwise it runs `work`
    * again after a pause, so `work` must have no other effects. @returns the result of the run that committed
    */
-  function transact<T>(work: (tx: Tx) => T | Promise<T>, options?: TransactOptions): Promise<T>
+  function transact<T>(work: (tx: SpanTx) => T | Promise<T>, options?: TransactOptions): Promise<T>
   /** One candidate or observer in the election at `key`. Sends nothing by itself. @throws KvError BadRequest */
   function elect(key: Bytes, options?: ElectionOptions): Election
   /** Opens the keys of a span as they are at one instant during this call, across any number of ranges. Close it. */
@@ -122,16 +124,19 @@ type LaterCalls = typeof laterCalls
  *
  * This is what `openClient` returns. Later releases add calls to it, so a program's own implementation should name `Client`.
  */
-export interface SnapshotClient extends FirstCalls, LaterCalls {}
-
-/** Calls that an implementation may lack. Only `any` does not gain `undefined` by being optional. */
-// oxlint-disable-next-line typescript/no-explicit-any
-type Omissible<Calls> = { [Name in keyof Calls]?: any }
+export interface SnapshotClient extends FirstCalls, LaterCalls {
+  /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
+  batch(ops: readonly (BatchOp | IncrementOp)[], options?: PutOptions): Promise<void>
+  /** A conditional transaction: atomic and strictly serializable, across ranges. `options` are as for `batch`. */
+  txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult>
+}
 
 /** The calls that an implementation for release 0.1.x has. */
 export interface KvClient extends FirstCalls, Omissible<LaterCalls> {}
 
-type SecondCalls = Pick<LaterCalls, 'getText' | 'getJson' | 'putJson' | 'increment' | 'transact' | 'elect'>
+type SecondCalls = Pick<LaterCalls, 'getText' | 'getJson' | 'putJson' | 'increment' | 'elect'> & {
+  transact<T>(work: (tx: Tx) => T | Promise<T>, options?: TransactOptions): Promise<T>
+}
 
 /** The calls that an implementation for release 0.2.0 has. */
 export interface Client extends FirstCalls, SecondCalls, Omissible<Omit<LaterCalls, keyof SecondCalls>> {}

@@ -1,4 +1,4 @@
-/** A compare-and-set or batch with a TTL or lease is sent as a transaction, the only request that can carry one. */
+/** A compare-and-set or batch with a TTL, a lease or an increment is sent as a transaction. */
 import type { Bytes, Lifetime } from './options.ts'
 import {
   badRequest,
@@ -10,6 +10,7 @@ import {
   compareAndSetRequest,
   type CompareAndSetResult,
   decodeCompareAndSet,
+  type IncrementOp,
   partsOf,
   type Request,
   type ValueLimit,
@@ -42,16 +43,21 @@ export function encodeCompareAndSet(
 }
 
 /** `ops` is not empty. @throws KvError BadRequest */
-export function encodeBatch(ops: readonly BatchOp[], options: Lifetime | undefined, limit: ValueLimit): Request {
+export function encodeBatch(
+  ops: readonly (BatchOp | IncrementOp)[],
+  options: Lifetime | undefined,
+  limit: ValueLimit,
+): Request {
   checkBatch(ops)
   const lifetime = lifetimeIn(options)
-  const expires = (op: BatchOp): boolean => {
-    const { put } = partsOf(op)
-    return Boolean(put && (lifetime ?? lifetimeIn(put)))
+  const needsTxn = (op: BatchOp | IncrementOp): boolean => {
+    const { put, increment } = partsOf(op)
+    return Boolean(increment || (put && (lifetime ?? lifetimeIn(put))))
   }
-  if (!ops.some(expires)) return batchRequest(ops, limit)
-  const writes = ops.map((op): TxnWrite => {
-    const { put, delete: remove } = partsOf(op)
+  if (!ops.some(needsTxn)) return batchRequest(ops, limit)
+  const writes = ops.map((op): TxnWrite | IncrementOp => {
+    const { put, delete: remove, increment } = partsOf(op)
+    if (increment) return { increment }
     return put
       ? { put: { key: put.key, value: put.value, ...lifetimeIn(put) } }
       : { delete: { key: remove?.key as Bytes } }

@@ -11,7 +11,7 @@ import { decodeIncrement, explainOldNode, incrementRequest } from './increment.t
 import type { Bytes, ClientDeps, Lifetime } from './options.ts'
 import { errorOf } from './reply-error.ts'
 import { deleteRequest, type Request, type ValueLimit } from './request.ts'
-import { decodeRenew, encodeTxn, renewRequest, type Transaction, type TxnResult } from './txn.ts'
+import { type AnyTransaction, encodeRenew, encodeTxn, explainRefusal, type TxnResult } from './txn.ts'
 
 export interface WriteId {
   /** 16 bytes in hexadecimal. */
@@ -22,10 +22,10 @@ export interface WriteId {
 
 /** A subset of `Client`. */
 export interface KeyWriter {
-  txn(transaction: Transaction): Promise<TxnResult>
+  txn(transaction: AnyTransaction): Promise<TxnResult>
   delete(key: Bytes): Promise<void>
   increment(key: Bytes, delta?: number, options?: Pick<Lifetime, 'ttlMs'>): Promise<number>
-  renew(key: KeyAt): Promise<boolean>
+  renew(key: KeyAt, options?: Pick<Lifetime, 'ttlMs'>): Promise<boolean>
 }
 
 export interface IdempotentWriterOptions extends ValueLimit {
@@ -54,7 +54,7 @@ export class IdempotentWriter implements KeyWriter {
     this.#sinceMs = deps.clock.monotonicMs()
   }
 
-  async txn(transaction: Transaction): Promise<TxnResult> {
+  async txn(transaction: AnyTransaction): Promise<TxnResult> {
     const { request, decode } = encodeTxn(transaction, this.#options)
     return decode(await this.#write(request))
   }
@@ -67,8 +67,9 @@ export class IdempotentWriter implements KeyWriter {
     return decodeIncrement(await this.#write(incrementRequest(key, delta, options)).catch(explainOldNode))
   }
 
-  async renew(key: KeyAt): Promise<boolean> {
-    return decodeRenew(await this.#write(renewRequest(key)))
+  async renew(key: KeyAt, options?: Pick<Lifetime, 'ttlMs'>): Promise<boolean> {
+    const { request, decode } = encodeRenew(key, options?.ttlMs)
+    return decode(await this.#write(request))
   }
 
   async #write(request: Request): Promise<Uint8Array> {
@@ -89,7 +90,7 @@ export class IdempotentWriter implements KeyWriter {
     for (let mayBeApplied = false; ;) {
       const result = await this.#attempt(request, seen).catch(toKvError)
       if (!(result instanceof KvError) && !result.code) return result.reply ?? new Uint8Array()
-      const error = result instanceof KvError ? result : errorOf(result)
+      const error = result instanceof KvError ? result : explainRefusal(request, errorOf(result))
       const position = result instanceof KvError ? null : result.position
       if (error.code === 'OutcomeUnknown' && position != null) {
         // With a `seen` that was valid, the table may have evicted this very write.

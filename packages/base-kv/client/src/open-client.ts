@@ -1,5 +1,5 @@
 /** Implements client-calls.ts. A call is validated and encoded in request.ts, routed by router.ts and batched by pipeline.ts. */
-import { assert, type Boundary } from '@base-kv/base/internal'
+import { assert, type Boundary, type KvError } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import {
   coerceCallOptions,
@@ -52,6 +52,7 @@ import {
   decodeGet,
   deleteRequest,
   getRequest,
+  type IncrementOp,
   ownBytes,
   putRequest,
   type Request,
@@ -70,14 +71,16 @@ import { Router } from './router.ts'
 import { checkScan, type KeySpan, type KeyValue, type ScanOptions, scanPages, type ScanRange } from './scan.ts'
 import { SnapshotCalls } from './snapshot-calls.ts'
 import { openSnapshot, scanSnapshot, type Snapshot, type SnapshotOptions } from './snapshot.ts'
-import { transact, type TransactOptions, type Tx } from './transact.ts'
+import { transact, type TransactOptions } from './transact.ts'
+import type { SpanTx } from './tx.ts'
 import {
-  decodeRenew,
+  type AnyTransaction,
+  encodeRenew,
   encodeTxn,
+  explainRefusal,
   lifetimeIn,
   type PutOptions,
-  renewRequest,
-  type Transaction,
+  type RenewOptions,
   type TxnEncoding,
   type TxnResult,
 } from './txn.ts'
@@ -154,7 +157,7 @@ class ClusterClient implements SnapshotClient {
     return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
-  batch(ops: readonly BatchOp[], options?: PutOptions): Promise<void> {
+  batch(ops: readonly (BatchOp | IncrementOp)[], options?: PutOptions): Promise<void> {
     if (Array.isArray(ops) && ops.length === 0) return Promise.resolve()
     return this.#call(() => encodeBatch(ops, options, this.#settings), nothing, options, PUT_OPTIONS)
   }
@@ -177,12 +180,17 @@ class ClusterClient implements SnapshotClient {
     )
   }
 
-  txn(transaction: Transaction, options?: PutOptions): Promise<TxnResult> {
+  txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult> {
     return this.#txn(transaction, options, { lifetime: lifetimeIn(options) })
   }
 
-  transact<T>(work: (tx: Tx) => T | Promise<T>, options: TransactOptions = {}): Promise<T> {
-    return transact(work, options, { ...this.#deps, client: this, limit: this.#settings })
+  transact<T>(work: (tx: SpanTx) => T | Promise<T>, options: TransactOptions = {}): Promise<T> {
+    return transact(work, options, {
+      ...this.#deps,
+      client: this,
+      limit: this.#settings,
+      send: (request, call) => this.#call(() => request, ownBytes, call),
+    })
   }
 
   async count(span: KeySpan = {}, options?: ScanOptions): Promise<number> {
@@ -205,8 +213,9 @@ class ClusterClient implements SnapshotClient {
     return openWatch(span, options, { ...this.#deps, router: this.#router, timeoutMs: this.#settings.timeoutMs })
   }
 
-  renew(key: KeyAt, options?: CallOptions): Promise<boolean> {
-    return this.#call(() => renewRequest(key), decodeRenew, options, RENEW_OPTIONS)
+  async renew(key: KeyAt, options?: RenewOptions): Promise<boolean> {
+    const { request, decode } = encodeRenew(key, options?.ttlMs)
+    return decode(await this.#call(() => request, ownBytes, options, RENEW_OPTIONS))
   }
 
   lease(options: LeaseOptions = {}): Promise<Lease> {
@@ -303,7 +312,7 @@ class ClusterClient implements SnapshotClient {
     this.close()
   }
 
-  async #txn(transaction: Transaction, options: PutOptions | undefined, encoding: TxnEncoding): Promise<TxnResult> {
+  async #txn(transaction: AnyTransaction, options: PutOptions | undefined, encoding: TxnEncoding): Promise<TxnResult> {
     const { request, decode } = encodeTxn(transaction, this.#settings, encoding)
     return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
@@ -321,7 +330,9 @@ class ClusterClient implements SnapshotClient {
     return new Promise((resolve, reject) => {
       // A request that is wrong throws, which rejects.
       const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, rules)
-      this.#router.begin(request(), timeoutMs, (reply) => resolve(decode(reply)), reject, signal)
+      const sent = request()
+      const fail = sent.feature ? (error: KvError) => reject(explainRefusal(sent, error)) : reject
+      this.#router.begin(sent, timeoutMs, (reply) => resolve(decode(reply)), fail, signal)
     })
   }
 }

@@ -15,7 +15,7 @@ export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifeti
 export type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
 export type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 export type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
-export type { BatchOp, Change, CompareAndSetResult, ServiceCall } from './request.ts'
+export type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './request.ts'
 export type { KeySpan, KeyValue, ScanOptions, ScanRange } from './scan.ts'
 export type { Snapshot, SnapshotOptions } from './snapshot.ts'
 export type { DeleteRangeOptions, DeleteSpan } from './delete-range.ts'
@@ -25,8 +25,18 @@ export type { WaitOptions } from './lock-queue.ts'
 export type { Election, ElectionOptions, Leader } from './election.ts'
 export type { IncrementOptions } from './increment.ts'
 export { type Mirror, mirror, type MirrorChange, type MirrorOptions } from './mirror.ts'
-export type { TransactOptions, Tx } from './transact.ts'
-export type { PutOptions, Transaction, TxnCheck, TxnResult, TxnWrite } from './txn.ts'
+export type { TransactOptions } from './transact.ts'
+export type { SpanTx, Tx } from './tx.ts'
+export type {
+  AnyTransaction,
+  PutOptions,
+  RenewOptions,
+  SpanCheck,
+  Transaction,
+  TxnCheck,
+  TxnResult,
+  TxnWrite,
+} from './txn.ts'
 export { decodeJson, decodeText, encodeJson } from './values.ts'
 export type { Watch, WatchBoundary, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch.ts'
 export type { WatchStatus } from './watch-status.ts'

@@ -12,6 +12,7 @@ const codes: Readonly<Record<number, KvErrorCode>> = {
   [v1.ReplyCode.PERMISSION_DENIED]: 'PermissionDenied',
   [v1.ReplyCode.UNIMPLEMENTED]: 'Unimplemented',
   [v1.ReplyCode.LEASE_ENDED]: 'LeaseEnded',
+  [v1.ReplyCode.HISTORY_LOST]: 'HistoryLost',
 }
 
 /** The error in a reply. An unknown code from a newer node proves nothing, so the outcome is unknown. */

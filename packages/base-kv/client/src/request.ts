@@ -26,9 +26,22 @@ export interface Request {
   readonly isStale: boolean
   /** Every replica can answer it. */
   readonly anyReplica?: boolean
+  /** What it uses of feature level 4. */
+  readonly feature?: string | undefined
 }
 
 export type BatchOp = { readonly put: { key: Bytes; value: Bytes } & Lifetime } | { readonly delete: { key: Bytes } }
+
+/** An increment in a batch or transaction. See `Client.increment`. */
+export interface IncrementOp {
+  readonly increment: {
+    readonly key: Bytes
+    /** Default 1. */
+    readonly delta?: number | undefined
+    /** Applies only if the increment creates the key. */
+    readonly ttlMs?: number | undefined
+  }
+}
 
 /** A service-specific command or query. */
 export interface ServiceCall {
@@ -127,24 +140,26 @@ const batchTooLarge = (size: string, limit: string): KvError =>
   })
 
 /** @throws KvError BadRequest */
-export function checkBatch(ops: readonly BatchOp[]): void {
+export function checkBatch(ops: readonly (BatchOp | IncrementOp)[]): void {
   if (!Array.isArray(ops)) throw wrongType('a batch', 'an array', ops, BATCH_EXAMPLE)
   if (ops.length > limits.batchOpsMax) throw batchTooLarge(`${ops.length} operations`, `${limits.batchOpsMax}`)
   for (const op of ops) {
-    const { put, delete: remove } = partsOf(op)
-    if (!put === !remove) throw badRequest('a batch operation must have exactly one of put and delete', BATCH_EXAMPLE)
+    const { put, delete: remove, increment } = partsOf(op)
+    if (Number(!put) + Number(!remove) + Number(!increment) !== 2)
+      throw badRequest('a batch operation must have exactly one of put, delete and increment', BATCH_EXAMPLE)
     reportUnknownFields(op, BATCH_OP_FIELDS)
     if (typeof put === 'object') reportUnknownFields(put, BATCH_PUT_FIELDS)
     if (typeof remove === 'object') reportUnknownFields(remove, BATCH_DELETE_FIELDS)
   }
 }
 
-/** Either part may be present and undefined. */
-export const partsOf = (op: BatchOp): { put?: { key: Bytes; value: Bytes } & Lifetime; delete?: { key: Bytes } } =>
-  op ?? {}
+/** Any part may be present and undefined. */
+export const partsOf = (
+  op: BatchOp | IncrementOp,
+): { put?: { key: Bytes; value: Bytes } & Lifetime; delete?: { key: Bytes } } & Partial<IncrementOp> => op ?? {}
 
-/** For checked operations without lifetimes. `ops` is not empty. */
-export function batchRequest(ops: readonly BatchOp[], limit: ValueLimit): Request {
+/** For checked operations without lifetimes or increments. `ops` is not empty. */
+export function batchRequest(ops: readonly (BatchOp | IncrementOp)[], limit: ValueLimit): Request {
   const wireOps = ops.map((op) => {
     const { put, delete: remove } = partsOf(op)
     if (put) return { put: { key: checkedKey(put.key), value: checkedValue(put.value, limit) } }

@@ -76,7 +76,7 @@ export interface PageOptions extends Required<ReadOptions> {
 }
 
 /** Up to this many keys, a scan shares the pipeline. A stream of its own would cost more than reading them. */
-const SHORT_SCAN_KEYS = 512
+export const SHORT_SCAN_KEYS = 512
 
 /** @throws KvError BadRequest */
 export function checkScan(range: ScanRange): Scan {
@@ -97,25 +97,38 @@ export const scanPages = (
   scan: Scan,
   options: PageOptions,
 ): AsyncGenerator<KeyValue[], void, undefined> =>
-  (scan.limit <= SHORT_SCAN_KEYS && options.snapshot === undefined ? pipelinedPages : streamedPages)(
-    router,
-    scan,
-    options,
-  )
+  (scan.limit <= SHORT_SCAN_KEYS ? pipelinedPages : streamedPages)(router, scan, options)
+
+/** One page, which may be empty. It fails with `Unimplemented` for a snapshot at a node before release 0.4.0. */
+export function pipelinedPage(
+  router: Router,
+  { span, limit, flags }: Scan,
+  { consistency, timeoutMs, signal, snapshot }: PageOptions,
+): Promise<v1.ScanPage> {
+  const key = flags.reverse ? lastKeyBefore(span.end) : (span.start ?? new Uint8Array())
+  const scan = { start: span.start, end: span.end, ...flags, limit, consistency: toWireConsistency(consistency) }
+  const body =
+    snapshot === undefined ? v1.ScanRequest.encode(scan) : v1.ReadSnapshotRequest.encode({ id: snapshot, scan })
+  const kind = snapshot === undefined ? 'scan' : 'readSnapshot'
+  const request: Request = { kind, key, body: body.finish(), isWrite: false, isStale: consistency === 'stale' }
+  return new Promise((resolve, reject) => {
+    router.begin(request, timeoutMs, (reply) => resolve(v1.ScanPage.decode(reply)), reject, signal)
+  })
+}
 
 async function* pipelinedPages(
   router: Router,
   { span, limit, flags }: Scan,
-  { consistency: name, timeoutMs, signal }: PageOptions,
+  options: PageOptions,
 ): AsyncGenerator<KeyValue[], void, undefined> {
-  const consistency = toWireConsistency(name)
   for (let [rest, left] = [span, limit]; left > 0 && !isEmptySpan(rest);) {
-    const key = flags.reverse ? lastKeyBefore(rest.end) : (rest.start ?? new Uint8Array())
-    const body = v1.ScanRequest.encode({ ...rest, ...flags, limit: left, consistency }).finish()
-    const request: Request = { kind: 'scan', key, body, isWrite: false, isStale: name === 'stale' }
-    const { items, next } = await new Promise<v1.ScanPage>((resolve, reject) => {
-      router.begin(request, timeoutMs, (reply) => resolve(v1.ScanPage.decode(reply)), reject, signal)
-    })
+    const scan = { span: rest, limit: left, flags }
+    const page = await pipelinedPage(router, scan, options).catch(toKvError)
+    if (page instanceof KvError) {
+      if (page.code !== 'Unimplemented' || options.snapshot === undefined) throw page
+      return yield* streamedPages(router, scan, options)
+    }
+    const { items, next } = page
     const last = items.at(-1)?.key
     const border = last ?? next
     if (!border) return
@@ -125,7 +138,7 @@ async function* pipelinedPages(
   }
 }
 
-async function* streamedPages(
+export async function* streamedPages(
   router: Router,
   { span, limit: total, flags }: Scan,
   options: PageOptions,
@@ -214,7 +227,7 @@ async function nextPage(
   }
 }
 
-const toKeyValue = (item: v1.KeyValue.$Properties): KeyValue => ({
+export const toKeyValue = (item: v1.KeyValue.$Properties): KeyValue => ({
   key: ownBytes(item.key ?? new Uint8Array()),
   value: ownBytes(item.value ?? new Uint8Array()),
   ...metadataOf(item),

@@ -1,10 +1,18 @@
 /** The requests about a snapshot, which they name by its ID. Any node serves them. */
 import { type Boundary, keyAfter, KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { abortable } from './abort.ts'
+import { abortable, cancelled } from './abort.ts'
 import type { CallOptions } from './options.ts'
 import type { Router } from './router.ts'
-import { type KeyValue, type Scan, scanPages } from './scan.ts'
+import {
+  type KeyValue,
+  type PageOptions,
+  pipelinedPage,
+  type Scan,
+  scanPages,
+  streamedPages,
+  toKeyValue,
+} from './scan.ts'
 
 export interface SnapshotCallsDeps {
   readonly router: Router
@@ -21,20 +29,33 @@ export class SnapshotCalls {
   /** @param maxAgeMs 0 for the default @returns the ID @throws KvError */
   async open(span: Boundary, maxAgeMs: number, options: CallOptions = {}): Promise<string> {
     const request = v1.OpenSnapshotRequest.encode({ span, maxAgeMs }).finish()
-    return v1.SnapshotId.decode(await this.#call('OpenSnapshot', request, span.start, options)).id
+    const { signal } = options
+    // The reply is awaited even after an abort, because only it tells which snapshot to close.
+    const abandon = (reply: Uint8Array): void => void this.close(v1.SnapshotId.decode(reply).id).catch(() => {})
+    if (signal?.aborted) throw cancelled(signal)
+    return v1.SnapshotId.decode(await this.#call('OpenSnapshot', request, span.start, options, abandon)).id
   }
 
   pages(id: string, scan: Scan, options: CallOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
-    const { timeoutMs = this.#deps.timeoutMs, signal } = options
-    return scanPages(this.#deps.router, scan, { timeoutMs, signal, consistency: 'linearizable', snapshot: id })
+    return scanPages(this.#deps.router, scan, this.#reading(id, options))
   }
 
-  async get(id: string, key: Uint8Array, metadata: boolean, options?: CallOptions): Promise<KeyValue | undefined> {
-    const flags = { keysOnly: false, reverse: false, metadata }
-    let found: KeyValue | undefined
-    for await (const page of this.pages(id, { span: { start: key, end: keyAfter(key) }, limit: 1, flags }, options))
-      found = page[0]
-    return found
+  async get(id: string, key: Uint8Array, metadata: boolean, options: CallOptions = {}): Promise<KeyValue | undefined> {
+    const scan = {
+      span: { start: key, end: keyAfter(key) },
+      limit: 1,
+      flags: { keysOnly: false, reverse: false, metadata },
+    }
+    const reading = this.#reading(id, options)
+    try {
+      const [item] = (await pipelinedPage(this.#deps.router, scan, reading)).items
+      return item && toKeyValue(item)
+    } catch (thrown) {
+      if (toKvError(thrown).code !== 'Unimplemented') throw thrown
+      let found: KeyValue | undefined
+      for await (const page of streamedPages(this.#deps.router, scan, reading)) found = page[0]
+      return found
+    }
   }
 
   async renew(id: string): Promise<void> {
@@ -45,14 +66,28 @@ export class SnapshotCalls {
     await this.#call('CloseSnapshot', v1.SnapshotId.encode({ id }).finish(), null, options)
   }
 
-  async #call(method: string, request: Uint8Array, key: Uint8Array | null, options: CallOptions): Promise<Uint8Array> {
+  #reading(id: string, { timeoutMs = this.#deps.timeoutMs, signal }: CallOptions): PageOptions {
+    return { timeoutMs, signal, consistency: 'linearizable', snapshot: id }
+  }
+
+  async #call(
+    method: string,
+    request: Uint8Array,
+    key: Uint8Array | null,
+    options: CallOptions,
+    onLateReply?: (reply: Uint8Array) => void,
+  ): Promise<Uint8Array> {
     const { router } = this.#deps
     const { timeoutMs = this.#deps.timeoutMs, signal } = options
     const sinceMs = router.nowMs
     const leftMs = (): number => Math.max(1, sinceMs + timeoutMs - router.nowMs)
     for (let refusal: KvError | undefined; ;) {
       const node = await abortable(router.reach(key, false, leftMs()), signal)
-      const reply = await abortable(node.unary(`/basekv.v1.KV/${method}`, request, leftMs()).catch(toKvError), signal)
+      const call = node.unary(`/basekv.v1.KV/${method}`, request, leftMs())
+      const reply = await abortable(call.catch(toKvError), signal).catch((thrown: unknown) => {
+        call.then(onLateReply, () => {})
+        throw thrown
+      })
       if (!(reply instanceof KvError)) return reply
       if (reply.code === 'Unimplemented') {
         const hint = 'run release 0.3.0 or later on every node'

@@ -1,11 +1,13 @@
 /** Optimistic transactions: run a function, commit its writes if nothing that it read has changed, or else run it again. */
-import { KvError, limits, type Random, type Timers } from '@base-kv/base/internal'
+import { KvError, type Random } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { delay } from './abort.ts'
-import { checkCallOptions, checkFields, checkObject, wrongType } from './check-arguments.ts'
-import type { Entry } from './entry.ts'
-import type { Bytes, CallOptions, Lifetime } from './options.ts'
-import { badRequest, checkedKey, checkedValue, ownBytes, type ValueLimit } from './request.ts'
-import type { Transaction, TxnCheck, TxnResult, TxnWrite } from './txn.ts'
+import { checkCallOptions, checkFields, wrongType } from './check-arguments.ts'
+import type { CallOptions } from './options.ts'
+import { badRequest, type Request } from './request.ts'
+import { Turn, type TurnDeps } from './turn.ts'
+import { Attempt, type AttemptDeps, type SpanTx } from './tx.ts'
+import { type AnyTransaction, encodeTxn, type TxnCheck } from './txn.ts'
 
 /** `timeoutMs` applies to each request. */
 export interface TransactOptions extends CallOptions {
@@ -15,30 +17,19 @@ export interface TransactOptions extends CallOptions {
   readonly guard?: TxnCheck
 }
 
-/** One attempt. Writes are buffered until the function returns. */
-export interface Tx {
-  /** Sees this attempt's own writes, and returns the same value each time. */
-  get(key: Bytes): Promise<Uint8Array | undefined>
-  put(key: Bytes, value: Bytes, lifetime?: Lifetime): void
-  delete(key: Bytes): void
-}
-
-export interface TransactDeps {
-  readonly client: {
-    getEntry(key: Bytes, options?: CallOptions): Promise<Entry | undefined>
-    txn(transaction: Transaction, options?: CallOptions): Promise<TxnResult>
-  }
-  readonly limit: ValueLimit
-  readonly timers: Timers
+export interface TransactDeps extends AttemptDeps, TurnDeps {
   readonly random: Random
+  send(request: Request, options: CallOptions): Promise<Uint8Array>
 }
 
 const ATTEMPTS_DEFAULT = 100
+/** After this many conflicts, a caller queues for its turn even if no other has. */
+const CONFLICTS_BEFORE_TURN = 2
 const BACKOFF_MIN_MS = 4
 const BACKOFF_MAX_MS = 1_000
 
 export async function transact<T>(
-  work: (tx: Tx) => T | Promise<T>,
+  work: (tx: SpanTx) => T | Promise<T>,
   options: TransactOptions,
   deps: TransactDeps,
 ): Promise<T> {
@@ -50,91 +41,44 @@ export async function transact<T>(
   if (!(typeof attemptsMax === 'number' && attemptsMax >= 1))
     throw badRequest(`invalid attemptsMax ${String(attemptsMax)}`, 'use a number from 1')
   const guards = guard === undefined ? [] : [guard]
-  const commit = async (checks: TxnCheck[], writes: TxnWrite[] = []): Promise<boolean> =>
-    checks.length + writes.length === 0 || (await deps.client.txn({ checks, writes }, call)).succeeded
+  const commit = async (txn: AnyTransaction, turn?: v1.TxnTurn.$Properties): Promise<v1.TxnReply.$Properties> => {
+    if (!txn.checks?.length && !txn.writes?.length) return { succeeded: true }
+    return v1.TxnReply.decode(await deps.send(encodeTxn(txn, deps.limit, { turn }).request, call))
+  }
+  using turn = new Turn(call, deps)
   for (let count = 1; ; count++) {
+    const startedMs = deps.router.nowMs
     const attempt = new Attempt(call, guards.length, deps)
     const [result] = await Promise.allSettled([(async () => work(attempt))()])
     const { checks, writes } = await attempt.end()
+    const isOneGet = checks.length === 1 && 'key' in (checks[0] as object)
+    let conflict: v1.TxnConflict.$Properties | null | undefined
     if (result.status === 'rejected') {
       // Separate reads are not a snapshot, so the function may have failed on a state that never existed. If
       // the reads cannot be validated, the call fails with that error instead.
-      if (checks.length < 2 || (await commit(checks))) throw result.reason
+      if (isOneGet || attempt.isOverLimit(result.reason) || (await commit({ checks })).succeeded) throw result.reason
     } else {
-      const isOneRead = checks.length === 1 && writes.length + guards.length === 0
-      if (isOneRead || (await commit([...guards, ...checks], writes))) return result.value
-      if (!(await commit(guards))) throw new KvError('LeaseEnded', 'the guard of the transaction no longer holds')
+      if (isOneGet && writes.length + guards.length === 0) return result.value
+      // The last attempt gives way to no other caller.
+      const takesTurns = writes.length > 0 && checks.length > 0 && count < attemptsMax
+      const reply = await commit({ checks: [...guards, ...checks], writes }, takesTurns ? turn.toWire() : undefined)
+      if (reply.succeeded) return result.value
+      conflict = reply.conflict
+      if (!(await commit({ checks: guards })).succeeded)
+        throw new KvError('LeaseEnded', 'the guard of the transaction no longer holds')
     }
     if (count >= attemptsMax) {
       throw new KvError('TryLater', `other writers changed the keys of the transaction in all ${count} attempts`, {
         hint: 'raise attemptsMax, or use increment or a lock for keys that many clients write',
       })
     }
+    const attemptMs = deps.router.nowMs - startedMs
+    // A caller that had its turn has lost to a write that takes no turns. It must not hold up the others.
+    if (!conflict?.key || (!conflict.hasWaiters && turn.isHeldAt(conflict.key))) turn.giveUp()
+    else if (conflict.hasWaiters || count >= CONFLICTS_BEFORE_TURN) {
+      if (await turn.await(conflict.key, attemptMs)) continue
+    }
     const boundMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** count)
     await delay(deps.timers, deps.random.below(boundMs), call.signal)
-  }
-}
-
-const idOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1')
-
-class Attempt implements Tx {
-  readonly #call: CallOptions
-  readonly #readsMax: number
-  readonly #deps: TransactDeps
-  readonly #reads = new Map<string, { readonly key: Uint8Array; readonly entry: Promise<Entry | undefined> }>()
-  readonly #writes = new Map<string, TxnWrite>()
-  #isEnded = false
-
-  constructor(call: CallOptions, otherChecks: number, deps: TransactDeps) {
-    this.#call = call
-    this.#readsMax = limits.txnReadsMax - otherChecks
-    this.#deps = deps
-  }
-
-  readonly get = async (name: Bytes, options?: object): Promise<Uint8Array | undefined> => {
-    const key = this.#key(name, options, [])
-    const written = this.#writes.get(idOf(key))
-    if (written) return 'put' in written ? ownBytes(written.put.value as Uint8Array) : undefined
-    let read = this.#reads.get(idOf(key))
-    if (!read) {
-      if (this.#reads.size >= this.#readsMax)
-        throw badRequest(`a transaction can read at most ${this.#readsMax} keys`, 'split the transaction')
-      read = { key, entry: this.#deps.client.getEntry(key, this.#call) }
-      this.#reads.set(idOf(key), read)
-    }
-    const entry = await read.entry
-    return entry && ownBytes(entry.value)
-  }
-
-  readonly put = (name: Bytes, value: Bytes, lifetime?: Lifetime): void => {
-    if (lifetime !== undefined) checkObject(lifetime, 'the lifetime', '{ ttlMs: 30_000 }')
-    const key = this.#key(name, lifetime, ['ttlMs', 'lease'])
-    this.#writes.set(idOf(key), { put: { ...lifetime, key, value: ownBytes(checkedValue(value, this.#deps.limit)) } })
-  }
-
-  readonly delete = (name: Bytes, options?: object): void => {
-    const key = this.#key(name, options, [])
-    this.#writes.set(idOf(key), { delete: { key } })
-  }
-
-  /** A read that failed has shown the function nothing, so it needs no check. */
-  async end(): Promise<{ checks: TxnCheck[]; writes: TxnWrite[] }> {
-    this.#isEnded = true
-    const checks = await Promise.all(
-      Array.from(this.#reads.values(), ({ key, entry }) =>
-        entry.then(
-          (found) => [{ key, revision: found?.revision ?? 0 }],
-          () => [],
-        ),
-      ),
-    )
-    return { checks: checks.flat(), writes: [...this.#writes.values()] }
-  }
-
-  #key(name: Bytes, options: object | undefined, known: readonly string[]): Uint8Array {
-    if (this.#isEnded) throw badRequest('the transaction has ended', 'await every read before the function returns')
-    // `keys.map(tx.get)` passes an index.
-    if (options && typeof options === 'object') checkFields(options, 'the options object', known)
-    return ownBytes(checkedKey(name))
   }
 }

@@ -1,10 +1,20 @@
 /** Validates and encodes transactions and renewals. A misspelled field is an error: it could drop a condition. */
-import { compareKeys, limits } from '@base-kv/base/internal'
+import { compareKeys, KvError, limits, needsUpgrade } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { checkFields, checkObject, wrongType } from './check-arguments.ts'
 import { type Entry, entryOf, type KeyAt } from './entry.ts'
 import type { Bytes, CallOptions, Lifetime } from './options.ts'
-import { badRequest, checkedKey, checkedValue, ownBytes, type Request, type ValueLimit, write } from './request.ts'
+import {
+  badRequest,
+  checkedKey,
+  checkedValue,
+  type IncrementOp,
+  ownBytes,
+  type Request,
+  type ValueLimit,
+  write,
+} from './request.ts'
+import { intervalOf, type KeySpan } from './scan.ts'
 
 export interface PutOptions extends CallOptions, Lifetime {}
 
@@ -25,6 +35,26 @@ export interface Transaction {
   readonly otherwise?: readonly TxnWrite[]
   /** Keys to read before the writes. */
   readonly gets?: readonly Bytes[]
+}
+
+/** Holds if the span has exactly these keys, at these revisions. */
+export interface SpanCheck extends KeySpan {
+  /** The items of a scan with `metadata`, or objects like them. */
+  readonly keys: readonly { readonly key: Bytes; readonly revision?: number }[]
+}
+
+/** A transaction that may also check spans and increment keys. */
+export interface AnyTransaction extends Pick<Transaction, 'gets'> {
+  readonly checks?: readonly (TxnCheck | SpanCheck)[]
+  /** Applied in order if all checks hold. */
+  readonly writes?: readonly (TxnWrite | IncrementOp)[]
+  /** Applied if a check fails. */
+  readonly otherwise?: readonly (TxnWrite | IncrementOp)[]
+}
+
+export interface RenewOptions extends CallOptions {
+  /** Replaces the key's TTL. At least 1,000. */
+  readonly ttlMs?: number | undefined
 }
 
 export interface TxnResult {
@@ -49,6 +79,8 @@ export interface TxnEncoding {
   readonly lifetime?: Lifetime | undefined
   /** See `yield_to_waiters` in kv.proto. */
   readonly yieldToWaiters?: boolean
+  /** See `TxnTurn` in kv.proto. */
+  readonly turn?: v1.TxnTurn.$Properties | undefined
 }
 
 /** The TTL or lease in an object, which may be anything that a JavaScript caller passes. */
@@ -60,16 +92,27 @@ export function lifetimeIn(source: Lifetime | undefined): Lifetime | undefined {
 
 /** @throws KvError BadRequest */
 export function encodeTxn(
-  txn: Transaction,
+  txn: AnyTransaction,
   limit: ValueLimit,
-  { lifetime, yieldToWaiters }: TxnEncoding = {},
+  { lifetime, yieldToWaiters, turn }: TxnEncoding = {},
 ): { request: Request; decode(reply: Uint8Array): TxnResult } {
   checkShape(txn, 'the transaction', ['checks', 'writes', 'otherwise', 'gets'])
-  const checks = listOf(txn.checks, 'checks', limits.txnReadsMax).map((check) => checkToWire(check, limit))
+  const checks = listOf(txn.checks, 'checks', limits.txnReadsMax).map((check) =>
+    isSpanCheck(check) ? spanCheckToWire(check) : checkToWire(check, limit),
+  )
+  const listed = checks.reduce((sum, { span }) => sum + (span?.keys?.length ?? 0), 0)
+  if (listed > limits.txnSpanKeysMax) throw tooManySpanKeys()
   const writes = listOf(txn.writes, 'writes', limits.batchOpsMax).map((op) => writeToWire(op, limit, lifetime))
   const otherwise = listOf(txn.otherwise, 'otherwise', limits.batchOpsMax).map((op) => writeToWire(op, limit, lifetime))
   const gets = listOf(txn.gets, 'gets', limits.txnReadsMax).map((key) => ownBytes(checkedKey(key)))
-  const parts: Part[] = [...checks, ...writes, ...otherwise, ...gets.map((key) => ({ key }))]
+  const parts: Part[] = [
+    ...checks.map(({ key, value, span }) => ({ key: key ?? span?.span?.start ?? NO_BYTES, value })),
+    ...[...writes, ...otherwise].map(({ key, value, increment }) => ({
+      key: key ?? increment?.key ?? NO_BYTES,
+      value,
+    })),
+    ...gets.map((key) => ({ key })),
+  ]
   if (parts.length === 0) throw badRequest('the transaction is empty', 'give at least one check, write or get')
   // Before encoding too, so that a huge request is not copied first.
   checkSize(parts.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0))
@@ -79,11 +122,17 @@ export function encodeTxn(
     otherwise,
     gets,
     ...(yieldToWaiters && { yieldToWaiters }),
+    ...(turn && { turn }),
   }).finish()
   checkSize(body.length)
   const home = parts.reduce((a, b) => (compareKeys(a.key, b.key) <= 0 ? a : b)).key
+  const feature = checks.some(({ span }) => span)
+    ? 'a scan or span check in a transaction'
+    : [...writes, ...otherwise].some(({ increment }) => increment)
+      ? 'an increment in a transaction or batch'
+      : undefined
   return {
-    request: { ...write('txn', home, body), isWrite: writes.length + otherwise.length > 0 },
+    request: { ...write('txn', home, body), isWrite: writes.length + otherwise.length > 0, feature },
     decode(bytes) {
       const reply = v1.TxnReply.decode(bytes)
       const entries = gets.map((key, index) => entryOf(key, reply.gets[index] ?? {}))
@@ -92,18 +141,34 @@ export function encodeTxn(
   }
 }
 
-export function renewRequest(keyAt: KeyAt): Request {
-  const wire = keyAtToWire(keyAt, 'the key to renew')
-  // Repeating a renewal is harmless, so it needs no request ID.
-  return { ...write('renew', wire.key, v1.KeyAt.encode(wire).finish()), isWrite: false }
-}
+/**
+ * A node before release 0.4.0 takes a span check or an increment for an operation with an empty key, which this library
+ * never sends.
+ */
+export const explainRefusal = ({ feature }: Request, error: KvError): KvError =>
+  feature && error.code === 'BadRequest' && error.message === 'the key is empty' ? needsUpgrade(feature) : error
 
-export const decodeRenew = (reply: Uint8Array): boolean => v1.RenewReply.decode(reply).alive
+/** @throws KvError BadRequest */
+export function encodeRenew(keyAt: KeyAt, newTtlMs?: number): { request: Request; decode(reply: Uint8Array): boolean } {
+  const ttlMs = newTtlMs == null ? null : checkedTtl(newTtlMs)
+  const wire = { ...keyAtToWire(keyAt, 'the key to renew'), ttlMs }
+  return {
+    // Repeating a renewal is harmless, so it needs no request ID, unless it could undo a later change of the TTL.
+    request: { ...write('renew', wire.key, v1.KeyAt.encode(wire).finish()), isWrite: ttlMs !== null },
+    decode(bytes) {
+      const reply = v1.RenewReply.decode(bytes)
+      if (reply.alive && ttlMs !== null && reply.ttlMs !== ttlMs) throw needsUpgrade('a renewal with a new TTL')
+      return reply.alive
+    },
+  }
+}
 
 interface Part {
   readonly key: Uint8Array
-  readonly value?: Uint8Array
+  readonly value?: Uint8Array | null | undefined
 }
+
+const NO_BYTES = new Uint8Array()
 
 function checkSize(bytes: number): void {
   if (bytes <= limits.txnBytesMax) return
@@ -125,7 +190,7 @@ function listOf<T>(list: readonly T[] | undefined, name: string, lengthMax: numb
   throw badRequest(`${name} has ${list.length} items, the limit is ${lengthMax}`, 'split the transaction')
 }
 
-function checkToWire(check: TxnCheck, limit: ValueLimit): Part & v1.TxnCheck.$Properties {
+function checkToWire(check: TxnCheck, limit: ValueLimit): v1.TxnCheck.$Properties {
   checkShape(check, 'a check', ['key', 'revision', 'value', 'relation'])
   const key = checkedKey(check.key)
   const relation = RELATIONS.get(check.relation ?? '=')
@@ -139,10 +204,46 @@ function checkToWire(check: TxnCheck, limit: ValueLimit): Part & v1.TxnCheck.$Pr
   )
 }
 
-function writeToWire(op: TxnWrite, limit: ValueLimit, fallback?: Lifetime): Part & v1.TxnWrite.$Properties {
-  checkShape(op, 'a write', ['put', 'delete'])
-  if ('put' in op === 'delete' in op) {
-    throw badRequest('a write must have exactly one of put and delete', 'for example { put: { key, value } }')
+const isSpanCheck = (check: TxnCheck | SpanCheck): check is SpanCheck =>
+  typeof check === 'object' && check !== null && ['keys', 'prefix', 'start', 'end'].some((field) => field in check)
+
+export const tooManySpanKeys = (): KvError =>
+  badRequest(`a transaction can scan or list at most ${limits.txnSpanKeysMax} keys`, 'give a limit, or a narrower span')
+
+function spanCheckToWire(check: SpanCheck): v1.TxnCheck.$Properties {
+  checkShape(check, 'a span check', ['prefix', 'keys', 'start', 'end'])
+  const { keys } = check
+  if (!Array.isArray(keys))
+    throw wrongType('the keys of a span check', 'an array', keys, 'list each key of the span as { key, revision }')
+  if (keys.length > limits.txnSpanKeysMax) throw tooManySpanKeys()
+  return {
+    span: { span: intervalOf(check), keys: Array.from(keys, (one) => keyAtToWire(one, 'a key of a span check')) },
+  }
+}
+
+/** @throws KvError BadRequest */
+export function incrementToWire({ key: name, delta = 1, ttlMs }: IncrementOp['increment']): {
+  key: Uint8Array
+  delta: number
+  ttlMs: number | null
+} {
+  const key = checkedKey(name)
+  if (typeof delta !== 'number') throw wrongType('the delta', 'a number', delta, 'call increment(key, delta, options)')
+  if (!Number.isSafeInteger(delta)) throw badRequest(`invalid delta ${delta}`, 'use an integer within ±(2^53 - 1)')
+  return { key, delta, ttlMs: ttlMs == null ? null : checkedTtl(ttlMs) }
+}
+
+function writeToWire(op: TxnWrite | IncrementOp, limit: ValueLimit, fallback?: Lifetime): v1.TxnWrite.$Properties {
+  checkShape(op, 'a write', ['put', 'delete', 'increment'])
+  if (Number('put' in op) + Number('delete' in op) + Number('increment' in op) !== 1) {
+    throw badRequest(
+      'a write must have exactly one of put, delete and increment',
+      'for example { put: { key, value } }',
+    )
+  }
+  if ('increment' in op) {
+    checkShape(op.increment, 'an increment', ['key', 'delta', 'ttlMs'])
+    return { increment: incrementToWire(op.increment) }
   }
   if ('delete' in op) {
     checkShape(op.delete, 'a delete', ['key'])

@@ -18,6 +18,11 @@ const current = {
   /** Checks and gets in one transaction, and the size of its request or reply. */
   txnReadsMax: 256,
   txnBytesMax: 3.5 * MIB,
+  /** The keys in all span checks of one transaction, and their size with their values. */
+  txnSpanKeysMax: 10_000,
+  txnSpanBytesMax: 16 * MIB,
+  /** What a caller may add to the second for which its turn at a key lasts. */
+  turnHoldMsMax: 4_000,
   /** Keys in one Remove request. */
   removeKeysMax: 256,
   /** A TTL is between one second and ten years. */

@@ -3645,6 +3645,9 @@ export namespace basekv {
             /** BatchOp delete. */
             delete?: (basekv.v1.DeleteRequest.$Properties|null);
 
+            /** BatchOp increment. */
+            increment?: (basekv.v1.IncrementRequest.$Properties|null);
+
             /** BatchOp op. */
             op?: ("put"|"delete");
 
@@ -3678,6 +3681,9 @@ export namespace basekv {
                 /** BatchOp delete */
                 "delete"?: (basekv.v1.DeleteRequest.$Properties|null);
 
+                /** BatchOp increment */
+                increment?: (basekv.v1.IncrementRequest.$Properties|null);
+
                 /** BatchOp op */
                 op?: ("put"|"delete");
 
@@ -3689,6 +3695,7 @@ export namespace basekv {
             type $Shape = {
               put?: basekv.v1.PutRequest.$Shape|null;
               "delete"?: basekv.v1.DeleteRequest.$Shape|null;
+              increment?: basekv.v1.IncrementRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ op?: undefined; put?: null; "delete"?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; "delete"?: null }|{ op?: "delete"; put?: null; "delete": basekv.v1.DeleteRequest.$Shape })
@@ -4305,6 +4312,9 @@ export namespace basekv {
             /** KeyAt revision. */
             revision: number;
 
+            /** KeyAt ttlMs. */
+            ttlMs?: (number|null);
+
             /**
              * Encodes the specified KeyAt message. Does not implicitly {@link basekv.v1.KeyAt.verify|verify} messages.
              * @param message KeyAt message or plain object to encode
@@ -4334,6 +4344,9 @@ export namespace basekv {
 
                 /** KeyAt revision */
                 revision?: (number|null);
+
+                /** KeyAt ttlMs */
+                ttlMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4431,6 +4444,9 @@ export namespace basekv {
             /** TxnCheck value. */
             value?: (Uint8Array|null);
 
+            /** TxnCheck span. */
+            span?: (basekv.v1.SpanCheck.$Properties|null);
+
             /** TxnCheck operand. */
             operand?: ("revision"|"value");
 
@@ -4470,6 +4486,9 @@ export namespace basekv {
                 /** TxnCheck value */
                 value?: (Uint8Array|null);
 
+                /** TxnCheck span */
+                span?: (basekv.v1.SpanCheck.$Properties|null);
+
                 /** TxnCheck operand */
                 operand?: ("revision"|"value");
 
@@ -4483,6 +4502,7 @@ export namespace basekv {
               relation?: basekv.v1.TxnCheck.Relation|null;
               revision?: number|null;
               value?: Uint8Array|null;
+              span?: basekv.v1.SpanCheck.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ operand?: undefined; revision?: null; value?: null }|{ operand?: "revision"; revision: number; value?: null }|{ operand?: "value"; revision?: null; value: Uint8Array })
@@ -4503,6 +4523,69 @@ export namespace basekv {
                 /** GT value */
                 GT = 3
             }
+        }
+
+        /**
+         * Properties of a SpanCheck.
+         * @deprecated Use basekv.v1.SpanCheck.$Properties instead.
+         */
+        interface ISpanCheck extends basekv.v1.SpanCheck.$Properties {
+        }
+
+        /** Represents a SpanCheck. */
+        class SpanCheck {
+
+            /**
+             * Constructs a new SpanCheck.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SpanCheck.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SpanCheck span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** SpanCheck keys. */
+            keys: basekv.v1.KeyAt.$Properties[];
+
+            /**
+             * Encodes the specified SpanCheck message. Does not implicitly {@link basekv.v1.SpanCheck.verify|verify} messages.
+             * @param message SpanCheck message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SpanCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SpanCheck message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SpanCheck & basekv.v1.SpanCheck.$Shape} SpanCheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SpanCheck & basekv.v1.SpanCheck.$Shape;
+        }
+
+        namespace SpanCheck {
+
+            /** Properties of a SpanCheck. */
+            interface $Properties {
+
+                /** SpanCheck span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** SpanCheck keys */
+                keys?: (basekv.v1.KeyAt.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SpanCheck. */
+            type $Shape = basekv.v1.SpanCheck.$Properties;
         }
 
         /**
@@ -4535,6 +4618,9 @@ export namespace basekv {
 
             /** TxnWrite lease. */
             lease?: (basekv.v1.KeyAt.$Properties|null);
+
+            /** TxnWrite increment. */
+            increment?: (basekv.v1.IncrementRequest.$Properties|null);
 
             /** TxnWrite lifetime. */
             lifetime?: ("ttlMs"|"lease");
@@ -4575,6 +4661,9 @@ export namespace basekv {
                 /** TxnWrite lease */
                 lease?: (basekv.v1.KeyAt.$Properties|null);
 
+                /** TxnWrite increment */
+                increment?: (basekv.v1.IncrementRequest.$Properties|null);
+
                 /** TxnWrite lifetime */
                 lifetime?: ("ttlMs"|"lease");
 
@@ -4588,6 +4677,7 @@ export namespace basekv {
               value?: Uint8Array|null;
               ttlMs?: number|null;
               lease?: basekv.v1.KeyAt.$Shape|null;
+              increment?: basekv.v1.IncrementRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ lifetime?: undefined; ttlMs?: null; lease?: null }|{ lifetime?: "ttlMs"; ttlMs: number; lease?: null }|{ lifetime?: "lease"; ttlMs?: null; lease: basekv.v1.KeyAt.$Shape })
@@ -4628,6 +4718,9 @@ export namespace basekv {
             /** TxnRequest yieldToWaiters. */
             yieldToWaiters: boolean;
 
+            /** TxnRequest turn. */
+            turn?: (basekv.v1.TxnTurn.$Properties|null);
+
             /**
              * Encodes the specified TxnRequest message. Does not implicitly {@link basekv.v1.TxnRequest.verify|verify} messages.
              * @param message TxnRequest message or plain object to encode
@@ -4667,6 +4760,9 @@ export namespace basekv {
                 /** TxnRequest yieldToWaiters */
                 yieldToWaiters?: (boolean|null);
 
+                /** TxnRequest turn */
+                turn?: (basekv.v1.TxnTurn.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4678,8 +4774,135 @@ export namespace basekv {
               otherwise?: basekv.v1.TxnWrite.$Shape[]|null;
               gets?: Uint8Array[]|null;
               yieldToWaiters?: boolean|null;
+              turn?: basekv.v1.TxnTurn.$Shape|null;
               $unknowns?: Uint8Array[];
             };
+        }
+
+        /**
+         * Properties of a TxnTurn.
+         * @deprecated Use basekv.v1.TxnTurn.$Properties instead.
+         */
+        interface ITxnTurn extends basekv.v1.TxnTurn.$Properties {
+        }
+
+        /** Represents a TxnTurn. */
+        class TxnTurn {
+
+            /**
+             * Constructs a new TxnTurn.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnTurn.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnTurn ticket. */
+            ticket: number;
+
+            /** TxnTurn yieldsAt. */
+            yieldsAt: Uint8Array;
+
+            /**
+             * Encodes the specified TxnTurn message. Does not implicitly {@link basekv.v1.TxnTurn.verify|verify} messages.
+             * @param message TxnTurn message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnTurn.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnTurn message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnTurn & basekv.v1.TxnTurn.$Shape} TxnTurn
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnTurn & basekv.v1.TxnTurn.$Shape;
+        }
+
+        namespace TxnTurn {
+
+            /** Properties of a TxnTurn. */
+            interface $Properties {
+
+                /** TxnTurn ticket */
+                ticket?: (number|null);
+
+                /** TxnTurn yieldsAt */
+                yieldsAt?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnTurn. */
+            type $Shape = basekv.v1.TxnTurn.$Properties;
+        }
+
+        /**
+         * Properties of a TxnConflict.
+         * @deprecated Use basekv.v1.TxnConflict.$Properties instead.
+         */
+        interface ITxnConflict extends basekv.v1.TxnConflict.$Properties {
+        }
+
+        /** Represents a TxnConflict. */
+        class TxnConflict {
+
+            /**
+             * Constructs a new TxnConflict.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnConflict.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnConflict key. */
+            key: Uint8Array;
+
+            /** TxnConflict hasWaiters. */
+            hasWaiters: boolean;
+
+            /**
+             * Encodes the specified TxnConflict message. Does not implicitly {@link basekv.v1.TxnConflict.verify|verify} messages.
+             * @param message TxnConflict message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnConflict.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnConflict message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnConflict & basekv.v1.TxnConflict.$Shape} TxnConflict
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnConflict & basekv.v1.TxnConflict.$Shape;
+        }
+
+        namespace TxnConflict {
+
+            /** Properties of a TxnConflict. */
+            interface $Properties {
+
+                /** TxnConflict key */
+                key?: (Uint8Array|null);
+
+                /** TxnConflict hasWaiters */
+                hasWaiters?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnConflict. */
+            type $Shape = basekv.v1.TxnConflict.$Properties;
         }
 
         /**
@@ -4709,6 +4932,9 @@ export namespace basekv {
 
             /** TxnReply gets. */
             gets: basekv.v1.GetReply.$Properties[];
+
+            /** TxnReply conflict. */
+            conflict?: (basekv.v1.TxnConflict.$Properties|null);
 
             /**
              * Encodes the specified TxnReply message. Does not implicitly {@link basekv.v1.TxnReply.verify|verify} messages.
@@ -4742,6 +4968,9 @@ export namespace basekv {
 
                 /** TxnReply gets */
                 gets?: (basekv.v1.GetReply.$Properties[]|null);
+
+                /** TxnReply conflict */
+                conflict?: (basekv.v1.TxnConflict.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4908,6 +5137,9 @@ export namespace basekv {
             /** AwaitLockRequest ticket. */
             ticket: number;
 
+            /** AwaitLockRequest holdMs. */
+            holdMs: number;
+
             /**
              * Encodes the specified AwaitLockRequest message. Does not implicitly {@link basekv.v1.AwaitLockRequest.verify|verify} messages.
              * @param message AwaitLockRequest message or plain object to encode
@@ -4937,6 +5169,9 @@ export namespace basekv {
 
                 /** AwaitLockRequest ticket */
                 ticket?: (number|null);
+
+                /** AwaitLockRequest holdMs */
+                holdMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5769,6 +6004,9 @@ export namespace basekv {
             /** PipelineOp increment. */
             increment?: (basekv.v1.IncrementRequest.$Properties|null);
 
+            /** PipelineOp readSnapshot. */
+            readSnapshot?: (basekv.v1.ReadSnapshotRequest.$Properties|null);
+
             /** PipelineOp sequence. */
             sequence: number;
 
@@ -5782,7 +6020,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** PipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
 
             /**
              * Encodes the specified PipelineOp message. Does not implicitly {@link basekv.v1.PipelineOp.verify|verify} messages.
@@ -5844,6 +6082,9 @@ export namespace basekv {
                 /** PipelineOp increment */
                 increment?: (basekv.v1.IncrementRequest.$Properties|null);
 
+                /** PipelineOp readSnapshot */
+                readSnapshot?: (basekv.v1.ReadSnapshotRequest.$Properties|null);
+
                 /** PipelineOp sequence */
                 sequence?: (number|null);
 
@@ -5857,7 +6098,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** PipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5877,13 +6118,14 @@ export namespace basekv {
               renew?: basekv.v1.KeyAt.$Shape|null;
               remove?: basekv.v1.RemoveRequest.$Shape|null;
               increment?: basekv.v1.IncrementRequest.$Shape|null;
+              readSnapshot?: basekv.v1.ReadSnapshotRequest.$Shape|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null; increment?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null; increment?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape; increment?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: basekv.v1.IncrementRequest.$Shape })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "put"; put: basekv.v1.PutRequest.$Shape; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "get"; put?: null; get: basekv.v1.GetRequest.$Shape; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "delete"; put?: null; get?: null; "delete": basekv.v1.DeleteRequest.$Shape; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: basekv.v1.CompareAndSetRequest.$Shape; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: basekv.v1.BatchRequest.$Shape; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: basekv.v1.ScanRequest.$Shape; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: basekv.v1.CallRequest.$Shape; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: basekv.v1.TxnRequest.$Shape; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: basekv.v1.KeyAt.$Shape; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: basekv.v1.RemoveRequest.$Shape; increment?: null; readSnapshot?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: basekv.v1.IncrementRequest.$Shape; readSnapshot?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: basekv.v1.ReadSnapshotRequest.$Shape })
             );
         }
 
@@ -5921,7 +6163,10 @@ export namespace basekv {
             LEASE_ENDED = 9,
 
             /** PERMISSION_DENIED value */
-            PERMISSION_DENIED = 10
+            PERMISSION_DENIED = 10,
+
+            /** HISTORY_LOST value */
+            HISTORY_LOST = 11
         }
 
         /**
@@ -10480,6 +10725,12 @@ export namespace basekv {
             /** TxnPrepare txn. */
             txn?: (basekv.v1.TxnRequest.$Properties|null);
 
+            /** TxnPrepare counters. */
+            counters: basekv.v1.TxnCounter.$Properties[];
+
+            /** TxnPrepare turn. */
+            turn?: (basekv.v1.TxnTurn.$Properties|null);
+
             /** TxnPrepare nowMs. */
             nowMs: number;
 
@@ -10513,6 +10764,12 @@ export namespace basekv {
                 /** TxnPrepare txn */
                 txn?: (basekv.v1.TxnRequest.$Properties|null);
 
+                /** TxnPrepare counters */
+                counters?: (basekv.v1.TxnCounter.$Properties[]|null);
+
+                /** TxnPrepare turn */
+                turn?: (basekv.v1.TxnTurn.$Properties|null);
+
                 /** TxnPrepare nowMs */
                 nowMs?: (number|null);
 
@@ -10524,9 +10781,80 @@ export namespace basekv {
             type $Shape = {
               id?: basekv.v1.TxnId.$Shape|null;
               txn?: basekv.v1.TxnRequest.$Shape|null;
+              counters?: basekv.v1.TxnCounter.$Shape[]|null;
+              turn?: basekv.v1.TxnTurn.$Shape|null;
               nowMs?: number|null;
               $unknowns?: Uint8Array[];
             };
+        }
+
+        /**
+         * Properties of a TxnCounter.
+         * @deprecated Use basekv.v1.TxnCounter.$Properties instead.
+         */
+        interface ITxnCounter extends basekv.v1.TxnCounter.$Properties {
+        }
+
+        /** Represents a TxnCounter. */
+        class TxnCounter {
+
+            /**
+             * Constructs a new TxnCounter.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.TxnCounter.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnCounter key. */
+            key: Uint8Array;
+
+            /** TxnCounter value. */
+            value: Uint8Array;
+
+            /** TxnCounter lifetime. */
+            lifetime?: (basekv.v1.KeyLifetime.$Properties|null);
+
+            /**
+             * Encodes the specified TxnCounter message. Does not implicitly {@link basekv.v1.TxnCounter.verify|verify} messages.
+             * @param message TxnCounter message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.TxnCounter.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnCounter message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.TxnCounter & basekv.v1.TxnCounter.$Shape} TxnCounter
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.TxnCounter & basekv.v1.TxnCounter.$Shape;
+        }
+
+        namespace TxnCounter {
+
+            /** Properties of a TxnCounter. */
+            interface $Properties {
+
+                /** TxnCounter key */
+                key?: (Uint8Array|null);
+
+                /** TxnCounter value */
+                value?: (Uint8Array|null);
+
+                /** TxnCounter lifetime */
+                lifetime?: (basekv.v1.KeyLifetime.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnCounter. */
+            type $Shape = basekv.v1.TxnCounter.$Properties;
         }
 
         /**
@@ -10559,6 +10887,9 @@ export namespace basekv {
 
             /** TxnPrepared gets. */
             gets: basekv.v1.GetReply.$Properties[];
+
+            /** TxnPrepared conflict. */
+            conflict?: (basekv.v1.TxnConflict.$Properties|null);
 
             /**
              * Encodes the specified TxnPrepared message. Does not implicitly {@link basekv.v1.TxnPrepared.verify|verify} messages.
@@ -10595,6 +10926,9 @@ export namespace basekv {
 
                 /** TxnPrepared gets */
                 gets?: (basekv.v1.GetReply.$Properties[]|null);
+
+                /** TxnPrepared conflict */
+                conflict?: (basekv.v1.TxnConflict.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11736,6 +12070,9 @@ export namespace basekv {
             /** LockPoll leave. */
             leave: boolean;
 
+            /** LockPoll holdMs. */
+            holdMs: number;
+
             /**
              * Encodes the specified LockPoll message. Does not implicitly {@link basekv.v1.LockPoll.verify|verify} messages.
              * @param message LockPoll message or plain object to encode
@@ -11771,6 +12108,9 @@ export namespace basekv {
 
                 /** LockPoll leave */
                 leave?: (boolean|null);
+
+                /** LockPoll holdMs */
+                holdMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11847,6 +12187,75 @@ export namespace basekv {
 
             /** Shape of a LockPollReply. */
             type $Shape = basekv.v1.LockPollReply.$Properties;
+        }
+
+        /**
+         * Properties of a SpanKeys.
+         * @deprecated Use basekv.v1.SpanKeys.$Properties instead.
+         */
+        interface ISpanKeys extends basekv.v1.SpanKeys.$Properties {
+        }
+
+        /** Represents a SpanKeys. */
+        class SpanKeys {
+
+            /**
+             * Constructs a new SpanKeys.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SpanKeys.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SpanKeys keys. */
+            keys: basekv.v1.KeyAt.$Properties[];
+
+            /** SpanKeys bytes. */
+            bytes: number;
+
+            /** SpanKeys next. */
+            next?: (Uint8Array|null);
+
+            /**
+             * Encodes the specified SpanKeys message. Does not implicitly {@link basekv.v1.SpanKeys.verify|verify} messages.
+             * @param message SpanKeys message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SpanKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SpanKeys message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SpanKeys & basekv.v1.SpanKeys.$Shape} SpanKeys
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SpanKeys & basekv.v1.SpanKeys.$Shape;
+        }
+
+        namespace SpanKeys {
+
+            /** Properties of a SpanKeys. */
+            interface $Properties {
+
+                /** SpanKeys keys */
+                keys?: (basekv.v1.KeyAt.$Properties[]|null);
+
+                /** SpanKeys bytes */
+                bytes?: (number|null);
+
+                /** SpanKeys next */
+                next?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SpanKeys. */
+            type $Shape = basekv.v1.SpanKeys.$Properties;
         }
 
         /**
@@ -13237,6 +13646,9 @@ export namespace basekv {
             /** RawPipelineOp increment. */
             increment?: (Uint8Array|null);
 
+            /** RawPipelineOp readSnapshot. */
+            readSnapshot?: (Uint8Array|null);
+
             /** RawPipelineOp sequence. */
             sequence: number;
 
@@ -13250,7 +13662,7 @@ export namespace basekv {
             timeoutMs: number;
 
             /** RawPipelineOp op. */
-            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
+            op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
 
             /**
              * Encodes the specified RawPipelineOp message. Does not implicitly {@link basekv.v1.RawPipelineOp.verify|verify} messages.
@@ -13312,6 +13724,9 @@ export namespace basekv {
                 /** RawPipelineOp increment */
                 increment?: (Uint8Array|null);
 
+                /** RawPipelineOp readSnapshot */
+                readSnapshot?: (Uint8Array|null);
+
                 /** RawPipelineOp sequence */
                 sequence?: (number|null);
 
@@ -13325,7 +13740,7 @@ export namespace basekv {
                 timeoutMs?: (number|null);
 
                 /** RawPipelineOp op */
-                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment");
+                op?: ("put"|"get"|"delete"|"compareAndSet"|"batch"|"scan"|"call"|"txn"|"renew"|"remove"|"increment"|"readSnapshot");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13345,13 +13760,14 @@ export namespace basekv {
               renew?: Uint8Array|null;
               remove?: Uint8Array|null;
               increment?: Uint8Array|null;
+              readSnapshot?: Uint8Array|null;
               sequence?: number|null;
               seen?: number|null;
               retry?: boolean|null;
               timeoutMs?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null; increment?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null; increment?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null; increment?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array; increment?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: Uint8Array })
+              ({ op?: undefined; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "put"; put: Uint8Array; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "get"; put?: null; get: Uint8Array; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "delete"; put?: null; get?: null; "delete": Uint8Array; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "compareAndSet"; put?: null; get?: null; "delete"?: null; compareAndSet: Uint8Array; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "batch"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch: Uint8Array; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "scan"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan: Uint8Array; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "call"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call: Uint8Array; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "txn"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn: Uint8Array; renew?: null; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "renew"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew: Uint8Array; remove?: null; increment?: null; readSnapshot?: null }|{ op?: "remove"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove: Uint8Array; increment?: null; readSnapshot?: null }|{ op?: "increment"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment: Uint8Array; readSnapshot?: null }|{ op?: "readSnapshot"; put?: null; get?: null; "delete"?: null; compareAndSet?: null; batch?: null; scan?: null; call?: null; txn?: null; renew?: null; remove?: null; increment?: null; readSnapshot: Uint8Array })
             );
         }
 

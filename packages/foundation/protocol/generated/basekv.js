@@ -5753,6 +5753,7 @@ export const basekv = $root.basekv = (() => {
 
             BatchOp.prototype.put = null;
             BatchOp.prototype["delete"] = null;
+            BatchOp.prototype.increment = null;
 
             let $oneOfFields;
 
@@ -5772,6 +5773,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.PutRequest.encode(message.put, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message["delete"] != null && $Object.hasOwnProperty.call(message, "delete"))
                     $root.basekv.v1.DeleteRequest.encode(message["delete"], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
+                    $root.basekv.v1.IncrementRequest.encode(message.increment, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5785,7 +5788,7 @@ export const basekv = $root.basekv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -5817,6 +5820,12 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message["delete"] = $root.basekv.v1.DeleteRequest.decode(reader, reader.size(), $undefined, _depth + 1, message["delete"]);
                             message.op = "delete";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.increment = $root.basekv.v1.IncrementRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.increment);
                             continue;
                         }
                     }
@@ -6752,6 +6761,15 @@ export const basekv = $root.basekv = (() => {
 
             KeyAt.prototype.key = $util.newBuffer([]);
             KeyAt.prototype.revision = 0;
+            KeyAt.prototype.ttlMs = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KeyAt.prototype, "_ttlMs", {
+                get: $util.oneOfGetter($oneOfFields = ["ttlMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             KeyAt.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6764,6 +6782,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(16).uint64(message.revision);
+                if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs"))
+                    writer.uint32(24).uint64(message.ttlMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6813,6 +6833,13 @@ export const basekv = $root.basekv = (() => {
                                 message.revision = value;
                             else
                                 delete message.revision;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.ttlMs = toNumber(reader.uint64());
+                            message._ttlMs = "ttlMs";
                             continue;
                         }
                     }
@@ -6930,6 +6957,7 @@ export const basekv = $root.basekv = (() => {
             TxnCheck.prototype.relation = 0;
             TxnCheck.prototype.revision = null;
             TxnCheck.prototype.value = null;
+            TxnCheck.prototype.span = null;
 
             let $oneOfFields;
 
@@ -6953,6 +6981,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).uint64(message.revision);
                 if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                     writer.uint32(34).bytes(message.value);
+                if (message.span != null && $Object.hasOwnProperty.call(message, "span"))
+                    $root.basekv.v1.SpanCheck.encode(message.span, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7018,6 +7048,12 @@ export const basekv = $root.basekv = (() => {
                             message.operand = "value";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.span = $root.basekv.v1.SpanCheck.decode(reader, reader.size(), $undefined, _depth + 1, message.span);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7047,6 +7083,98 @@ export const basekv = $root.basekv = (() => {
             return TxnCheck;
         })();
 
+        v1.SpanCheck = (function() {
+
+            const SpanCheck = function (properties) {
+                this.keys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SpanCheck.prototype.span = null;
+            SpanCheck.prototype.keys = $util.emptyArray;
+
+            SpanCheck.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.span != null && $Object.hasOwnProperty.call(message, "span"))
+                    $root.basekv.v1.KeySpan.encode(message.span, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.keys != null && message.keys.length)
+                    for (let i = 0; i < message.keys.length; ++i)
+                        $root.basekv.v1.KeyAt.encode(message.keys[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SpanCheck.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.SpanCheck();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.span = $root.basekv.v1.KeySpan.decode(reader, reader.size(), $undefined, _depth + 1, message.span);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keys && message.keys.length))
+                                message.keys = [];
+                            message.keys.push($root.basekv.v1.KeyAt.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SpanCheck;
+        })();
+
         v1.TxnWrite = (function() {
 
             const TxnWrite = function (properties) {
@@ -7060,6 +7188,7 @@ export const basekv = $root.basekv = (() => {
             TxnWrite.prototype.value = null;
             TxnWrite.prototype.ttlMs = null;
             TxnWrite.prototype.lease = null;
+            TxnWrite.prototype.increment = null;
 
             let $oneOfFields;
 
@@ -7089,6 +7218,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).uint64(message.ttlMs);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
                     $root.basekv.v1.KeyAt.encode(message.lease, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
+                    $root.basekv.v1.IncrementRequest.encode(message.increment, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7152,6 +7283,12 @@ export const basekv = $root.basekv = (() => {
                             message.lifetime = "lease";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.increment = $root.basekv.v1.IncrementRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.increment);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7190,6 +7327,7 @@ export const basekv = $root.basekv = (() => {
             TxnRequest.prototype.otherwise = $util.emptyArray;
             TxnRequest.prototype.gets = $util.emptyArray;
             TxnRequest.prototype.yieldToWaiters = false;
+            TxnRequest.prototype.turn = null;
 
             TxnRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7212,6 +7350,8 @@ export const basekv = $root.basekv = (() => {
                         writer.uint32(34).bytes(message.gets[i]);
                 if (message.yieldToWaiters != null && $Object.hasOwnProperty.call(message, "yieldToWaiters") && message.yieldToWaiters !== false)
                     writer.uint32(40).bool(message.yieldToWaiters);
+                if (message.turn != null && $Object.hasOwnProperty.call(message, "turn"))
+                    $root.basekv.v1.TxnTurn.encode(message.turn, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7286,6 +7426,12 @@ export const basekv = $root.basekv = (() => {
                                 delete message.yieldToWaiters;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.turn = $root.basekv.v1.TxnTurn.decode(reader, reader.size(), $undefined, _depth + 1, message.turn);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7306,6 +7452,194 @@ export const basekv = $root.basekv = (() => {
             return TxnRequest;
         })();
 
+        v1.TxnTurn = (function() {
+
+            const TxnTurn = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TxnTurn.prototype.ticket = 0;
+            TxnTurn.prototype.yieldsAt = $util.newBuffer([]);
+
+            TxnTurn.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && (typeof message.ticket === "object" ? message.ticket.low || message.ticket.high : message.ticket !== 0))
+                    writer.uint32(8).uint64(message.ticket);
+                if (message.yieldsAt != null && $Object.hasOwnProperty.call(message, "yieldsAt") && message.yieldsAt.length)
+                    writer.uint32(18).bytes(message.yieldsAt);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TxnTurn.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.TxnTurn();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.ticket = value;
+                            else
+                                delete message.ticket;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.yieldsAt = value;
+                            else
+                                delete message.yieldsAt;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TxnTurn;
+        })();
+
+        v1.TxnConflict = (function() {
+
+            const TxnConflict = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TxnConflict.prototype.key = $util.newBuffer([]);
+            TxnConflict.prototype.hasWaiters = false;
+
+            TxnConflict.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    writer.uint32(10).bytes(message.key);
+                if (message.hasWaiters != null && $Object.hasOwnProperty.call(message, "hasWaiters") && message.hasWaiters !== false)
+                    writer.uint32(16).bool(message.hasWaiters);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TxnConflict.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.TxnConflict();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasWaiters = value;
+                            else
+                                delete message.hasWaiters;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TxnConflict;
+        })();
+
         v1.TxnReply = (function() {
 
             const TxnReply = function (properties) {
@@ -7319,6 +7653,7 @@ export const basekv = $root.basekv = (() => {
             TxnReply.prototype.succeeded = false;
             TxnReply.prototype.revision = 0;
             TxnReply.prototype.gets = $util.emptyArray;
+            TxnReply.prototype.conflict = null;
 
             TxnReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7334,6 +7669,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.gets != null && message.gets.length)
                     for (let i = 0; i < message.gets.length; ++i)
                         $root.basekv.v1.GetReply.encode(message.gets[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.conflict != null && $Object.hasOwnProperty.call(message, "conflict"))
+                    $root.basekv.v1.TxnConflict.encode(message.conflict, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7391,6 +7728,12 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.gets && message.gets.length))
                                 message.gets = [];
                             message.gets.push($root.basekv.v1.GetReply.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.conflict = $root.basekv.v1.TxnConflict.decode(reader, reader.size(), $undefined, _depth + 1, message.conflict);
                             continue;
                         }
                     }
@@ -7634,6 +7977,7 @@ export const basekv = $root.basekv = (() => {
 
             AwaitLockRequest.prototype.key = $util.newBuffer([]);
             AwaitLockRequest.prototype.ticket = 0;
+            AwaitLockRequest.prototype.holdMs = 0;
 
             AwaitLockRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7646,6 +7990,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(10).bytes(message.key);
                 if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && (typeof message.ticket === "object" ? message.ticket.low || message.ticket.high : message.ticket !== 0))
                     writer.uint32(16).uint64(message.ticket);
+                if (message.holdMs != null && $Object.hasOwnProperty.call(message, "holdMs") && message.holdMs !== 0)
+                    writer.uint32(24).uint32(message.holdMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7695,6 +8041,15 @@ export const basekv = $root.basekv = (() => {
                                 message.ticket = value;
                             else
                                 delete message.ticket;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.holdMs = value;
+                            else
+                                delete message.holdMs;
                             continue;
                         }
                     }
@@ -8930,6 +9285,7 @@ export const basekv = $root.basekv = (() => {
             PipelineOp.prototype.renew = null;
             PipelineOp.prototype.remove = null;
             PipelineOp.prototype.increment = null;
+            PipelineOp.prototype.readSnapshot = null;
             PipelineOp.prototype.sequence = 0;
             PipelineOp.prototype.seen = 0;
             PipelineOp.prototype.retry = false;
@@ -8938,7 +9294,7 @@ export const basekv = $root.basekv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(PipelineOp.prototype, "op", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -8981,6 +9337,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.RemoveRequest.encode(message.remove, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     $root.basekv.v1.IncrementRequest.encode(message.increment, writer.uint32(130).fork(), _depth + 1).ldelim();
+                if (message.readSnapshot != null && $Object.hasOwnProperty.call(message, "readSnapshot"))
+                    $root.basekv.v1.ReadSnapshotRequest.encode(message.readSnapshot, writer.uint32(138).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9100,6 +9458,13 @@ export const basekv = $root.basekv = (() => {
                             message.op = "increment";
                             continue;
                         }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            message.readSnapshot = $root.basekv.v1.ReadSnapshotRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.readSnapshot);
+                            message.op = "readSnapshot";
+                            continue;
+                        }
                     case 8: {
                             if (wireType !== 0)
                                 break;
@@ -9169,6 +9534,7 @@ export const basekv = $root.basekv = (() => {
             values[valuesById[8] = "UNIMPLEMENTED"] = 8;
             values[valuesById[9] = "LEASE_ENDED"] = 9;
             values[valuesById[10] = "PERMISSION_DENIED"] = 10;
+            values[valuesById[11] = "HISTORY_LOST"] = 11;
             return values;
         })();
 
@@ -16242,6 +16608,7 @@ export const basekv = $root.basekv = (() => {
         v1.TxnPrepare = (function() {
 
             const TxnPrepare = function (properties) {
+                this.counters = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16250,6 +16617,8 @@ export const basekv = $root.basekv = (() => {
 
             TxnPrepare.prototype.id = null;
             TxnPrepare.prototype.txn = null;
+            TxnPrepare.prototype.counters = $util.emptyArray;
+            TxnPrepare.prototype.turn = null;
             TxnPrepare.prototype.nowMs = 0;
 
             TxnPrepare.encode = function (message, writer, _depth) {
@@ -16263,6 +16632,11 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.TxnId.encode(message.id, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.txn != null && $Object.hasOwnProperty.call(message, "txn"))
                     $root.basekv.v1.TxnRequest.encode(message.txn, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.counters != null && message.counters.length)
+                    for (let i = 0; i < message.counters.length; ++i)
+                        $root.basekv.v1.TxnCounter.encode(message.counters[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.turn != null && $Object.hasOwnProperty.call(message, "turn"))
+                    $root.basekv.v1.TxnTurn.encode(message.turn, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(120).uint64(message.nowMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -16310,6 +16684,20 @@ export const basekv = $root.basekv = (() => {
                             message.txn = $root.basekv.v1.TxnRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.txn);
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.counters && message.counters.length))
+                                message.counters = [];
+                            message.counters.push($root.basekv.v1.TxnCounter.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.turn = $root.basekv.v1.TxnTurn.decode(reader, reader.size(), $undefined, _depth + 1, message.turn);
+                            continue;
+                        }
                     case 15: {
                             if (wireType !== 0)
                                 break;
@@ -16339,6 +16727,109 @@ export const basekv = $root.basekv = (() => {
             return TxnPrepare;
         })();
 
+        v1.TxnCounter = (function() {
+
+            const TxnCounter = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TxnCounter.prototype.key = $util.newBuffer([]);
+            TxnCounter.prototype.value = $util.newBuffer([]);
+            TxnCounter.prototype.lifetime = null;
+
+            TxnCounter.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    writer.uint32(10).bytes(message.key);
+                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                    writer.uint32(18).bytes(message.value);
+                if (message.lifetime != null && $Object.hasOwnProperty.call(message, "lifetime"))
+                    $root.basekv.v1.KeyLifetime.encode(message.lifetime, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TxnCounter.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.TxnCounter();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.value = value;
+                            else
+                                delete message.value;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.lifetime = $root.basekv.v1.KeyLifetime.decode(reader, reader.size(), $undefined, _depth + 1, message.lifetime);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TxnCounter;
+        })();
+
         v1.TxnPrepared = (function() {
 
             const TxnPrepared = function (properties) {
@@ -16353,6 +16844,7 @@ export const basekv = $root.basekv = (() => {
             TxnPrepared.prototype.span = null;
             TxnPrepared.prototype.succeeded = false;
             TxnPrepared.prototype.gets = $util.emptyArray;
+            TxnPrepared.prototype.conflict = null;
 
             TxnPrepared.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16370,6 +16862,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.gets != null && message.gets.length)
                     for (let i = 0; i < message.gets.length; ++i)
                         $root.basekv.v1.GetReply.encode(message.gets[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.conflict != null && $Object.hasOwnProperty.call(message, "conflict"))
+                    $root.basekv.v1.TxnConflict.encode(message.conflict, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16433,6 +16927,12 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.gets && message.gets.length))
                                 message.gets = [];
                             message.gets.push($root.basekv.v1.GetReply.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.conflict = $root.basekv.v1.TxnConflict.decode(reader, reader.size(), $undefined, _depth + 1, message.conflict);
                             continue;
                         }
                     }
@@ -18190,6 +18690,7 @@ export const basekv = $root.basekv = (() => {
             LockPoll.prototype.ticket = 0;
             LockPoll.prototype.waiter = "";
             LockPoll.prototype.leave = false;
+            LockPoll.prototype.holdMs = 0;
 
             LockPoll.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18206,6 +18707,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(26).string(message.waiter);
                 if (message.leave != null && $Object.hasOwnProperty.call(message, "leave") && message.leave !== false)
                     writer.uint32(32).bool(message.leave);
+                if (message.holdMs != null && $Object.hasOwnProperty.call(message, "holdMs") && message.holdMs !== 0)
+                    writer.uint32(40).uint32(message.holdMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18273,6 +18776,15 @@ export const basekv = $root.basekv = (() => {
                                 message.leave = value;
                             else
                                 delete message.leave;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.holdMs = value;
+                            else
+                                delete message.holdMs;
                             continue;
                         }
                     }
@@ -18399,6 +18911,119 @@ export const basekv = $root.basekv = (() => {
             };
 
             return LockPollReply;
+        })();
+
+        v1.SpanKeys = (function() {
+
+            const SpanKeys = function (properties) {
+                this.keys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SpanKeys.prototype.keys = $util.emptyArray;
+            SpanKeys.prototype.bytes = 0;
+            SpanKeys.prototype.next = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SpanKeys.prototype, "_next", {
+                get: $util.oneOfGetter($oneOfFields = ["next"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            SpanKeys.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.keys != null && message.keys.length)
+                    for (let i = 0; i < message.keys.length; ++i)
+                        $root.basekv.v1.KeyAt.encode(message.keys[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
+                    writer.uint32(16).uint64(message.bytes);
+                if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
+                    writer.uint32(26).bytes(message.next);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SpanKeys.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.SpanKeys();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keys && message.keys.length))
+                                message.keys = [];
+                            message.keys.push($root.basekv.v1.KeyAt.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.bytes = value;
+                            else
+                                delete message.bytes;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.next = reader.bytes();
+                            message._next = "next";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SpanKeys;
         })();
 
         v1.CounterAges = (function() {
@@ -20472,6 +21097,7 @@ export const basekv = $root.basekv = (() => {
             RawPipelineOp.prototype.renew = null;
             RawPipelineOp.prototype.remove = null;
             RawPipelineOp.prototype.increment = null;
+            RawPipelineOp.prototype.readSnapshot = null;
             RawPipelineOp.prototype.sequence = 0;
             RawPipelineOp.prototype.seen = 0;
             RawPipelineOp.prototype.retry = false;
@@ -20480,7 +21106,7 @@ export const basekv = $root.basekv = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(RawPipelineOp.prototype, "op", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "get", "delete", "compareAndSet", "batch", "scan", "call", "txn", "renew", "remove", "increment", "readSnapshot"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20523,6 +21149,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(122).bytes(message.remove);
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     writer.uint32(130).bytes(message.increment);
+                if (message.readSnapshot != null && $Object.hasOwnProperty.call(message, "readSnapshot"))
+                    writer.uint32(138).bytes(message.readSnapshot);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20640,6 +21268,13 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.increment = reader.bytes();
                             message.op = "increment";
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            message.readSnapshot = reader.bytes();
+                            message.op = "readSnapshot";
                             continue;
                         }
                     case 8: {

@@ -29,6 +29,8 @@ export const KvCommand = {
   registerFeed: 14,
   dropFeed: 15,
   increment: 16,
+  /** A prepare with span checks or increments. */
+  prepareLevel4: 17,
 } as const
 
 /** Those for a range are defined in kv-queries.ts. Clients send only `get` and `scan`. */
@@ -42,6 +44,8 @@ export const KvQuery = {
   counterAges: 7,
   locateSnapshot: 8,
   decision: 9,
+  spanKeys: 15,
+  turnQueue: 16,
   // These go to a store, not to the range of a key.
   holdSnapshot: 10,
   confirmSnapshot: 11,
@@ -52,6 +56,9 @@ export const KvQuery = {
   /** Takes a hash, and answers with the cursor or with nothing. */
   findCursorBase: 21,
 } as const
+
+/** Has span checks, increments in transactions, turns, and renewals with a new TTL. */
+export const LEVEL_4 = 4
 
 export const EMPTY: Uint8Array = new Uint8Array(0)
 

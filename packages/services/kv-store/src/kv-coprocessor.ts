@@ -3,7 +3,7 @@ import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '
 import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range/internal'
 import { applyLevel1 } from './commands/apply-level1.ts'
 import { commands } from './commands/table.ts'
-import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'
+import { KV_STORE, type KvLimits, LEVEL_4, tryDecode } from './kv-commands.ts'
 import { type KvQueryDeps, queries } from './kv-queries.ts'
 import { KvReplica } from './kv-replica.ts'
 import { toKey } from './spans.ts'
@@ -41,7 +41,10 @@ export class KvCoprocessor implements Coprocessor {
     const command = commands.get(kind)
     if (!command) return unknownKind(KV_STORE, 'command', kind)
     if (level < command.level) return needsUpgrade(command.feature)
-    return tryDecode(() => command.check(body, this.#limits)) ?? this.#replica?.admit(kind, body) ?? null
+    const invalid = tryDecode(() => command.check(body, this.#limits))
+    if (invalid) return invalid
+    const feature = level < LEVEL_4 && command.level4Feature?.(body)
+    return feature ? needsUpgrade(feature) : (this.#replica?.admit(kind, body) ?? null)
   }
 
   complete(kind: number, body: Uint8Array): Uint8Array {

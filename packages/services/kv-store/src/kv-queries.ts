@@ -6,6 +6,7 @@ import { decodeRequest, EMPTY, KvQuery } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
 import { wholeScanOf } from './scan-page.ts'
+import { spanKeys } from './txn/span-checks.ts'
 
 export interface KvQueryDeps extends KvReplicaDeps {
   readonly snapshots?: {
@@ -80,6 +81,17 @@ const list: readonly Query[] = [
     isBackground: true,
     answer: (body, _state, replica, deps) =>
       deps.lockQueues.poll(upgraded(replica, 'leases'), decode(v1.LockPoll, body)),
+  },
+  {
+    kind: KvQuery.turnQueue,
+    isBackground: true,
+    answer: (body, _state, replica, deps) =>
+      deps.turnQueues.poll(upgraded(replica, 'transactions'), decode(v1.LockPoll, body)),
+  },
+  {
+    kind: KvQuery.spanKeys,
+    isBackground: false,
+    answer: (body, state) => spanKeys(decode(v1.ScanRequest, body), state),
   },
   {
     kind: KvQuery.counterAges,

@@ -9,6 +9,7 @@ import type { Command, Leader } from './commands/command.ts'
 import { commandOf, commands } from './commands/table.ts'
 import type { Timer } from './expiry/expiry-queue.ts'
 import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './expiry/quorum-clock.ts'
+import type { WriteTimes } from './expiry/write-times.ts'
 import { KvCommand, outside } from './kv-commands.ts'
 import type { LockQueues } from './locks/lock-queues.ts'
 import { holds, type Span, successor, toKey, toSpan } from './spans.ts'
@@ -26,6 +27,7 @@ export interface KvReplicaDeps extends ReplicaPollsDeps {
   /** The wall clock that most nodes agree on. */
   readonly clusterClock: Clock
   readonly lockQueues: LockQueues
+  readonly turnQueues: LockQueues
   opened(replica: KvReplica, isFromSnapshot: boolean): void
   closed(replica: KvReplica): void
   lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void
@@ -43,6 +45,7 @@ const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
 
 /** The part of `ExpiryScan` that reads use. */
 interface ReplicaExpiry {
+  readonly times: WriteTimes
   learned(isStale: boolean): Promise<void> | null
   timerOf(key: string, revision: number, lifetime: Lifetime): Timer
 }
@@ -95,6 +98,7 @@ export class KvReplica {
       awaitClock: (isNeeded) => (isNeeded ? this.#awaitClock() : null),
       timeMs: (isByQuorum) => this.#timeMs(isByQuorum),
       hasLockWaiters: (key) => deps.lockQueues.hasWaiters(key),
+      earlierTurnAt: (keys, ticket) => deps.turnQueues.earlierWaiterAt(keys, ticket),
       isCoordinating: (id) => deps.isCoordinating(id),
       proposingPrepare: (claim) => queue.proposing(claim),
     }
@@ -135,7 +139,8 @@ export class KvReplica {
     const { state, span } = this
     this.polls.applying(kind, body)
     const command = commandOf(kind)
-    const prepared = kind === KvCommand.prepare && this.#queue.hasProposed && command.claim(body, span)
+    const isPrepare = kind === KvCommand.prepare || kind === KvCommand.prepareLevel4
+    const prepared = isPrepare && this.#queue.hasProposed && command.claim(body, span)
     if (prepared) this.#queue.prepared(prepared)
     if (this.#replyBytes > ENTRY_REPLY_BYTES_MAX) return new KvError('TryLater', 'too many large replies at once')
     const answer = command.apply(body, { state, pairs, span })

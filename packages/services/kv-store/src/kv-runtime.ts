@@ -89,6 +89,7 @@ export class KvRuntime implements KvReplicaDeps {
   readonly clusterClock: Clock
   readonly timers: Timers
   readonly lockQueues: LockQueues
+  readonly turnQueues: LockQueues
   /** To be passed to `kvService`. */
   readonly watches: WatchStats = new WatchStats()
   /** To be passed to `kvService`. */
@@ -113,7 +114,9 @@ export class KvRuntime implements KvReplicaDeps {
     this.clusterClock = clusterClock
     this.timers = timers
     this.#log = log
-    this.lockQueues = new LockQueues({ clock: clusterClock, timers, leads: (key) => Boolean(this.#rangeOf(key)) })
+    const queueDeps = { clock: clusterClock, timers, leads: (key: string) => Boolean(this.#rangeOf(key)) }
+    this.lockQueues = new LockQueues(queueDeps)
+    this.turnQueues = new LockQueues({ ...queueDeps, isForTurns: true })
     this.snapshots = new Snapshots({ memoryBytesMax: snapshotMemoryBytesMax }, this)
     this.#expirer = new Expirer(timersPerClassMax, { clock, clusterClock, rangeOf: (key) => this.#rangeOf(key) })
   }
@@ -134,6 +137,7 @@ export class KvRuntime implements KvReplicaDeps {
     this.isStopped = true
     this.#cancelTick()
     this.lockQueues.clear()
+    this.turnQueues.clear()
     this.snapshots.stop()
     for (const replica of this.#replicas.keys()) replica.close()
   }

@@ -13,13 +13,13 @@ import {
 } from '@base-kv/server/internal'
 import { executeWrite, routeWrite, writeCalls, writeOf } from './client-writes.ts'
 import { dataCalls } from './data-calls.ts'
-import { EMPTY, firstKey, KV_STORE, KvCommand, KvQuery, tryDecode } from './kv-commands.ts'
+import { EMPTY, firstKey, KV_STORE, KvCommand, KvQuery, refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
 import { awaitLockHandler } from './locks/await-lock.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { hasOnlyKey, readPipelineFrame, refuseLongFrame } from './request-readers.ts'
 import { Scans } from './scans.ts'
-import { snapshotCalls } from './snapshots/snapshot-calls.ts'
+import { readSnapshotPage, snapshotCalls } from './snapshots/snapshot-calls.ts'
 import type { Snapshots } from './snapshots/snapshots.ts'
 import { watchHandler } from './watch/watch-service.ts'
 import type { WatchStats } from './watch/watch-stats.ts'
@@ -50,7 +50,8 @@ export function kvService(
     },
     serverStream: {
       '/basekv.v1.KV/Watch': watchHandler(gateway, clock, timers, watches),
-      '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, timers),
+      '/basekv.v1.KV/AwaitLock': awaitLockHandler(gateway, timers, KvQuery.lockQueue),
+      '/basekv.v1.KV/AwaitTurn': awaitLockHandler(gateway, timers, KvQuery.turnQueue),
       '/basekv.v1.KV/Scan': async (body, call, stream) => {
         const request = refuseOtherService(call.storeName()) ?? tryDecode(() => v1.ScanRequest.decode(body))
         if (request instanceof KvError) stream.fail(request)
@@ -59,7 +60,7 @@ export function kvService(
       ...ofSnapshots?.serverStream,
     },
     bidi: {
-      '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, admission, timers }),
+      '/basekv.v1.KV/Pipeline': (call, stream) => pipeline(gateway, { call, stream, admission, timers, snapshots }),
     },
   }
 }
@@ -77,9 +78,10 @@ interface PipelineCall {
   readonly stream: BidiStream
   readonly admission: AdmissionControl
   readonly timers: Timers
+  readonly snapshots: Snapshots | undefined
 }
 
-function pipeline(gateway: Gateway, { call, stream, admission, timers }: PipelineCall): void {
+function pipeline(gateway: Gateway, { call, stream, admission, timers, snapshots }: PipelineCall): void {
   const deps = { gateway, timers }
   const store = call.storeName()
   const hex = call.get('client_id')
@@ -96,6 +98,13 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
     const { message, hint, reason = null } = error
     answers.answer({ id, code: replyCode(error), message, hint, reason, position }, message.length + hint.length)
   }
+  const replyTo =
+    (id: number, isWrite: boolean): GatewayReply =>
+    (failure, reply, position) => {
+      const error = failure ?? (isWrite ? null : (answers.refusal() ?? refuseUnread(call, reply)))
+      if (error) fail(id, error, position)
+      else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
+    }
   stream.onMessage = (bytes) => {
     const request = tryDecode(() => refuseLongFrame(bytes) ?? readPipelineFrame(bytes))
     if (request instanceof KvError) {
@@ -110,6 +119,17 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
         continue
       }
       const stamp = requestIdOf(client, op)
+      if (op.readSnapshot && snapshots) {
+        const reply = replyTo(id, false)
+        const refusal = call.permit?.checkOperation?.(op) ?? refuseUnlessKvStore(store)
+        if (refusal) reply(refusal)
+        else
+          readSnapshotPage(snapshots, op.readSnapshot, consumer).then(
+            (page) => reply(null, page),
+            (thrown: unknown) => reply(toKvError(thrown)),
+          )
+        continue
+      }
       const deadline = op.timeoutMs ? gateway.deadlineIn(op.timeoutMs) : null
       const context = { store, stamp, deadline }
       const write = writeOf(op)
@@ -125,11 +145,7 @@ function pipeline(gateway: Gateway, { call, stream, admission, timers }: Pipelin
         continue
       }
       const paced = resolved.write ? resolved : { ...resolved, consumer }
-      const answer: GatewayReply = (failure, reply, position) => {
-        const error = failure ?? (resolved.write ? null : (answers.refusal() ?? refuseUnread(call, reply)))
-        if (error) fail(id, error, position)
-        else answers.answer({ id, reply: reply ?? null, position: position ?? null }, reply?.length ?? 0)
-      }
+      const answer = replyTo(id, resolved.write)
       if (write) executeWrite(write, resolved, answer, deps)
       else gateway.execute(paced, answer)
     }
@@ -221,6 +237,8 @@ function replyCode(thrown: KvError): v1.ReplyCode {
       return v1.ReplyCode.UNIMPLEMENTED
     case 'LeaseEnded':
       return v1.ReplyCode.LEASE_ENDED
+    case 'HistoryLost':
+      return v1.ReplyCode.HISTORY_LOST
     case 'Corrupt':
       return v1.ReplyCode.CORRUPT
     case 'PermissionDenied':

@@ -33,6 +33,7 @@ export class KvCoprocessor extends WorkingCoprocessor {
       epoch: '',
       isStopped: false,
       lockQueues: new LockQueues({ clock, timers, leads: () => true }),
+      turnQueues: new LockQueues({ clock, timers, leads: () => true, isForTurns: true }),
       opened() {},
       closed() {},
       lifetimeChanged() {},

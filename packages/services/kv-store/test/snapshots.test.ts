@@ -280,3 +280,44 @@ test('over HTTP, any node reads and closes a snapshot', async () => {
   expect((await n3!.request(`/snapshot?snapshot=${snapshot}`, { method: 'DELETE' })).status).toBe(204)
   expect((await get('x')).status).toBe(410)
 })
+
+test('parallel gets share the pipeline, far beyond the limit on scans', async () => {
+  const { client, clock } = await startSharded()
+  await using snapshot = await client.snapshot()
+  await client.batch(puts(['a', 'b', 'i', 'x'], 'new'))
+  const keys = Array.from({ length: 8 * limits.scansMax }, (_, at) => 'abix'[at % 4]!)
+  const startMs = clock.monotonicMs()
+  const values = await Promise.all(
+    keys.map((key, at) => (at % 3 ? snapshot.get(key) : snapshot.getEntry(key).then((entry) => entry?.value))),
+  )
+  // A get that is refused waits before its retry.
+  expect(clock.monotonicMs() - startMs).toBeLessThan(10)
+  expect(values.map(text)).toEqual(keys.map((key) => (key === 'b' ? undefined : 'old')))
+})
+
+test('an open that is cancelled in flight leaves no snapshot', async () => {
+  const cluster = await startSharded()
+  for (const delayMs of [1, 3, 5, 8]) {
+    const request = new AbortController()
+    const opening = cluster.client.snapshot({}, { signal: request.signal })
+    void sleep(delayMs).then(() => request.abort())
+    await expect(opening).rejects.toMatchObject({ code: 'Cancelled' })
+  }
+  await sleep(2_000)
+  expect(await held(cluster)).toEqual([0, 0, 0])
+})
+
+test('the TTLs of a snapshot stay those of its instant', async () => {
+  const { client } = await startSharded()
+  await client.put('b', '', { ttlMs: 30_000 })
+  await client.put('c', '', { ttlMs: 600_000 })
+  await sleep(10_300)
+  await using snapshot = await client.snapshot({ prefix: '' })
+  const ttls = async () => [(await snapshot.getEntry('b'))!.ttlMs!, (await snapshot.getEntry('c'))!.ttlMs!]
+  const first = await ttls()
+  for (let step = 0; step < 20; step++) {
+    await client.put('a', 'busy')
+    await sleep(10_000)
+    for (const [at, ttlMs] of (await ttls()).entries()) expect(Math.abs(ttlMs - first[at]!)).toBeLessThan(50)
+  }
+})

@@ -2,10 +2,11 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { allowsTxn } from '@base-kv/access/internal'
 import { limits, toKvError } from '@base-kv/base/internal'
-import type { TxnCheck, TxnWrite } from '@base-kv/client/internal'
+import type { IncrementOp, SpanCheck, TxnCheck, TxnWrite } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody } from '../schema.ts'
 import { IDEMPOTENCY_HEADER } from './idempotency-key.ts'
+import { intervalOf } from './interval.ts'
 import { bytesText, entryJson, entrySchema, fromText } from './key-json.ts'
 import { keyRoute } from './key-route.ts'
 import { badRequest } from './parameters.ts'
@@ -14,11 +15,17 @@ import { atRevision, noTtl } from './value-routes.ts'
 const key = bytesText('The key')
 const ttlMs = integer('Delete the key after this many milliseconds; at least 1,000')
 
+const delta = integer('The amount to add, as a JSON number; default 1')
+const counterTtlMs = integer('The TTL of the key, if this creates it')
+/** Other fields are allowed, so that the items of a listing can be passed as they are. */
+const listedKey = Type.Object({ key, revision: integer('Its revision') })
+
 const check = named(
   'TxnCheck',
   requestBody(
-    { key },
+    {},
     {
+      key,
       revision: integer('Compare the revision; an absent key has 0'),
       value: bytesText('Or compare the value'),
       relation: Type.Unsafe<'=' | '!=' | '<' | '>'>({
@@ -26,6 +33,13 @@ const check = named(
         pattern: '^(!?=|<|>)$',
         description: 'One of = (default), !=, < and >',
       }),
+      keys: Type.Array(listedKey, {
+        maxItems: limits.txnSpanKeysMax,
+        description: 'Instead of a key: all keys of the span',
+      }),
+      prefix: bytesText('With keys: the prefix of the span'),
+      start: bytesText('With keys: the first key of the span'),
+      end: bytesText('With keys: the key after the span'),
     },
   ),
 )
@@ -40,6 +54,7 @@ const write = named(
         { ttlMs, lease: requestBody({ key, revision: integer('Its revision') }) },
       ),
       delete: requestBody({ key }),
+      increment: requestBody({ key }, { delta, ttlMs: counterTtlMs }),
     },
   ),
 )
@@ -58,7 +73,7 @@ export const commandRoutes = [
       requestBody(
         {},
         {
-          checks: Type.Array(check, { maxItems: limits.txnReadsMax, description: 'Conditions on keys' }),
+          checks: Type.Array(check, { maxItems: limits.txnReadsMax, description: 'Conditions on keys and spans' }),
           writes: writes('Applied if all checks hold'),
           otherwise: writes('Applied if a check fails'),
           gets: Type.Array(key, { maxItems: limits.txnReadsMax, description: 'Keys to read before the writes' }),
@@ -78,13 +93,13 @@ export const commandRoutes = [
       const [then, otherwise] = [(body.writes ?? []).map(toWrite), (body.otherwise ?? []).map(toWrite)]
       const gets = (body.gets ?? []).map(fromText)
       const keys = {
-        checks: checks.map(({ key }) => ({ key })),
+        checks: checks.map(({ keys }) => keys),
         gets,
         writes: [...then, ...otherwise].map(({ keys }) => keys),
       }
       const client = authorize((user) => allowsTxn(user, DEFAULT_STORE, keys))
       const result = await (idempotent ?? client).txn({
-        checks,
+        checks: checks.map(({ op }) => op),
         writes: then.map(({ op }) => op),
         otherwise: otherwise.map(({ op }) => op),
         gets,
@@ -99,16 +114,7 @@ export const commandRoutes = [
     operationId: 'incrementKey',
     about: 'Atomically add to the integer in a key. An absent key counts as 0.',
     headers: IDEMPOTENCY_HEADER,
-    body: named(
-      'Increment',
-      requestBody(
-        { key },
-        {
-          delta: integer('The amount to add, as a JSON number; default 1'),
-          ttlMs: integer('The TTL of the key, if this creates it'),
-        },
-      ),
-    ),
+    body: named('Increment', requestBody({ key }, { delta, ttlMs: counterTtlMs })),
     answers: named('IncrementResult', record({ value: integer('The value after the increment') })),
     async handle({ body, authorize, idempotent }) {
       const name = fromText(body.key)
@@ -121,9 +127,18 @@ export const commandRoutes = [
     method: 'POST',
     path: '/renew',
     operationId: 'renewKey',
-    about: 'Restart the TTL of a key. The status is 410 if it is absent, has another revision or has no TTL.',
+    about: 'Restart or change the TTL of a key. The status is 410 if it is absent, has another revision or has no TTL.',
     headers: IDEMPOTENCY_HEADER,
-    body: named('Renewal', requestBody({ key }, { revision: integer('Only if the key still has this revision') })),
+    body: named(
+      'Renewal',
+      requestBody(
+        { key },
+        {
+          revision: integer('Only if the key still has this revision'),
+          ttlMs: integer('The new TTL; default: the present one'),
+        },
+      ),
+    ),
     async handle({ body, authorize, idempotent }) {
       const name = fromText(body.key)
       const client = authorize((user) => user.hasKey('write', DEFAULT_STORE, name))
@@ -132,26 +147,37 @@ export const commandRoutes = [
         // A repeat gets the first response even if the key has gone since. No key has this revision.
         return { key: name, revision: Number.MAX_SAFE_INTEGER }
       })
-      if (!(await (idempotent ?? client).renew(renewed))) throw noTtl()
+      if (!(await (idempotent ?? client).renew(renewed, { ttlMs: body.ttlMs }))) throw noTtl()
     },
   }),
 ]
 
-/** The client library requires exactly one of `revision` and `value`. */
-const toCheck = ({ key: name, value, ...rest }: Static<typeof check>) =>
-  ({ ...rest, key: fromText(name), ...(value !== undefined && { value: fromText(value) }) }) as TxnCheck & {
-    readonly key: Uint8Array
-  }
+/** The client library refuses fields that do not belong together. @returns the check, and the keys that it needs grants for */
+function toCheck({ keys, revision, relation, ...texts }: Static<typeof check>) {
+  const bytes: Partial<Record<keyof typeof texts, Uint8Array>> = Object.fromEntries(
+    Object.entries(texts).map(([name, text]) => [name, fromText(text)]),
+  )
+  if (!keys && !bytes.key)
+    throw badRequest('a check must have a key, or the keys of a span', 'for example {"prefix":"a/","keys":[]}')
+  const listed = keys?.map((one) => ({ key: fromText(one.key), revision: one.revision }))
+  const op = { ...bytes, revision, relation, ...(listed && { keys: listed }) } as TxnCheck | SpanCheck
+  return { op, keys: keys ? { span: { span: intervalOf(bytes) } } : { key: bytes.key ?? null } }
+}
 
 /** @returns the operation, and the keys that it needs grants for */
-function toWrite({ put, delete: remove }: Static<typeof write>) {
-  const name = (put ?? remove)?.key
-  if (name === undefined || (put && remove))
-    throw badRequest('a write must have exactly one of put and delete', 'for example {"put":{"key":"a","value":"1"}}')
+function toWrite({ put, delete: remove, increment }: Static<typeof write>) {
+  const name = (put ?? remove ?? increment)?.key
+  if (name === undefined || [put, remove, increment].filter(Boolean).length > 1)
+    throw badRequest(
+      'a write must have exactly one of put, delete and increment',
+      'for example {"put":{"key":"a","value":"1"}}',
+    )
   const bytes = fromText(name)
   const lease = put?.lease && { key: fromText(put.lease.key), revision: put.lease.revision }
-  const op: TxnWrite = put
+  const op: TxnWrite | IncrementOp = put
     ? { put: { key: bytes, value: fromText(put.value), ttlMs: put.ttlMs, lease } }
-    : { delete: { key: bytes } }
+    : increment
+      ? { increment: { ...increment, key: bytes } }
+      : { delete: { key: bytes } }
   return { op, keys: { key: bytes, lease: lease ?? null } }
 }

@@ -15,12 +15,15 @@ export const snapshotRoutes = [
     about: 'Open a snapshot: the keys of a span at one instant. It ends a minute after its last read.',
     parameters: ['prefix', 'start', 'end', 'max_age'],
     answers: named('OpenedSnapshot', record({ snapshot: text('Pass it to GET /kv or GET /kv/KEY, on any node') })),
-    async handle({ parameters, authorize }) {
+    async handle({ parameters, authorize, reply }) {
       const [span, maxAgeMs = limits.snapshotAgeMaxMs] = [intervalOf(parameters.span), parameters.durationMs('max_age')]
       if (maxAgeMs < 1 || maxAgeMs > limits.snapshotAgeCeilingMs)
         throw badRequest('max_age is out of range', 'use up to 24h')
       const client = authorize((user) => user.hasSpan('read', DEFAULT_STORE, span))
-      return { snapshot: await snapshotCalls(client).open(span, Math.ceil(maxAgeMs)) }
+      const snapshot = await snapshotCalls(client).open(span, Math.ceil(maxAgeMs))
+      // A caller that has gone never learns the ID.
+      if (reply.raw.destroyed) await snapshotCalls(client).close(snapshot)
+      return { snapshot }
     },
   }),
 

@@ -113,15 +113,16 @@ export async function increment(
 
 export async function renew(
   key: string,
-  flags: ClientFlags & LiteralFlag & { readonly revision?: string },
+  flags: ClientFlags & LiteralFlag & { readonly revision?: string; readonly ttl?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
+  const ttlMs = flags.ttl === undefined ? undefined : parseTtl(flags.ttl)
   const revision =
     flags.revision === undefined ? undefined : whole(flags.revision, '--revision', 1, Number.MAX_SAFE_INTEGER)
   await withKeys(flags, async (client) => {
     const lease =
       revision === undefined ? await currentLease(client, key, flags) : { key: bytesOf(key, flags), revision }
-    if (!(await client.renew(lease))) throw noLease(key)
+    if (!(await client.renew(lease, { ttlMs }))) throw noLease(key)
   })
   await print(format, done)
 }

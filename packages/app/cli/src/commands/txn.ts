@@ -1,5 +1,5 @@
 import { coerceQuantity, KvError } from '@base-kv/base/internal'
-import { type Transaction, showText } from '@base-kv/client/internal'
+import { type AnyTransaction, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
@@ -21,7 +21,8 @@ export async function txn(
   }
   const input = json === undefined ? await readValue(flags.file ?? '-') : Buffer.from(json)
   // The client library validates the rest.
-  const transaction = (parseJson(input, EXAMPLE, (name, value) => reviveBytes(name, value, flags)) ?? {}) as Transaction
+  const transaction = (parseJson(input, EXAMPLE, (name, value) => reviveBytes(name, value, flags)) ??
+    {}) as AnyTransaction
   const { succeeded, revision, entries } = await withKeys(flags, (client) => client.txn(transaction))
   const rows = entries.flatMap((entry) =>
     entry ? [[showText(entry.key), showText(entry.value), ...metadataCells(entry)]] : [],
@@ -45,5 +46,9 @@ export async function txn(
 function reviveBytes(name: string, value: unknown, flags: LiteralFlag): unknown {
   if (name === 'gets' && Array.isArray(value)) return value.map((key) => bytesField(key, 'key', flags))
   if (name === 'ttlMs') return coerceQuantity(name, value)
-  return name === 'key' || name === 'value' ? bytesField(value, name, flags) : value
+  return ['key', 'prefix', 'start', 'end'].includes(name)
+    ? bytesField(value, 'key', flags)
+    : name === 'value'
+      ? bytesField(value, name, flags)
+      : value
 }

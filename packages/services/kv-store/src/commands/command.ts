@@ -3,10 +3,12 @@ import { KvError, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { keyBytes } from '@base-kv/storage/internal'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toKey } from '../spans.ts'
 import type { KvState } from '../state/kv-state.ts'
 import type { TxnId } from '../txn/txn-table.ts'
+import { turnKeysOf, type Txn } from '../txn/txn.ts'
 import type { CommandClaim } from '../txn/wait-queue.ts'
 
 /** The members are in the order in which a command meets them. Those after `check` get only valid bodies. */
@@ -25,6 +27,8 @@ export interface Command {
   freesSpace(body: Uint8Array): boolean
   /** Rejects a malformed or oversized body before it is logged. @throws if the body cannot be decoded */
   check(body: Uint8Array, limits: KvLimits): KvError | null
+  /** What the body uses of level 4, if the command itself is older. */
+  level4Feature?(body: Uint8Array): string | null
   /** Why the leader should not log it now. `apply` checks boundaries again. */
   admit(body: Uint8Array, leader: Leader): KvError | null
   /** The keys whose locks it waits for, in the range with this span. `apply` checks the locks again. */
@@ -41,7 +45,7 @@ export interface Command {
 
 export interface ClientRequest {
   /** Its field in a pipeline operation. Capitalized, it is also its unary RPC. */
-  readonly operation: Exclude<NonNullable<v1.RawPipelineOp['op']>, 'get' | 'scan' | 'call'>
+  readonly operation: Exclude<NonNullable<v1.RawPipelineOp['op']>, 'get' | 'scan' | 'call' | 'readSnapshot'>
   /** Runs on the node that received the request. @throws if the body cannot be decoded */
   routingKey(body: Uint8Array): Uint8Array | KvError
   /** Replaces `gateway.execute` for a request that takes its node more than one step. */
@@ -60,6 +64,8 @@ export interface Leader {
   awaitClock(isNeeded: boolean): KvError | null
   timeMs(isByQuorum: boolean): number
   hasLockWaiters(key: string): boolean
+  /** The first of these keys at which a caller waits for its turn ahead of `ticket`. Ticket 0 comes last. */
+  earlierTurnAt(keys: readonly string[], ticket: number): string | undefined
   isCoordinating(id: TxnId): boolean
   proposingPrepare(claim: CommandClaim): void
 }
@@ -116,6 +122,16 @@ export function claimFirstKey(body: Uint8Array): CommandClaim | null {
 export function refuseWrite({ state, span }: Applying, key: string): KvError | null {
   if (!holds(span, key)) return outside()
   return state.txns.blocksWrite(key) ? locked() : null
+}
+
+/** The `turn` to log, which names a key if the transaction must give way to an earlier caller there. */
+export function yieldedTurn(
+  txn: Txn,
+  turn: v1.TxnTurn.$Properties | null | undefined,
+  leader: Leader,
+): v1.TxnTurn.$Properties | null | undefined {
+  const key = turn ? leader.earlierTurnAt(turnKeysOf(txn), turn.ticket ?? 0) : undefined
+  return key === undefined ? turn : { yieldsAt: keyBytes(key) }
 }
 
 /** The last occurrence of a protobuf field wins, so a client cannot supply the time. */

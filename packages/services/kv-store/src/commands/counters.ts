@@ -2,10 +2,10 @@
 import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
-import { checkKey, checkTtl, KvCommand } from '../kv-commands.ts'
+import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import { expiryVersion, type Lifetime, lifetimeOf, readEntry } from '../state/entry.ts'
+import { checkIncrement, incremented, LONGEST_INTEGER, parseInteger, readCounter } from '../state/counter.ts'
 import {
   type Applying,
   claimFirstKey,
@@ -15,12 +15,6 @@ import {
   withTime,
   writesFirstKey,
 } from './command.ts'
-
-// Apply depends on this syntax, so changing it needs a new range level.
-const INTEGER = /^-?\d{1,16}$/
-const INTEGER_BYTES_MAX = 17
-const RANGE_HINT = 'a counter holds a decimal integer within ±(2^53 - 1), without spaces or a newline'
-const LONGEST_INTEGER = Buffer.from(String(Number.MIN_SAFE_INTEGER))
 
 const ttlMsOf = (body: Uint8Array): number => v1.IncrementRequest.decode(body).ttlMs ?? 0
 
@@ -35,8 +29,7 @@ export const counterCommands: readonly Command[] = [
     check(body) {
       leaderTime(body)
       const { key, delta, ttlMs } = v1.IncrementRequest.decode(body)
-      if (!Number.isSafeInteger(delta ?? 1)) return new KvError('BadRequest', 'the delta must be within ±(2^53 - 1)')
-      return checkKey(key) ?? checkTtl(ttlMs ?? null)
+      return checkKey(key) ?? checkIncrement({ delta: delta ?? 1, ttlMs: ttlMs ?? null })
     },
     admit: (body, leader) => leader.awaitClock(ttlMsOf(body) > MONOTONIC_TTL_MAX_MS),
     claim: claimFirstKey,
@@ -56,26 +49,10 @@ function increment(body: Uint8Array, range: Applying): Uint8Array | KvError {
   const key = toKey(request.key)
   const refusal = refuseWrite(range, key)
   if (refusal) return refusal
-  const entry = readEntry(pairs, key)
-  const before = entry ? parseInteger(entry.value) : 0
-  if (!Number.isSafeInteger(before))
-    return new KvError('BadRequest', 'the value of the key is not an integer', { hint: RANGE_HINT })
-  const value = before + (request.delta ?? 1)
-  if (!Number.isSafeInteger(value)) return new KvError('BadRequest', 'the counter would overflow', { hint: RANGE_HINT })
-  const lifetime = entry ? continued(lifetimeOf(entry), entry.revision) : started(request.ttlMs ?? 0, body)
+  const change = { delta: request.delta ?? 1, ttlMs: request.ttlMs ?? null }
+  const after = incremented(readCounter(pairs, key), change, change.ttlMs ? leaderTime(body) : 0)
+  if (after instanceof KvError) return after
   const revision = state.advance()
-  state.put(pairs, key, Buffer.from(String(value), 'latin1'), revision, lifetime)
-  return v1.IncrementReply.encode({ value, revision }).finish()
+  state.put(pairs, key, after.value, revision, after.lifetime)
+  return v1.IncrementReply.encode({ value: parseInteger(after.value), revision }).finish()
 }
-
-function parseInteger(bytes: Uint8Array): number {
-  const text = bytes.length <= INTEGER_BYTES_MAX ? toKey(bytes) : ''
-  return INTEGER.test(text) ? Number(text) : Number.NaN
-}
-
-/** Keeps the expiry version, so that increments neither restart the timer nor defeat an expire command in flight. */
-const continued = (lifetime: Lifetime | null, revision: number): Lifetime | null =>
-  lifetime && { ...lifetime, renewedAt: expiryVersion(revision, lifetime) }
-
-const started = (ttlMs: number, body: Uint8Array): Lifetime | null =>
-  ttlMs > 0 ? { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: 0, lease: null } : null

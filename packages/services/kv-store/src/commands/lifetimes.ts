@@ -1,6 +1,6 @@
 /** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
 import { v1 } from '@base-kv/protocol/internal'
-import { checkKeysAt, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
+import { checkKeysAt, checkTtl, EMPTY, KvCommand, LEVEL_4, locked, outside } from '../kv-commands.ts'
 import { holds, toKey } from '../spans.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'
 import {
@@ -32,8 +32,10 @@ export const lifetimeCommands: readonly Command[] = [
     freesSpace: () => true,
     check(body) {
       leaderTime(body)
-      return checkKeysAt([v1.KeyAt.decode(body)])
+      const request = v1.KeyAt.decode(body)
+      return checkKeysAt([request]) ?? checkTtl(request.ttlMs ?? null)
     },
+    level4Feature: (body) => (v1.KeyAt.decode(body).ttlMs ? 'a renewal with a new TTL' : null),
     // The TTL is not known before apply, and may be long.
     admit: (_, leader) => leader.awaitClock(true),
     claim: (body) => ({ writes: NO_KEYS, reads: [toKey(v1.KeyAt.decode(body).key)] }),
@@ -42,13 +44,16 @@ export const lifetimeCommands: readonly Command[] = [
     reads: () => 0,
     complete: (body, leader) => withTime(body, leader.timeMs(true)),
     apply(body, { state, pairs, span }) {
-      const { key, revision } = toKeyAt(v1.KeyAt.decode(body))
+      const request = v1.KeyAt.decode(body)
+      const { key, revision } = toKeyAt(request)
       if (!holds(span, key)) return outside()
       // Shared locks do not conflict: the value and the revision stay.
       if (state.txns.blocksRead(key)) return locked()
       const entry = readEntry(pairs, key)
-      const ttlMs = entry?.revision === revision ? lifetimeOf(entry)?.ttlMs : 0
-      if (!entry || !ttlMs) return EMPTY
+      const oldTtlMs = entry?.revision === revision ? lifetimeOf(entry)?.ttlMs : 0
+      if (!entry || !oldTtlMs) return EMPTY
+      // A leader of an earlier release logs the field, and ignores it.
+      const ttlMs = (state.level >= LEVEL_4 && request.ttlMs) || oldTtlMs
       const lifetime = { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: state.advance(), lease: null }
       state.store(pairs, key, entry.value, revision, lifetime)
       return v1.RenewReply.encode({ alive: true, ttlMs }).finish()

@@ -7,19 +7,21 @@ import { byRange, Caller } from '../caller.ts'
 import { endedLeases } from '../expiry/leases.ts'
 import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
 import { refuseLongRequest } from '../request-readers.ts'
+import { checkTxn } from '../txn/check-txn.ts'
 import { correctingTtls } from '../txn/reply-ttls.ts'
 import { applyTxn, refuseSpan } from '../txn/txn-apply.ts'
 import {
   bothBranches,
-  checkTxn,
   claimOf,
   decodeTxn,
   hasLongTtl,
   keysOf,
+  level4FeatureOf,
+  valuesRead,
   onlyDeletes,
   type RoutedTxn,
 } from '../txn/txn.ts'
-import { type Command, leaderTime, LEVEL_1, LEVEL_2, type RequestDeps, withTime } from './command.ts'
+import { type Command, leaderTime, LEVEL_1, LEVEL_2, type RequestDeps, withTime, yieldedTurn } from './command.ts'
 
 const batchOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.batch, body)
 const txnOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.txn, body)
@@ -40,13 +42,16 @@ export const transactionCommands: readonly Command[] = [
     ...LEVEL_1,
     ...atomic(batchOf),
     kind: KvCommand.batch,
-    request: { operation: 'batch', routingKey: (body) => refuseLongRequest(body) ?? firstOfBatch(body) },
+    request: {
+      operation: 'batch',
+      routingKey: (body) => refuseLongRequest(body) ?? firstOfBatch(body),
+      execute: executeBatch,
+    },
     check: checkBatch,
     reads: () => 0,
     complete: (body) => body,
     apply(body, range) {
-      const { txn, home } = batchOf(body)
-      const reply = applyTxn(range, txn, home, 0)
+      const reply = applyTxn(range, batchOf(body), 0)
       return reply instanceof KvError ? reply : EMPTY
     },
   },
@@ -57,18 +62,21 @@ export const transactionCommands: readonly Command[] = [
     request: { operation: 'txn', routingKey: homeOfTxn, execute: executeTxn },
     check(body, kvLimits) {
       leaderTime(body)
-      return checkTxn(txnOf(body).txn, body.length, kvLimits)
+      return checkTxn(txnOf(body), body.length, kvLimits)
     },
-    reads: (body) => txnOf(body).txn.checks.length + txnOf(body).txn.gets.length,
-    // Also fails a claim that would skip a lock's queue.
+    level4Feature: (body) => level4FeatureOf(txnOf(body).txn),
+    reads: (body) => valuesRead(txnOf(body).txn),
+    // Also fails a transaction that would skip the queue for a lock or a turn.
     complete(body, leader) {
-      const { txn, yieldsAt } = txnOf(body)
-      const mustFail = yieldsAt !== undefined && leader.hasLockWaiters(yieldsAt)
-      return withTime(mustFail ? Buffer.concat([body, failingCheck(yieldsAt)]) : body, leader.timeMs(hasLongTtl(txn)))
+      const { txn, yieldsAt, turn } = txnOf(body)
+      const parts = [body]
+      if (yieldsAt !== undefined && leader.hasLockWaiters(yieldsAt)) parts.push(failingCheck(yieldsAt))
+      const logged = yieldedTurn(txn, turn, leader)
+      if (logged?.yieldsAt?.length) parts.push(v1.TxnRequest.encode({ turn: logged }).finish())
+      return withTime(parts.length > 1 ? Buffer.concat(parts) : body, leader.timeMs(hasLongTtl(txn)))
     },
     apply(body, range) {
-      const { txn, home } = txnOf(body)
-      const reply = applyTxn(range, txn, home, leaderTime(body))
+      const reply = applyTxn(range, txnOf(body), leaderTime(body))
       return reply instanceof KvError ? reply : v1.TxnReply.encode(reply).finish()
     },
   },
@@ -79,7 +87,24 @@ const emptyBatch = (): KvError =>
 
 function firstOfBatch(body: Uint8Array): Uint8Array | KvError {
   const [first] = batches.decode(body).ops
-  return first?.put?.key ?? first?.delete?.key ?? emptyBatch()
+  return first?.put?.key ?? first?.delete?.key ?? first?.increment?.key ?? emptyBatch()
+}
+
+/** An increment can need the leader's time, so a batch with one runs as a transaction. */
+function executeBatch(request: GatewayRequest, reply: GatewayReply, { gateway }: RequestDeps): void {
+  const { ops } = batches.decode(request.body)
+  if (!ops.some(({ increment }) => increment)) return gateway.execute(request, reply)
+  const writes = ops.map(({ put, delete: remove, increment = null }) => ({
+    key: (put ?? remove)?.key ?? null,
+    value: put ? (put.value ?? EMPTY) : null,
+    increment,
+  }))
+  const body = v1.TxnRequest.encode({ writes }).finish()
+  const key = homeOfTxn(body)
+  if (key instanceof KvError) return reply(key)
+  gateway.execute({ ...request, kind: KvCommand.txn, key, body }, (error, response, position) =>
+    reply(error, response && EMPTY, position),
+  )
 }
 
 function checkBatch(body: Uint8Array, kvLimits: KvLimits): KvError | null {
@@ -94,11 +119,12 @@ function checkBatch(body: Uint8Array, kvLimits: KvLimits): KvError | null {
 }
 
 function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
-  const { txn, home, yieldsAt } = txnOf(body)
-  if (yieldsAt !== undefined && keysOf(txn).some((key) => key !== yieldsAt))
+  const routed = txnOf(body)
+  const { txn, home, yieldsAt } = routed
+  if (yieldsAt !== undefined && (txn.spans.length > 0 || keysOf(txn).some((key) => key !== yieldsAt)))
     return new KvError('BadRequest', 'with yield_to_waiters, a transaction must check the lock and name no other key')
   // The leader applies its configured value limit.
-  return checkTxn(txn, body.length, { valueBytesMax: Number.POSITIVE_INFINITY }) ?? keyBytes(home)
+  return checkTxn(routed, body.length, { valueBytesMax: Number.POSITIVE_INFINITY }) ?? keyBytes(home)
 }
 
 /** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */

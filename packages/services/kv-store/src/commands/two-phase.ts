@@ -1,12 +1,12 @@
 /** The steps of a transaction that spans ranges. docs/internals/transactions.md describes them. */
 import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { KvCommand } from '../kv-commands.ts'
+import { KvCommand, LEVEL_4 } from '../kv-commands.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
-import { bothBranches, hasLongTtl, onlyDeletes } from '../txn/txn.ts'
+import { bothBranches, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
 import { prepareClaim } from '../txn/wait-queue.ts'
-import { type Command, decodes, FROM_NODE, LEVEL_2 } from './command.ts'
+import { type Command, decodes, FROM_NODE, LEVEL_2, yieldedTurn } from './command.ts'
 
 const DECISION = {
   ...LEVEL_2,
@@ -16,33 +16,37 @@ const DECISION = {
   writes: () => [],
 } satisfies Partial<Command>
 
+const PREPARE = {
+  request: null,
+  traits: ['urgent'],
+  freesSpace: (body) => onlyDeletes(() => decodeIntent(body)),
+  check: decodes(decodeIntent),
+  admit: (body, leader) => leader.awaitClock(hasLongTtl(preparedPart(decodeIntent(body).txn, leader.span))),
+  claim(body, span) {
+    const { id, txn } = decodeIntent(body)
+    return prepareClaim(id, preparedPart(txn, span))
+  },
+  writes: (body) => bothBranches(decodeIntent(body).txn),
+  reads: (body) => valuesRead(decodeIntent(body).txn),
+  // Also leaves out the keys of later ranges.
+  complete(body, leader) {
+    const { id, txn: rest, turn } = decodeIntent(body)
+    const txn = preparedPart(rest, leader.span)
+    leader.proposingPrepare(prepareClaim(id, txn))
+    const intent = { id, txn, turn: yieldedTurn(txn, turn, leader), nowMs: leader.timeMs(hasLongTtl(txn)) }
+    return txn === rest ? amendIntent(body, intent) : encodeIntent(intent)
+  },
+  apply: (body, range) => prepare(range, body),
+} satisfies Partial<Command>
+
 export const twoPhaseCommands: readonly Command[] = [
+  { ...PREPARE, ...LEVEL_2, kind: KvCommand.prepare },
+  // A kind of its own, because a leader of an earlier release would log a prepare without examining it.
   {
-    ...LEVEL_2,
-    kind: KvCommand.prepare,
-    request: null,
-    traits: ['urgent'],
-    freesSpace: (body) => onlyDeletes(() => decodeIntent(body)),
-    check: decodes(decodeIntent),
-    admit: (body, leader) => leader.awaitClock(hasLongTtl(preparedPart(decodeIntent(body).txn, leader.span))),
-    claim(body, span) {
-      const { id, txn } = decodeIntent(body)
-      return prepareClaim(id, preparedPart(txn, span))
-    },
-    writes: (body) => bothBranches(decodeIntent(body).txn),
-    reads(body) {
-      const { checks, gets } = decodeIntent(body).txn
-      return checks.length + gets.length
-    },
-    // Also leaves out the keys of later ranges.
-    complete(body, leader) {
-      const { id, txn: rest } = decodeIntent(body)
-      const txn = preparedPart(rest, leader.span)
-      leader.proposingPrepare(prepareClaim(id, txn))
-      const intent = { id, txn, nowMs: leader.timeMs(hasLongTtl(txn)) }
-      return txn === rest ? amendIntent(body, intent) : encodeIntent(intent)
-    },
-    apply: (body, range) => prepare(range, body),
+    ...PREPARE,
+    level: LEVEL_4,
+    feature: 'a span check or an increment in a transaction',
+    kind: KvCommand.prepareLevel4,
   },
   {
     ...DECISION,

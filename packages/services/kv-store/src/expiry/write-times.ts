@@ -56,7 +56,7 @@ export class WriteTimes {
   /** The earliest time by which this expiry version of the key is known to have been requested. */
   sinceMs(key: string, version: number, nowMs: number): number {
     if (version > this.#counterMax) return nowMs
-    return this.#checkpoints.find((one) => one.counter >= version && holds(one, key))?.atMs ?? nowMs
+    return requestedBy(this.#checkpoints, key, version) ?? nowMs
   }
 
   encode(nowMs: number): Uint8Array {
@@ -68,6 +68,10 @@ export class WriteTimes {
     return v1.CounterAges.encode({ checkpoints }).finish()
   }
 }
+
+/** As `WriteTimes.sinceMs`; undefined if the version is later than all checkpoints. */
+export const requestedBy = (checkpoints: readonly Checkpoint[], key: string, version: number): number | undefined =>
+  checkpoints.find((one) => one.counter >= version && holds(one, key))?.atMs
 
 /** The time in transit makes the checkpoints later, which is safe. */
 export const decodeCheckpoints = (bytes: Uint8Array, nowMs: number): Checkpoint[] =>

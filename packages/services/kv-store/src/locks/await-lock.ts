@@ -1,11 +1,11 @@
-/** The AwaitLock call: polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
+/** The calls AwaitLock and AwaitTurn. Each polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
 import { KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { ServerStreamHandler } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { Caller, retryLater } from '../caller.ts'
-import { checkKey, decodeRequest, KV_STORE, KvQuery, requireKvStore } from '../kv-commands.ts'
+import { checkKey, decodeRequest, KV_STORE, requireKvStore } from '../kv-commands.ts'
 
 /** Polls share the links between nodes with other requests. */
 const WAITERS_MAX = 4096
@@ -14,14 +14,15 @@ const RETRY_PAUSE_MS = 20
 /** After this many failed polls in a row the call fails, so that the client can try another node. */
 const FAILURES_MAX = 3
 
-export function awaitLockHandler(gateway: Gateway, timers: Timers): ServerStreamHandler {
+/** @param kind the query for the queue */
+export function awaitLockHandler(gateway: Gateway, timers: Timers, kind: number): ServerStreamHandler {
   const caller = new Caller(gateway, KV_STORE)
   let waiters = 0
 
   return async (body, call, stream) => {
     requireKvStore(call.storeName())
     const request = decodeRequest(() => v1.AwaitLockRequest.decode(body))
-    const { key } = request
+    const { key, holdMs } = request
     let { ticket } = request
     const invalid = checkKey(key) ?? (ticket > TICKET_MAX ? new KvError('BadRequest', 'the ticket is invalid') : null)
     if (invalid) throw invalid
@@ -30,7 +31,7 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers): ServerStream
     }
     const waiter = randomUUID()
     const send = (leave: boolean): Promise<Uint8Array> =>
-      caller.read(key, KvQuery.lockQueue, v1.LockPoll.encode({ key, ticket, waiter, leave }).finish())
+      caller.read(key, kind, v1.LockPoll.encode({ key, ticket, waiter, leave, holdMs }).finish())
     const state = { isEnded: false }
     const end = (error?: KvError): void => {
       if (state.isEnded) return

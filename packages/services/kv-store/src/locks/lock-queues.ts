@@ -5,6 +5,8 @@
  *
  * A poll shows only that the serving node was alive when it began, and nothing about the client. So when a waiter ignores an
  * offer, all others must rejoin. Each keeps its place for `ABSENT_MAX_MS`, and the dead ones then lose theirs together.
+ *
+ * A second instance orders the turns of transactions at hot keys. Its first waiter is notified whether or not the key exists.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
@@ -26,6 +28,8 @@ export interface LockQueuesDeps {
   readonly clock: Clock
   readonly timers: Timers
   leads(key: string): boolean
+  /** The queues are for turns, not for locks. */
+  readonly isForTurns?: boolean
 }
 
 interface Waiter {
@@ -35,6 +39,8 @@ interface Waiter {
   sinceMs: number
   poll: { resolve(reply: Uint8Array): void; reject(error: KvError): void } | null
   isOffered: boolean
+  /** Added to the time for which an offer lasts. */
+  readonly holdMs: number
   /** Its next answer tells it to rejoin. */
   mustRejoin: boolean
 }
@@ -67,13 +73,18 @@ export class LockQueues {
     return (this.#queues.get(key)?.waiters.length ?? 0) > 0
   }
 
+  /** The first of these keys that has a waiter ahead of `ticket`. Ticket 0 comes last. */
+  earlierWaiterAt(keys: readonly string[], ticket: number): string | undefined {
+    return keys.find((key) => (this.#queues.get(key)?.waiters[0]?.ticket ?? Infinity) < (ticket || Infinity))
+  }
+
   /** @throws KvError BadVersion, TryLater */
   poll({ span, reader }: { readonly span: Span; readonly reader: RangeReader }, request: v1.LockPoll): Answer {
     const key = toKey(request.key)
     if (!holds(span, key)) throw outside()
     if (request.leave) return this.#leave(key, request.waiter)
     const queue = this.#queueOf(key)
-    queue.isHeld = reader.get(key) !== undefined
+    queue.isHeld = !this.#deps.isForTurns && reader.get(key) !== undefined
     const waiter = queue.byId.get(request.waiter) ?? this.#join(queue, request)
     this.#answer(waiter, false)
     waiter.isOffered = false
@@ -124,8 +135,18 @@ export class LockQueues {
     // The wall clock orders new waiters after those that are still on their way from an earlier leader.
     const ticket =
       request.ticket || Math.max((queue.waiters.at(-1)?.ticket ?? 0) + 1, Math.floor(clock.wallMs()) * 1000)
-    if (request.ticket > 0) queue.settledMs = Math.min(nowMs + SETTLE_MS, queue.createdMs + SETTLE_MAX_MS)
-    const waiter = { id: request.waiter, ticket, sinceMs: nowMs, poll: null, isOffered: false, mustRejoin: false }
+    if (request.ticket > 0 && !this.#deps.isForTurns)
+      queue.settledMs = Math.min(nowMs + SETTLE_MS, queue.createdMs + SETTLE_MAX_MS)
+    const holdMs = this.#deps.isForTurns ? Math.min(request.holdMs, limits.turnHoldMsMax) : 0
+    const waiter = {
+      id: request.waiter,
+      ticket,
+      holdMs,
+      sinceMs: nowMs,
+      poll: null,
+      isOffered: false,
+      mustRejoin: false,
+    }
     // A waiter that has reconnected goes before its own abandoned entry, if a node still polls for that.
     queue.waiters.splice(
       firstIndex(queue.waiters, (other) => other.ticket >= ticket),
@@ -189,7 +210,8 @@ export class LockQueues {
         continue
       }
       const late = queue.waiters.filter(
-        ({ poll, sinceMs }) => nowMs - sinceMs >= (poll ? POLL_TIMEOUT_MS : ABSENT_MAX_MS),
+        ({ poll, sinceMs, isOffered, holdMs }) =>
+          nowMs - sinceMs >= (poll ? POLL_TIMEOUT_MS : ABSENT_MAX_MS + (isOffered ? holdMs : 0)),
       )
       for (const waiter of late) {
         if (waiter.poll) this.#answer(waiter, false)

@@ -3,17 +3,21 @@ import { type Clock, limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { DetachedRecords } from '@base-kv/range/internal'
 import { keyBytes, type Pair, type PairMeta, type RangeView } from '@base-kv/storage/internal'
+import { type Checkpoint, requestedBy } from '../expiry/write-times.ts'
 import type { KvReplica, KvReplicaDeps } from '../kv-replica.ts'
 import { clip, compareText, firstIndex, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
-import { describeMeta, FIRST_META } from '../state/entry.ts'
+import { describeMeta, expiryVersion, FIRST_META } from '../state/entry.ts'
 import { KvState, type PairWriter } from '../state/kv-state.ts'
 import { applyIntent } from '../txn/txn-apply.ts'
 import { type Decision, type Intent, txnName } from '../txn/txn-table.ts'
 import { writtenKeys } from '../txn/txn.ts'
 
-export interface PinnedPartDeps extends Pick<KvReplicaDeps, 'remainingMs'> {
+export interface PinnedPartDeps extends Pick<KvReplicaDeps, 'remainingMs' | 'clusterClock'> {
   readonly clock: Clock
 }
+
+/** A checkpoint dates a write up to this much too late. */
+const CHECKPOINT_ERROR_MS = 1_000
 
 /** A null pair deletes. */
 type Change = readonly [key: string, pair: Pair | null]
@@ -28,6 +32,9 @@ export class PinnedPart {
   readonly #replica: KvReplica | null
   readonly #deps: PinnedPartDeps
   readonly #pinnedMs: number
+  readonly #pinnedWallMs: number
+  /** The replica forgets the age of a write after a minute, and a key's timer when the key changes. */
+  #checkpoints: readonly Checkpoint[]
   /** Sorted by key. */
   #changes: readonly Change[] = []
 
@@ -40,6 +47,10 @@ export class PinnedPart {
     this.#replica = replica
     this.#deps = deps
     this.#pinnedMs = deps.clock.monotonicMs()
+    this.#pinnedWallMs = deps.clusterClock.wallMs()
+    const expiry = replica?.expiry
+    this.#checkpoints = expiry?.times.checkpoints ?? []
+    if (replica?.state.mayExpire) void expiry?.learned(true)?.then(() => (this.#checkpoints = expiry.times.checkpoints))
   }
 
   /** Includes the intents of these transactions, by name, and drops the others. */
@@ -63,6 +74,8 @@ export class PinnedPart {
     const { reverse, keysOnly, metadata } = request
     const asked = toSpan(request)
     const [span = { start: '', end: '' }] = clip([asked], this.span)
+    if (!metadata && span.end === successor(span.start) && span.end === asked.end && span.start === asked.start)
+      return this.#onlyKey(span, keysOnly)
     const pagePairs = Math.min(request.limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
     await using iterator = this.view.scan('user', { ...toBoundary(span), reverse, pagePairs })
     const stored = await iterator.next()
@@ -82,6 +95,14 @@ export class PinnedPart {
       return metadata ? { ...item, ...this.#describe(key, meta) } : item
     })
     return v1.ScanPage.encode({ items }).finish()
+  }
+
+  /** A point read costs a fraction of an iterator. */
+  #onlyKey(span: Span, keysOnly: boolean): Uint8Array {
+    const key = keyBytes(span.start)
+    const stored = this.view.get('user', key)
+    const pairs = this.#overlay(stored ? [[key, stored]] : [], span, false)
+    return v1.ScanPage.encode({ items: pairs.map(([, value]) => (keysOnly ? { key } : { key, value })) }).finish()
   }
 
   /** @param stored all pairs of the view in `span`, in the order of the scan */
@@ -107,6 +128,15 @@ export class PinnedPart {
     if (!replica) return {}
     const deps = this.#deps
     const ageMs = deps.clock.monotonicMs() - this.#pinnedMs
-    return describeMeta(meta, (lifetime) => deps.remainingMs(replica, toKey(key), meta.revision, lifetime) + ageMs)
+    return describeMeta(meta, (lifetime) => {
+      const sinceMs = requestedBy(this.#checkpoints, toKey(key), expiryVersion(meta.revision, lifetime))
+      const atMostMs = Math.min(
+        deps.remainingMs(replica, toKey(key), meta.revision, lifetime) + ageMs,
+        (sinceMs ?? this.#pinnedMs) + lifetime.ttlMs - this.#pinnedMs,
+      )
+      // The stored deadline is more exact, unless a clock was wrong.
+      const byDeadlineMs = lifetime.deadlineMs - this.#pinnedWallMs
+      return byDeadlineMs < atMostMs && byDeadlineMs > atMostMs - 2 * CHECKPOINT_ERROR_MS ? byDeadlineMs : atMostMs
+    })
   }
 }

@@ -2,6 +2,7 @@
 import { toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { CallContext, ServiceTable, UnaryHandler } from '@base-kv/rpc/internal'
+import type { GatewayRequest } from '@base-kv/server/internal'
 import { decodeRequest, requireKvStore } from '../kv-commands.ts'
 import type { Scans } from '../scans.ts'
 import type { Snapshots } from './snapshots.ts'
@@ -38,4 +39,14 @@ export function snapshotCalls(snapshots: Snapshots, scans: Scans): Pick<ServiceT
       },
     },
   }
+}
+
+/** The pipeline operation, which returns one page. @throws KvError */
+export async function readSnapshotPage(
+  snapshots: Snapshots,
+  body: Uint8Array,
+  consumer: GatewayRequest['consumer'],
+): Promise<Uint8Array> {
+  const { id, scan } = decodeRequest(() => v1.ReadSnapshotRequest.decode(body))
+  return snapshots.page(id, scan ?? {}, consumer)
 }

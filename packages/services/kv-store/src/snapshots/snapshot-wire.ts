@@ -1,7 +1,7 @@
 /** The names of snapshots, and the messages and errors that their stores share. */
 import { KvError, parseStoreId, type StoreId } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { Gateway } from '@base-kv/server/internal'
+import type { Gateway, GatewayRequest } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { EMPTY, KV_STORE } from '../kv-commands.ts'
 import { toKey } from '../spans.ts'
@@ -45,8 +45,22 @@ export const noRoom = (why: string): KvError =>
   })
 
 /** Sends a query to one store, which may be this node's. It is never sent twice. @throws KvError */
-export function askStore(gateway: Gateway, store: StoreId, kind: number, body: Uint8Array): Promise<Uint8Array> {
-  const request = { store: KV_STORE, key: EMPTY, write: false, kind, consistency: v1.Consistency.STALE, body }
+export function askStore(
+  gateway: Gateway,
+  store: StoreId,
+  kind: number,
+  body: Uint8Array,
+  consumer?: GatewayRequest['consumer'],
+): Promise<Uint8Array> {
+  const request = {
+    store: KV_STORE,
+    key: EMPTY,
+    write: false,
+    kind,
+    consistency: v1.Consistency.STALE,
+    body,
+    ...(consumer && { consumer }),
+  }
   return new Promise((resolve, reject) => {
     gateway.queryAt(store, request, (error, reply = EMPTY) => (error ? reject(error) : resolve(reply)))
   })

@@ -2,7 +2,7 @@
 import { KvError, limits, type StoreId, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
-import type { Deadline, Gateway } from '@base-kv/server/internal'
+import type { Deadline, Gateway, GatewayRequest } from '@base-kv/server/internal'
 import { checkKey, decodeRequest, EMPTY, KV_STORE, KvQuery, outside } from '../kv-commands.ts'
 import type { KvReplica } from '../kv-replica.ts'
 import { holds, type Span, toSpan } from '../spans.ts'
@@ -22,6 +22,8 @@ interface Started {
   readonly self: StoreId
   readonly holder: SnapshotHolder
 }
+
+type Consumer = GatewayRequest['consumer']
 
 type Call = Pick<v1.SnapshotCall, 'id' | 'scan' | 'relay' | 'isRead'>
 
@@ -93,8 +95,8 @@ export class Snapshots {
   }
 
   /** One page, as for a plain scan. @throws KvError */
-  async page(name: string, scan: v1.ScanRequest.$Properties): Promise<Uint8Array> {
-    return this.#send(name, KvQuery.readSnapshot, scan)
+  async page(name: string, scan: v1.ScanRequest.$Properties, consumer?: Consumer): Promise<Uint8Array> {
+    return this.#send(name, KvQuery.readSnapshot, scan, consumer)
   }
 
   /** @throws KvError */
@@ -113,14 +115,24 @@ export class Snapshots {
   }
 
   /** Every store of a snapshot can relay a call, so this node does if it is one. */
-  #send(name: string, kind: number, scan: v1.ScanRequest.$Properties | null = null): Promise<Uint8Array> {
+  #send(
+    name: string,
+    kind: number,
+    scan: v1.ScanRequest.$Properties | null = null,
+    consumer?: Consumer,
+  ): Promise<Uint8Array> {
     const { id, store } = parseSnapshotName(name)
-    return this.#ask(this.#open.find(id) ? this.#running.self : store, kind, { id, scan, relay: true })
+    return this.#ask(this.#open.find(id) ? this.#running.self : store, kind, { id, scan, relay: true }, consumer)
   }
 
-  async #ask(store: StoreId, kind: number, call: v1.SnapshotCall.$Properties): Promise<Uint8Array> {
+  async #ask(
+    store: StoreId,
+    kind: number,
+    call: v1.SnapshotCall.$Properties,
+    consumer?: Consumer,
+  ): Promise<Uint8Array> {
     try {
-      return await askStore(this.#running.gateway, store, kind, v1.SnapshotCall.encode(call).finish())
+      return await askStore(this.#running.gateway, store, kind, v1.SnapshotCall.encode(call).finish(), consumer)
     } catch (cause) {
       if (toKvError(cause).code !== 'Unreachable') throw cause
       throw new KvError('TryLater', `a node that holds part of the snapshot is unreachable (store ${store})`, {

@@ -34,17 +34,34 @@ export function readEntry(pairs: Pick<RangeReader, 'getStored'>, key: Key): Vers
   return stored && isPlain(stored) ? { ...FIRST_META, value: stored } : stored
 }
 
-export function lifetimeOf({ attributes }: PairMeta): Lifetime | null {
-  if (!attributes) return null
-  const { ttlMs, deadlineMs, renewedAt, lease } = v1.KeyLifetime.decode(attributes)
-  return { ttlMs, deadlineMs, renewedAt, lease: lease ? toKeyAt(lease) : null }
-}
+export const toLifetime = ({ ttlMs, deadlineMs, renewedAt, lease }: v1.KeyLifetime.$Properties): Lifetime => ({
+  ttlMs: ttlMs ?? 0,
+  deadlineMs: deadlineMs ?? 0,
+  renewedAt: renewedAt ?? 0,
+  lease: lease ? toKeyAt(lease) : null,
+})
+
+export const lifetimeToWire = (lifetime: Lifetime): v1.KeyLifetime.$Properties => ({
+  ...lifetime,
+  lease: lifetime.lease && keyAtToWire(lifetime.lease),
+})
+
+export const lifetimeOf = ({ attributes }: PairMeta): Lifetime | null =>
+  attributes ? toLifetime(v1.KeyLifetime.decode(attributes)) : null
 
 export const toMeta = (revision: number, lifetime: Lifetime | null): PairMeta => ({
   revision,
-  attributes:
-    lifetime && v1.KeyLifetime.encode({ ...lifetime, lease: lifetime.lease && keyAtToWire(lifetime.lease) }).finish(),
+  attributes: lifetime && v1.KeyLifetime.encode(lifetimeToWire(lifetime)).finish(),
 })
+
+/** The lifetime of a key that is written at `nowMs`. */
+export function startLifetime(
+  { ttlMs, lease }: { readonly ttlMs: number | null; readonly lease: KeyAt | null },
+  nowMs: number,
+): Lifetime | null {
+  if (ttlMs) return { ttlMs, deadlineMs: nowMs + ttlMs, renewedAt: 0, lease: null }
+  return lease && { ttlMs: 0, deadlineMs: 0, renewedAt: 0, lease }
+}
 
 /** Rises whenever the key's lifetime starts again: with each renewal, and each write but an increment. An expire command names it. */
 export const expiryVersion = (revision: number, lifetime: Lifetime | null): number => lifetime?.renewedAt || revision

@@ -6,13 +6,16 @@
  */
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { keyBytes } from '@base-kv/storage/internal'
 import type { Caller } from '../caller.ts'
-import { KvCommand } from '../kv-commands.ts'
+import { KvCommand, KvQuery } from '../kv-commands.ts'
 import { END, holds, type Span, successor, toSpan } from '../spans.ts'
+import { checkReplySize } from './check-txn.ts'
 import type { Contention } from './contention.ts'
 import { divideTxn, type Part, partIndex } from './parts.ts'
+import { failedSpanCheck } from './span-checks.ts'
 import { type Decision, encodeIntent, type TxnId } from './txn-table.ts'
-import { checkReplySize, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
+import { level4FeatureOf, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
 
 /** Bounds the replies in flight: each of them can be as large as the limit for the whole transaction. */
 const READING_PARTS_MAX = 32
@@ -28,7 +31,7 @@ export interface AttemptDeps {
   /** Where the range of `key` is believed to end. */
   rangeEnd(key: string): string
   /** Settles like `reply`, or fails with `Unavailable` if the range of `key` does not answer. */
-  supervised(key: string, reply: Promise<Part[]>): Promise<Part[]>
+  supervised<T>(key: string, reply: Promise<T>): Promise<T>
   /** Throws `Unavailable` if a range of `txn` has failed to answer since the attempt began. */
   checkAvailable(txn: Txn): void
   /** The pending decision exists. */
@@ -40,6 +43,7 @@ export interface AttemptDeps {
 /** The decision to commit, and the values read. */
 export interface Prepared extends Decision {
   readonly gets: v1.GetReply.$Properties[]
+  readonly conflict: v1.TxnConflict.$Properties | null
 }
 
 /** A prepare was refused after a short wait. A new attempt will wait for its keys in key order. */
@@ -60,6 +64,7 @@ export class Attempt {
   #lockedEnd = ''
   readonly #found = new Map<string, v1.GetReply.$Properties>()
   #succeeded = true
+  #conflict: v1.TxnConflict.$Properties | null = null
   #revision = 0
   #isAbandoned = false
 
@@ -69,7 +74,7 @@ export class Attempt {
     this.#deps = deps
   }
 
-  /** Locks all keys. Fails with the first prepare that does, while others may be in flight. @throws KvError */
+  /** Locks all keys, and evaluates the checks. Fails with the first prepare that does, while others may be in flight. @throws KvError */
   async prepare(): Promise<Prepared> {
     const parts = await this.#prepareHome(this.#divide(this.#options.txn))
     while (parts.length > 0) {
@@ -83,7 +88,15 @@ export class Attempt {
       )
       parts.unshift(...rests.flat())
     }
-    return { id: this.id, spans: this.#spans, succeeded: this.#succeeded, revision: this.#revision, gets: this.#gets() }
+    if (this.#succeeded && this.#options.txn.spans.length > 0) await this.#checkSpans()
+    return {
+      id: this.id,
+      spans: this.#spans,
+      succeeded: this.#succeeded,
+      revision: this.#revision,
+      gets: this.#gets(),
+      conflict: this.#conflict,
+    }
   }
 
   /** Releases its locks now, and those of prepares in flight when they return. */
@@ -101,6 +114,15 @@ export class Attempt {
     return parts.toSpliced(at, 0, ...(await this.#preparePart(home, own, true)))
   }
 
+  async #checkSpans(): Promise<void> {
+    const { caller, supervised } = this.#deps
+    const failed = await failedSpanCheck(this.#options.txn.spans, this.#spans, (key, body) =>
+      supervised(key, caller.read(key, KvQuery.spanKeys, body)),
+    )
+    this.#succeeded = !failed
+    if (failed && this.#options.turn) this.#conflict = { key: keyBytes(failed.start) }
+  }
+
   /** A round ends with a contended part, so that this part can wait in key order. */
   #roundLength(parts: readonly Part[]): number {
     let reading = 0
@@ -113,11 +135,12 @@ export class Attempt {
   /** @returns what the range of `key` did not prepare, because it is smaller than this node believed */
   async #preparePart(key: string, part: Txn, isInKeyOrder: boolean): Promise<Part[]> {
     const { caller, contention } = this.#deps
-    const body = encodeIntent({ id: this.id, txn: part, nowMs: 0 })
+    const body = encodeIntent({ id: this.id, txn: part, nowMs: 0, turn: this.#options.turn })
+    const kind = level4FeatureOf(part) ? KvCommand.prepareLevel4 : KvCommand.prepare
     let reply: v1.TxnPrepared
     try {
       const maxWaitMs = isInKeyOrder ? 0 : contention.shortWaitMs
-      reply = v1.TxnPrepared.decode(await caller.write(key, KvCommand.prepare, body, maxWaitMs))
+      reply = v1.TxnPrepared.decode(await caller.write(key, kind, body, maxWaitMs))
     } catch (thrown) {
       const error = toKvError(thrown)
       if (error.applied !== 'no') this.#hold({ start: key, end: successor(key) })
@@ -134,6 +157,7 @@ export class Attempt {
       this.#deps.started(this.id)
     }
     this.#succeeded &&= reply.succeeded
+    if (reply.conflict && !this.#conflict?.hasWaiters) this.#conflict = reply.conflict
     this.#revision = Math.max(this.#revision, reply.counter)
     if (!reply.span) return this.#divide(part)
     const span = toSpan(reply.span)

@@ -1,6 +1,6 @@
 /** What a coordinator has learned about lock conflicts. It affects only how fast transactions commit. */
 import type { Clock } from '@base-kv/base/internal'
-import { keysOf, type Txn } from './txn.ts'
+import { anchorsOf, type Txn } from './txn.ts'
 
 const CONTENDED_MS = 10_000
 const CONTENDED_KEYS_MAX = 4096
@@ -34,7 +34,7 @@ export class Contention {
   /** A refusal does not name the locked key, so all keys of the part become contended. */
   recordConflict(part: Txn): void {
     const untilMs = this.#clock.monotonicMs() + CONTENDED_MS
-    for (const key of keysOf(part)) {
+    for (const key of anchorsOf(part)) {
       this.#untilMs.delete(key)
       this.#untilMs.set(key, untilMs)
     }
@@ -44,7 +44,7 @@ export class Contention {
   isContended(part: Txn): boolean {
     if (this.#untilMs.size === 0) return false
     this.#evict()
-    return keysOf(part).some((key) => this.#untilMs.has(key))
+    return anchorsOf(part).some((key) => this.#untilMs.has(key))
   }
 
   #evict(): void {

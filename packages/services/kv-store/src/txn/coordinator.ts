@@ -1,4 +1,4 @@
-/** Runs two-phase commit for transactions that span ranges, on the node that leads the home range. */
+/** Runs two-phase commit for transactions that span ranges or check spans, on the node that leads the home range. */
 import { type Clock, KvError, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { Blocked, type Gateway, type GatewayReply, type GatewayRequest } from '@base-kv/server/internal'
@@ -78,11 +78,11 @@ export class TxnCoordinator {
   }
 
   async #execute(request: GatewayRequest, reply: GatewayReply): Promise<void> {
-    const { txn, home } = decodeTxn(request.kind, request.body)
-    const prepared = await this.#prepare(request, { txn, home }).catch(toKvError)
+    const { txn, home, turn } = decodeTxn(request.kind, request.body)
+    const prepared = await this.#prepare(request, { txn, home, turn }).catch(toKvError)
     if (prepared instanceof KvError) return reply(prepared.applied === 'no' ? prepared : aborted(prepared))
-    const { id, spans, succeeded, revision, gets } = prepared
-    const result = { succeeded, gets, revision: branchOf(txn, succeeded).length > 0 ? revision : 0 }
+    const { id, spans, succeeded, revision, gets, conflict } = prepared
+    const result = { succeeded, gets, conflict, revision: branchOf(txn, succeeded).length > 0 ? revision : 0 }
     const answer = request.kind === KvCommand.txn ? v1.TxnReply.encode(result).finish() : EMPTY
     const body = encodeDecision({ id, revision, succeeded, spans }, answer)
     // Carries the client's request ID: of several attempts, the home range commits one and repeats its answer.

@@ -1,6 +1,6 @@
 /** Divides a transaction among the ranges that hold its keys. */
-import { firstIndex } from '../spans.ts'
-import { type Check, keysOf, type Txn, type Write } from './txn.ts'
+import { clip, END, firstIndex } from '../spans.ts'
+import { anchorsOf, type Check, type Txn, type Write } from './txn.ts'
 
 /** The operations of a transaction on consecutive keys, in their original order. */
 export interface Part extends Txn {
@@ -13,12 +13,17 @@ export interface Part extends Txn {
  * @returns non-empty parts in key order
  */
 export function divideTxn(txn: Txn, rangeEnd: (key: string) => string): Part[] {
-  const parts: { start: string; checks: Check[]; writes: Write[]; otherwise: Write[]; gets: string[] }[] = []
+  const parts: (Part & { checks: Check[]; writes: Write[]; otherwise: Write[]; gets: string[] })[] = []
   let end = ''
-  for (const key of keysOf(txn).sort()) {
-    if (key < end || key === parts.at(-1)?.start) continue
-    parts.push({ start: key, checks: [], writes: [], otherwise: [], gets: [] })
-    end = rangeEnd(key)
+  const addPart = (start: string): void => {
+    const believed = rangeEnd(start)
+    end = believed > start ? believed : END
+    parts.push({ start, checks: [], spans: clip(txn.spans, { start, end }), writes: [], otherwise: [], gets: [] })
+  }
+  const isEndInSpan = (): boolean => txn.spans.some((span) => span.start < end && end < span.end)
+  for (const key of anchorsOf(txn).sort()) {
+    if (key >= end) addPart(key)
+    while (isEndInSpan()) addPart(end)
   }
   for (const check of txn.checks) parts[partIndex(parts, check.key)]?.checks.push(check)
   for (const write of txn.writes) parts[partIndex(parts, write.key)]?.writes.push(write)

@@ -1,5 +1,5 @@
 /** The locks of a range that have been held for so long that their transaction probably waits for an unavailable range. */
-import { firstIndex, type Span } from '../spans.ts'
+import { firstIndex, holds, type Span } from '../spans.ts'
 import type { Intent, TxnTable } from './txn-table.ts'
 import { keysOf, writtenKeys } from './txn.ts'
 
@@ -11,6 +11,7 @@ export class StalledLocks {
   readonly #firstSeenMs = new WeakMap<Intent, number>()
   #observedMs = Number.NEGATIVE_INFINITY
   #keys = new Set<string>()
+  #spans: Span[] = []
   /** Sorted. */
   #exclusive: string[] = []
 
@@ -28,11 +29,12 @@ export class StalledLocks {
       return nowMs - sinceMs >= STALLED_AFTER_MS
     })
     this.#keys = new Set(stalled.flatMap(({ txn }) => keysOf(txn)))
+    this.#spans = stalled.flatMap(({ txn }) => txn.spans)
     this.#exclusive = stalled.flatMap(({ txn }) => writtenKeys(txn)).sort()
   }
 
   has(key: string): boolean {
-    return this.#keys.has(key)
+    return this.#keys.has(key) || this.#spans.some((span) => holds(span, key))
   }
 
   blocksScan({ start, end }: Span): boolean {

@@ -1,40 +1,47 @@
 /** Applies transaction commands. docs/internals/transactions.md describes the two-phase commit. */
-import { compareKeys, KvError } from '@base-kv/base/internal'
+import { assert, compareKeys, KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { SpansRanges } from '@base-kv/server/internal'
-import type { VersionedValue } from '@base-kv/storage/internal'
+import { keyBytes, type VersionedValue } from '@base-kv/storage/internal'
 import type { Applying } from '../commands/command.ts'
-import { EMPTY, locked, outside } from '../kv-commands.ts'
+import { EMPTY, LEVEL_4, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toBoundary } from '../spans.ts'
-import { describeMeta, type Lifetime, readEntry } from '../state/entry.ts'
+import { describeMeta, readEntry } from '../state/entry.ts'
 import type { KvState, PairWriter } from '../state/kv-state.ts'
+import { checkReplySize } from './check-txn.ts'
+import { contentsAfter, readCounters } from './outcomes.ts'
 import { type Decision, decodeIntent, encodeDecision, type Intent, type TxnId, uncommitted } from './txn-table.ts'
-import { branchOf, type Check, checkReplySize, extentOf, NO_TXN, partOf, type Txn, type Write } from './txn.ts'
+import { branchOf, type Check, extentOf, NO_TXN, partOf, type RoutedTxn, type Txn } from './txn.ts'
 
 /** Shared, because every cross-range transaction begins with this refusal. */
 const SPANS_RANGES = new SpansRanges()
 /** Each range's encoded span, copied out of the encoder's shared buffer. */
 const finishReplies = new WeakMap<Span, Uint8Array>()
 
-/** Why a range cannot apply the transaction by itself. */
+/** Why a range cannot apply the transaction by itself. Apply cannot read a span, so span checks always need a coordinator. */
 export function refuseSpan(span: Span, txn: Txn, home: string): KvError | null {
   const extent = extentOf(txn)
   if (!extent || !holds(span, home)) return outside()
-  return extent.start < span.start || extent.end > span.end ? SPANS_RANGES : null
+  return txn.spans.length > 0 || extent.start < span.start || extent.end > span.end ? SPANS_RANGES : null
 }
 
 /** A transaction whose keys are all in this range. */
-export function applyTxn(range: Applying, txn: Txn, home: string, nowMs: number): v1.TxnReply.$Properties | KvError {
+export function applyTxn(
+  range: Applying,
+  { txn, home, turn }: RoutedTxn,
+  nowMs: number,
+): v1.TxnReply.$Properties | KvError {
   const { state, pairs, span } = range
-  const result = refuseSpan(span, txn, home) ?? (state.txns.blocks(txn) ? locked() : evaluate(range, txn, nowMs))
+  const result =
+    refuseSpan(span, txn, home) ?? (state.txns.blocks(txn) ? locked() : evaluate(range, { txn, turn, nowMs }))
   if (result instanceof KvError) return result
   // The keys of the branch that is not taken must be in the range too.
   const extent = !result.succeeded || txn.otherwise.length > 0 ? extentOf(txn) : null
   if (extent) pairs.needs?.(toBoundary(extent))
-  const writes = branchOf(txn, result.succeeded)
-  const revision = writes.length > 0 ? state.advance() : 0
-  applyWrites(state, pairs, writes, revision, nowMs)
-  return { gets: result.gets, succeeded: result.succeeded, revision }
+  const { gets, succeeded, conflict, counters } = result
+  const revision = branchOf(txn, succeeded).length > 0 ? state.advance() : 0
+  applyWrites(state, pairs, { txn, nowMs, counters }, { revision, succeeded })
+  return { gets, succeeded, revision, conflict }
 }
 
 /** The keys that a range prepares: none unless it holds the smallest, so that the rest always follows the reply's span. */
@@ -52,15 +59,16 @@ export function prepare(range: Applying, body: Uint8Array): Uint8Array | KvError
   const isFirst = request.id.attempt === 0
   if (isFirst ? !holds(span, request.id.home) : !extent) return outside()
   if (state.txns.isFull || state.txns.blocks(txn)) return locked()
-  const result = evaluate(range, txn, request.nowMs)
+  const result = evaluate(range, { ...request, txn })
   if (result instanceof KvError) return result
   const counter = state.advance()
   const id = isFirst ? { home: request.id.home, attempt: counter } : request.id
   if (isFirst) state.txns.setDecision(uncommitted(id))
-  state.txns.lock({ id, txn, nowMs: request.nowMs }, txn === request.txn ? body : undefined)
+  state.txns.lock({ id, txn, nowMs: request.nowMs, counters: result.counters }, txn === request.txn ? body : undefined)
   return v1.TxnPrepared.encode({
     gets: result.gets,
     succeeded: result.succeeded,
+    conflict: result.conflict,
     counter,
     span: extent && toBoundary(extent),
   }).finish()
@@ -108,7 +116,7 @@ export function forget({ state, span }: Applying, id: TxnId): Uint8Array | KvErr
 export function applyIntent(state: KvState, pairs: PairWriter, intent: Intent, outcome: Decision): void {
   if (outcome.revision === 0) return
   state.advance(outcome.revision)
-  applyWrites(state, pairs, branchOf(intent.txn, outcome.succeeded), outcome.revision, intent.nowMs)
+  applyWrites(state, pairs, intent, outcome)
 }
 
 function finishIntents({ state, pairs }: Applying, outcome: Decision): void {
@@ -118,26 +126,18 @@ function finishIntents({ state, pairs }: Applying, outcome: Decision): void {
 function applyWrites(
   state: KvState,
   pairs: PairWriter,
-  writes: readonly Write[],
-  revision: number,
-  nowMs: number,
+  { txn, counters, nowMs }: Omit<Intent, 'id'>,
+  { revision, succeeded }: Pick<Decision, 'revision' | 'succeeded'>,
 ): void {
-  // The last write of a key wins, and is its only event.
-  const last = new Map<string, Write>()
-  for (const write of writes) last.set(write.key, write)
-  for (const write of last.values()) {
-    const { key } = write
-    if (write.value) state.put(pairs, key, write.value, revision, lifetimeFrom(write, nowMs))
+  const contents = contentsAfter(branchOf(txn, succeeded), (key) => counters?.get(key) ?? null, nowMs)
+  assert(!(contents instanceof KvError), 'the increments were evaluated before')
+  for (const [key, content] of contents) {
+    if (content) state.put(pairs, key, content.value, revision, content.lifetime)
     else state.delete(pairs, key, revision)
   }
 }
 
-function lifetimeFrom({ ttlMs, lease }: Write, nowMs: number): Lifetime | null {
-  if (ttlMs) return { ttlMs, deadlineMs: nowMs + ttlMs, renewedAt: 0, lease: null }
-  return lease && { ttlMs: 0, deadlineMs: 0, renewedAt: 0, lease }
-}
-
-function evaluate({ pairs }: Applying, txn: Txn, nowMs: number) {
+function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent, 'id'>) {
   const gets: v1.GetReply.$Properties[] = []
   for (const key of txn.gets) {
     const entry = readEntry(pairs, key)
@@ -145,7 +145,13 @@ function evaluate({ pairs }: Applying, txn: Txn, nowMs: number) {
     const tooLarge = checkReplySize(gets)
     if (tooLarge) return tooLarge
   }
-  return { gets, succeeded: txn.checks.every((check) => passes(check, readEntry(pairs, check.key))) }
+  const counters = readCounters(pairs, txn)
+  if (counters instanceof KvError) return counters
+  const takesTurns = turn && state.level >= LEVEL_4
+  if (takesTurns && turn.yieldsAt?.length)
+    return { gets, counters, succeeded: false, conflict: { key: turn.yieldsAt, hasWaiters: true } }
+  const failed = txn.checks.find((check) => !passes(check, readEntry(pairs, check.key)))
+  return { gets, counters, succeeded: !failed, conflict: takesTurns && failed ? { key: keyBytes(failed.key) } : null }
 }
 
 function passes({ relation, revision, value }: Check, entry: VersionedValue | undefined): boolean {

@@ -5,7 +5,9 @@ import type { ServiceRecords } from '@base-kv/range/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { EMPTY } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'
-import { END, holds, type Span, toBoundary, toKey, toSpan } from '../spans.ts'
+import { END, holds, type Span, spanId, toBoundary, toKey, toSpan } from '../spans.ts'
+import type { Content } from '../state/counter.ts'
+import { lifetimeToWire, toLifetime } from '../state/entry.ts'
 import { listedRecord, RecordName } from '../state/records.ts'
 import { bothBranches, isEmpty, partOf, readKeys, toTxn, type Txn, txnToWire } from './txn.ts'
 
@@ -14,11 +16,15 @@ export interface TxnId {
   readonly attempt: number
 }
 
-/** Locks the keys of `txn`: exclusively if either branch writes them, otherwise shared. */
+/** Locks the keys of `txn`: exclusively if either branch writes them, otherwise shared. Its spans are shared. */
 export interface Intent {
   readonly id: TxnId
   readonly txn: Txn
   readonly nowMs: number
+  /** The existing keys to which its increments add, so that finishing it reads nothing. */
+  readonly counters?: ReadonlyMap<string, Content> | undefined
+  /** Only in a prepare command. */
+  readonly turn?: v1.TxnTurn.$Properties | null | undefined
 }
 
 export interface Decision {
@@ -33,6 +39,8 @@ export interface Decision {
 // Apply depends on these bounds, so changing them needs a new range level.
 const BYTES_MAX = 8 * 1024 * 1024
 const RECORDS_MAX = 8192
+/** Every write is compared with each of them. */
+const SPANS_MAX = 1024
 
 export const txnName = ({ home, attempt }: TxnId): string => `${attempt}:${home}`
 
@@ -46,15 +54,36 @@ const toId = (id: v1.TxnId.$Properties | null | undefined): TxnId => ({
 })
 
 const prepares = new LastDecoded((bytes): Intent => {
-  const { id, txn, nowMs } = v1.TxnPrepare.decode(bytes)
-  return { id: toId(id), txn: toTxn(txn ?? {}), nowMs }
+  const { id, txn, nowMs, counters, turn } = v1.TxnPrepare.decode(bytes)
+  return { id: toId(id), txn: toTxn(txn ?? {}), nowMs, counters: toCounters(counters), turn }
+})
+
+function toCounters(counters: readonly v1.TxnCounter.$Properties[]): Intent['counters'] {
+  if (counters.length === 0) return undefined
+  return new Map(
+    counters.map(({ key, value, lifetime }) => [
+      toKey(key),
+      { value: value ?? EMPTY, lifetime: lifetime ? toLifetime(lifetime) : null },
+    ]),
+  )
+}
+
+/** The fields that the leader or apply adds to a prepare. */
+const addedFields = ({ nowMs, counters, turn = null }: Intent): v1.TxnPrepare.$Properties => ({
+  nowMs,
+  turn,
+  counters: Array.from(counters ?? [], ([key, { value, lifetime }]) => ({
+    key: keyBytes(key),
+    value,
+    lifetime: lifetime && lifetimeToWire(lifetime),
+  })),
 })
 
 export function encodeIntent(intent: Intent): Uint8Array {
   const bytes = v1.TxnPrepare.encode({
     id: idToWire(intent.id),
     txn: txnToWire(intent.txn),
-    nowMs: intent.nowMs,
+    ...addedFields(intent),
   }).finish()
   prepares.remember(bytes, intent)
   return bytes
@@ -66,7 +95,7 @@ export const decodeIntent = (bytes: Uint8Array): Intent => prepares.decode(bytes
 export function amendIntent(bytes: Uint8Array, changed: Intent): Uint8Array {
   const amended = Buffer.concat([
     bytes,
-    v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, nowMs: changed.nowMs }).finish(),
+    v1.TxnPrepare.encode({ id: { attempt: changed.id.attempt }, ...addedFields(changed) }).finish(),
   ])
   prepares.remember(amended, changed)
   return amended
@@ -93,6 +122,7 @@ export class TxnTable {
   readonly #numbers = new Set<number>()
   readonly #exclusive = new Set<string>()
   readonly #shared = new Map<string, number>()
+  readonly #sharedSpans = new Map<string, Span & { readonly readers: number }>()
   #bytes = 0
   /** Counts released intents; not replicated. */
   releases = 0
@@ -132,7 +162,7 @@ export class TxnTable {
   }
 
   get isFull(): boolean {
-    return this.#bytes >= BYTES_MAX || this.#numbers.size >= RECORDS_MAX
+    return this.#bytes >= BYTES_MAX || this.#numbers.size >= RECORDS_MAX || this.#sharedSpans.size >= SPANS_MAX
   }
 
   blocksRead(key: string): boolean {
@@ -140,7 +170,7 @@ export class TxnTable {
   }
 
   blocksWrite(key: string): boolean {
-    return this.hasLocks && (this.#exclusive.has(key) || this.#shared.has(key))
+    return this.hasLocks && (this.#exclusive.has(key) || this.#shared.has(key) || this.#isInSharedSpan(key))
   }
 
   blocksScan(span: Span): boolean {
@@ -151,7 +181,9 @@ export class TxnTable {
   blocks(txn: Txn): boolean {
     if (!this.hasLocks) return false
     return (
-      bothBranches(txn).some(({ key }) => this.blocksWrite(key)) || readKeys(txn).some((key) => this.blocksRead(key))
+      bothBranches(txn).some(({ key }) => this.blocksWrite(key)) ||
+      readKeys(txn).some((key) => this.blocksRead(key)) ||
+      txn.spans.some((span) => this.blocksScan(span))
     )
   }
 
@@ -213,8 +245,8 @@ export class TxnTable {
   }
 
   #loadIntent(number: number, bytes: Uint8Array, content = decodeIntent(bytes)): void {
-    const { id, txn, nowMs } = content
-    const intent = { id, txn, nowMs, number, bytes: bytes.length }
+    const { id, txn, nowMs, counters } = content
+    const intent = { id, txn, nowMs, counters, number, bytes: bytes.length }
     this.#count(intent)
     const name = txnName(id)
     this.#intents.set(name, this.#intents.get(name)?.concat(intent) ?? [intent])
@@ -229,9 +261,20 @@ export class TxnTable {
     this.#decisions.set(txnName(id), decision)
   }
 
-  #shareReadKeys({ checks, gets }: Txn, change: number): void {
+  #isInSharedSpan(key: string): boolean {
+    for (const span of this.#sharedSpans.values()) if (holds(span, key)) return true
+    return false
+  }
+
+  #shareReadKeys({ checks, spans, gets }: Txn, change: number): void {
     for (const { key } of checks) this.#share(key, change)
     for (const key of gets) this.#share(key, change)
+    for (const { start, end } of spans) {
+      const id = spanId({ start, end })
+      const readers = (this.#sharedSpans.get(id)?.readers ?? 0) + change
+      if (readers === 0) this.#sharedSpans.delete(id)
+      else this.#sharedSpans.set(id, { start, end, readers })
+    }
   }
 
   #share(key: string, change: number): void {

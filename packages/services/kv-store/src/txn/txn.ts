@@ -1,22 +1,12 @@
-/** A transaction request: decoding, validation, and the part of it that falls into a span. */
-import { KvError, limits } from '@base-kv/base/internal'
+/** A transaction request: decoding, and the part of it that falls into a span. */
+import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
-import {
-  batches,
-  checkKey,
-  checkRevision,
-  checkTtl,
-  checkValue,
-  EMPTY,
-  KvCommand,
-  type KvLimits,
-  overLimit,
-  tryDecode,
-} from '../kv-commands.ts'
+import { batches, EMPTY, KvCommand, tryDecode } from '../kv-commands.ts'
 import { LastDecoded } from '../last-decoded.ts'
-import { END, holds, type Span, successor, toKey } from '../spans.ts'
+import { clip, END, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
+import { LONGEST_INTEGER } from '../state/counter.ts'
 import { type KeyAt, keyAtToWire, toKeyAt } from '../state/entry.ts'
 
 /** The keys that a command needs. */
@@ -25,6 +15,8 @@ export interface Claim {
   readonly writes: readonly string[]
   /** They conflict with exclusive locks. */
   readonly reads: readonly string[]
+  /** They conflict with the exclusive locks in them. */
+  readonly spans?: readonly Span[]
 }
 
 export interface Check {
@@ -34,51 +26,77 @@ export interface Check {
   readonly value: Uint8Array | null
 }
 
+/** Holds if the span has exactly these keys. Only the coordinator evaluates it, so the log and intents omit the keys. */
+export interface SpanCheck extends Span {
+  readonly keys: readonly KeyAt[]
+}
+
 export interface Write {
   readonly key: string
   /** null deletes. */
   readonly value: Uint8Array | null
   readonly ttlMs: number | null
   readonly lease: KeyAt | null
+  /** Makes it an increment. `value` is then a stand-in that is at least as long as the result. */
+  readonly delta?: number
 }
 
 export interface Txn {
   readonly checks: readonly Check[]
+  readonly spans: readonly SpanCheck[]
   readonly writes: readonly Write[]
   readonly otherwise: readonly Write[]
   readonly gets: readonly string[]
 }
 
-export const NO_TXN: Txn = { checks: [], writes: [], otherwise: [], gets: [] }
+export const NO_TXN: Txn = { checks: [], spans: [], writes: [], otherwise: [], gets: [] }
 
-const toWrite = ({ key, value = null, ttlMs = null, lease }: v1.TxnWrite.$Properties): Write => ({
+const SMALLEST_KEY = '\0'
+
+// A span check or an increment leaves the key of its message empty, which earlier releases refuse. They ignore the new
+// field beside a key, so this release must apply such a command as they do.
+const isIncrement = ({ key, increment }: v1.TxnWrite.$Properties): boolean => Boolean(increment) && !key?.length
+const isSpanCheck = ({ key, span }: v1.TxnCheck.$Properties): boolean => Boolean(span) && !key?.length
+
+function toWrite(write: v1.TxnWrite.$Properties): Write {
+  if (isIncrement(write)) {
+    const { key, delta, ttlMs } = write.increment ?? {}
+    return { key: toKey(key), value: LONGEST_INTEGER, ttlMs: ttlMs ?? null, lease: null, delta: delta ?? 1 }
+  }
+  const { key, value = null, ttlMs = null, lease } = write
+  return { key: toKey(key), value, ttlMs, lease: lease ? toKeyAt(lease) : null }
+}
+
+const writeToWire = ({ key, value, ttlMs, lease, delta }: Write): v1.TxnWrite.$Properties =>
+  delta === undefined
+    ? { key: keyBytes(key), value, ttlMs, lease: lease && keyAtToWire(lease) }
+    : { increment: { key: keyBytes(key), delta, ttlMs } }
+
+function toSpanCheck({ span: check }: v1.TxnCheck.$Properties): SpanCheck {
+  const { start, end } = toSpan(check?.span)
+  return { start: start || SMALLEST_KEY, end, keys: (check?.keys ?? []).map(toKeyAt) }
+}
+
+const toCheck = ({ key, relation, revision = null, value = null }: v1.TxnCheck.$Properties): Check => ({
   key: toKey(key),
+  relation: relation ?? v1.TxnCheck.Relation.EQ,
+  revision,
   value,
-  ttlMs,
-  lease: lease ? toKeyAt(lease) : null,
-})
-
-const writeToWire = ({ key, value, ttlMs, lease }: Write): v1.TxnWrite.$Properties => ({
-  key: keyBytes(key),
-  value,
-  ttlMs,
-  lease: lease && keyAtToWire(lease),
 })
 
 export const toTxn = ({ checks, writes, otherwise, gets }: v1.TxnRequest.$Properties): Txn => ({
-  checks: (checks ?? []).map(({ key, relation, revision = null, value = null }) => ({
-    key: toKey(key),
-    relation: relation ?? v1.TxnCheck.Relation.EQ,
-    revision,
-    value,
-  })),
+  checks: (checks ?? []).filter((check) => !isSpanCheck(check)).map(toCheck),
+  spans: (checks ?? []).filter(isSpanCheck).map(toSpanCheck),
   writes: (writes ?? []).map(toWrite),
   otherwise: (otherwise ?? []).map(toWrite),
   gets: (gets ?? []).map(toKey),
 })
 
-export const txnToWire = ({ checks, writes, otherwise, gets }: Txn): v1.TxnRequest.$Properties => ({
-  checks: checks.map((check) => ({ ...check, key: keyBytes(check.key) })),
+export const txnToWire = ({ checks, spans, writes, otherwise, gets }: Txn): v1.TxnRequest.$Properties => ({
+  checks: [
+    ...checks.map((check) => ({ ...check, key: keyBytes(check.key) })),
+    ...spans.map((span) => ({ span: { span: toBoundary(span) } })),
+  ],
   writes: writes.map(writeToWire),
   otherwise: otherwise.map(writeToWire),
   gets: gets.map(keyBytes),
@@ -94,6 +112,9 @@ export const decodeTxn = (kind: number, body: Uint8Array): RoutedTxn =>
 export interface RoutedTxn {
   readonly txn: Txn
   readonly home: string
+  readonly turn?: v1.TxnTurn.$Properties | null | undefined
+  /** Absent for a batch. */
+  readonly request?: v1.TxnRequest
   /** The lock whose waiters go first. Only the leader reads this, before it logs the command. */
   readonly yieldsAt?: string | undefined
 }
@@ -104,6 +125,8 @@ const fromTxn = new LastDecoded((body): RoutedTxn => {
   return {
     txn,
     home: extentOf(txn)?.start ?? '',
+    turn: request.turn,
+    request,
     yieldsAt: request.yieldToWaiters ? (txn.checks[0]?.key ?? '') : undefined,
   }
 })
@@ -129,8 +152,8 @@ export function onlyDeletes(decode: () => { readonly txn: Txn }): boolean {
 export const bothBranches = ({ writes, otherwise }: Txn): readonly Write[] =>
   otherwise.length === 0 ? writes : writes.concat(otherwise)
 
-export const isEmpty = ({ checks, writes, otherwise, gets }: Txn): boolean =>
-  checks.length + writes.length + otherwise.length + gets.length === 0
+export const isEmpty = ({ checks, spans, writes, otherwise, gets }: Txn): boolean =>
+  checks.length + spans.length + writes.length + otherwise.length + gets.length === 0
 
 export const writtenKeys = (txn: Txn): string[] => bothBranches(txn).map(({ key }) => key)
 
@@ -138,9 +161,23 @@ export const readKeys = ({ checks, gets }: Txn): string[] => [...checks.map(({ k
 
 export const keysOf = (txn: Txn): string[] => writtenKeys(txn).concat(readKeys(txn))
 
-export const claimOf = (txn: Txn): Claim => ({ writes: writtenKeys(txn), reads: readKeys(txn) })
+/** Its keys, and the first key of each span. */
+export const anchorsOf = (txn: Txn): string[] => keysOf(txn).concat(txn.spans.map(({ start }) => start))
 
-/** The smallest span that holds all keys; null if there are none. */
+/** Where it gives way to callers that wait for their turn. */
+export const turnKeysOf = (txn: Txn): string[] => writtenKeys(txn).concat(txn.spans.map(({ start }) => start))
+
+export const claimOf = (txn: Txn): Claim => ({ writes: writtenKeys(txn), reads: readKeys(txn), spans: txn.spans })
+
+export const valuesRead = (txn: Txn): number =>
+  bothBranches(txn).reduce((sum, { delta }) => sum + Number(delta !== undefined), txn.checks.length + txn.gets.length)
+
+export function level4FeatureOf(txn: Txn): string | null {
+  if (txn.spans.length > 0) return 'a scan or span check in a transaction'
+  return bothBranches(txn).some(({ delta }) => delta !== undefined) ? 'an increment in a transaction or batch' : null
+}
+
+/** The smallest span that holds all keys and spans; null if there are none. */
 export function extentOf(txn: Txn): Span | null {
   if (isEmpty(txn)) return null
   let first = END
@@ -152,61 +189,23 @@ export function extentOf(txn: Txn): Span | null {
   for (const { key } of bothBranches(txn)) include(key)
   for (const { key } of txn.checks) include(key)
   for (const key of txn.gets) include(key)
-  return { start: first, end: successor(last) }
+  let end = successor(last)
+  for (const span of txn.spans) {
+    if (span.start < first) first = span.start
+    if (span.end > end) end = span.end
+  }
+  return { start: first, end }
 }
 
-export function partOf({ checks, writes, otherwise, gets }: Txn, span: Span): Txn {
+export function partOf({ checks, spans, writes, otherwise, gets }: Txn, span: Span): Txn {
   const inside = ({ key }: { readonly key: string }) => holds(span, key)
   return {
     checks: checks.filter(inside),
+    spans: clip(spans, span),
     writes: writes.filter(inside),
     otherwise: otherwise.filter(inside),
     gets: gets.filter((key) => holds(span, key)),
   }
 }
-
-function checkTxnSize(txn: Txn, bytes: number): KvError | null {
-  const writes = txn.writes.length + txn.otherwise.length
-  const reads = txn.checks.length + txn.gets.length
-  if (isEmpty(txn)) return new KvError('BadRequest', 'the transaction is empty')
-  return (
-    overLimit('the transaction', bytes, 'bytes', limits.txnBytesMax, 'transactionTooLarge') ??
-    overLimit('the transaction', writes, 'writes', limits.batchOpsMax, 'transactionTooLarge') ??
-    overLimit('the transaction', reads, 'checks and gets', limits.txnReadsMax, 'transactionTooLarge')
-  )
-}
-
-export function checkTxn(txn: Txn, bytes: number, kvLimits: KvLimits): KvError | null {
-  let error = checkTxnSize(txn, bytes)
-  for (const key of readKeys(txn)) error ??= checkKey(key)
-  for (const check of txn.checks) error ??= checkCheck(check)
-  for (const write of bothBranches(txn)) error ??= checkKey(write.key) ?? checkWrite(write, kvLimits)
-  return error
-}
-
-function checkCheck({ relation, revision, value }: Check): KvError | null {
-  if (!(relation in v1.TxnCheck.Relation)) return new KvError('BadRequest', `unknown relation ${relation}`)
-  if (revision !== null) return checkRevision(revision)
-  return value ? null : new KvError('BadRequest', 'a check needs a revision or a value')
-}
-
-function checkWrite({ value, ttlMs, lease }: Write, kvLimits: KvLimits): KvError | null {
-  if (!value) return ttlMs !== null || lease ? new KvError('BadRequest', 'a delete cannot have a TTL or lease') : null
-  const badLease =
-    lease &&
-    (checkKey(lease.key) ??
-      checkRevision(lease.revision) ??
-      overLimit('the lease key', lease.key.length, 'bytes', limits.leaseKeyBytesMax))
-  return checkTtl(ttlMs) ?? badLease ?? checkValue(value, kvLimits)
-}
-
-export const checkReplySize = (gets: readonly v1.GetReply.$Properties[]): KvError | null =>
-  overLimit(
-    'the reply to the transaction',
-    gets.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
-    'bytes',
-    limits.txnBytesMax,
-    'transactionTooLarge',
-  )
 
 export const branchOf = (txn: Txn, succeeded: boolean): readonly Write[] => (succeeded ? txn.writes : txn.otherwise)

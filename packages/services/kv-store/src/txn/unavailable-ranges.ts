@@ -6,8 +6,8 @@
 import { type Clock, KvError, type Timers } from '@base-kv/base/internal'
 import type { Caller } from '../caller.ts'
 import { EMPTY, KvQuery } from '../kv-commands.ts'
-import { END, holds, type Span, spanId } from '../spans.ts'
-import { keysOf, type Txn } from './txn.ts'
+import { END, type Span, spanId } from '../spans.ts'
+import { extentOf, partOf, type Txn } from './txn.ts'
 
 const SUSPECTED_MS = 10_000
 const SUSPECTS_MAX = 64
@@ -94,11 +94,10 @@ export class UnavailableRanges {
   #suspectedKeys(txn: Txn, sinceMs: number): string[] {
     if (this.#suspects.size === 0) return []
     const oldestMs = this.#deps.clock.monotonicMs() - SUSPECTED_MS
-    const keys = keysOf(txn).sort()
     const found = new Set<string>()
     for (const [id, suspect] of this.#suspects) {
       if (suspect.failedMs < oldestMs) this.#suspects.delete(id)
-      const key = suspect.failedMs > sinceMs ? keys.find((one) => holds(suspect, one)) : undefined
+      const key = suspect.failedMs > sinceMs ? extentOf(partOf(txn, suspect))?.start : undefined
       if (key !== undefined) found.add(key)
     }
     return [...found]

@@ -7,10 +7,10 @@
  */
 import { type Clock, limits, type Timers } from '@base-kv/base/internal'
 import { Queued } from '@base-kv/server/internal'
-import { firstIndex, holds, type Span } from '../spans.ts'
+import { firstIndex, holds, type Span, spanId } from '../spans.ts'
 import { StalledLocks } from './stalled-locks.ts'
 import type { TxnId, TxnTable } from './txn-table.ts'
-import { bothBranches, type Claim, readKeys, type Txn, writtenKeys } from './txn.ts'
+import { bothBranches, type Claim, claimOf, type Txn } from './txn.ts'
 
 export interface CommandClaim extends Claim {
   /** The attempt that will lock the keys, if the command is a prepare. */
@@ -20,8 +20,7 @@ export interface CommandClaim extends Claim {
 }
 
 export const prepareClaim = (locker: TxnId, txn: Txn): CommandClaim => ({
-  writes: writtenKeys(txn),
-  reads: readKeys(txn),
+  ...claimOf(txn),
   locker,
   bytes: bothBranches(txn).reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0),
 })
@@ -77,9 +76,12 @@ export class WaitQueue {
   readonly #waiters = new Set<Waiter>()
   /** By key, oldest first. */
   readonly #queues = new Map<string, Place[]>()
+  /** Those that will lock spans. */
+  readonly #spanWaiters = new Set<Waiter>()
   readonly #scans = new Set<WaitingScan>()
   /** The keys of prepares that are proposed but not applied. */
   readonly #proposed = new Map<string, { readonly isWrite: boolean; readonly atMs: number }>()
+  readonly #proposedSpans = new Map<string, Span & { readonly atMs: number }>()
   #proposedBytes = 0
   /** The keys whose waiters the next pass examines. */
   readonly #changed = new Set<string>()
@@ -105,7 +107,7 @@ export class WaitQueue {
   /** If true, `admit` refuses nothing. */
   get isClear(): boolean {
     const { txns } = this.#deps
-    return !txns.hasLocks && !txns.isFull && this.#proposed.size + this.#waiters.size + this.#scans.size === 0
+    return !txns.hasLocks && !txns.isFull && !this.hasProposed && this.#waiters.size + this.#scans.size === 0
   }
 
   /** Refuses a command that may have to wait. Its age, which can put it first, is known only when it joins. */
@@ -137,7 +139,7 @@ export class WaitQueue {
   }
 
   /** The leader proposes a prepare. */
-  proposing({ writes, reads, bytes = 0 }: CommandClaim): void {
+  proposing({ writes, reads, spans = [], bytes = 0 }: CommandClaim): void {
     const atMs = this.#deps.clock.monotonicMs()
     if (atMs - this.#reviewedMs >= REVIEW_MS) this.#dropLostPrepares(atMs)
     const [shared, exclusive] = [
@@ -147,10 +149,11 @@ export class WaitQueue {
     this.#proposedBytes = bytes + (this.hasProposed ? this.#proposedBytes : 0)
     for (const key of reads) this.#proposed.set(key, shared)
     for (const key of writes) this.#proposed.set(key, exclusive)
+    for (const { start, end } of spans) this.#proposedSpans.set(spanId({ start, end }), { start, end, atMs })
   }
 
   get hasProposed(): boolean {
-    return this.#proposed.size > 0
+    return this.#proposed.size + this.#proposedSpans.size > 0
   }
 
   /** A prepare is applied, or refused. */
@@ -158,14 +161,16 @@ export class WaitQueue {
     this.#proposedBytes = Math.max(0, this.#proposedBytes - (claim.bytes ?? 0))
     for (const key of claim.writes) this.#proposed.delete(key)
     for (const key of claim.reads) this.#proposed.delete(key)
+    for (const span of claim.spans ?? []) this.#proposedSpans.delete(spanId(span))
     this.changed(claim)
   }
 
   /** Something that kept the waiters for these keys from proceeding may be gone. */
-  changed({ writes, reads }: Claim): void {
+  changed({ writes, reads, spans }: Claim): void {
     if (this.#waiters.size === 0) return
+    if (spans?.length) return this.#examineAll()
     for (const key of [...writes, ...reads]) if (this.#queues.has(key)) this.#changed.add(key)
-    if (this.#changed.size > 0) this.#schedulePass()
+    if (this.#changed.size + this.#spanWaiters.size > 0) this.#schedulePass()
   }
 
   /** A command was applied, and may have made room for intents. */
@@ -202,12 +207,14 @@ export class WaitQueue {
       queue.splice(at, 0, { waiter, isWrite: written.has(key) })
     }
     this.#waiters.add(waiter)
+    if (waiter.claim.spans?.length) this.#spanWaiters.add(waiter)
     if (this.#mayProceed(waiter)) this.changed(waiter.claim)
     this.#scheduleReview()
   }
 
   #leave(waiter: Waiter): void {
     if (!this.#waiters.delete(waiter)) return
+    this.#spanWaiters.delete(waiter)
     for (const key of new Set([...waiter.claim.writes, ...waiter.claim.reads])) {
       const queue = this.#queues.get(key) ?? []
       const at = firstIndex(queue, (place) => byAge(place.waiter, waiter) >= 0)
@@ -222,10 +229,12 @@ export class WaitQueue {
   }
 
   /** A key for which a command of this age has to wait. */
-  #blockedAt({ writes, reads, locker, bytes = 0 }: CommandClaim, age: Age): string | null {
+  #blockedAt({ writes, reads, spans = [], locker, bytes = 0 }: CommandClaim, age: Age): string | null {
     const { txns } = this.#deps
-    for (const key of writes) if (txns.blocksWrite(key) || this.#proposed.has(key)) return key
+    for (const key of writes)
+      if (txns.blocksWrite(key) || this.#proposed.has(key) || this.#isInProposedSpan(key)) return key
     for (const key of reads) if (txns.blocksRead(key) || this.#proposed.get(key)?.isWrite) return key
+    for (const span of spans) if (txns.blocksScan(span) || this.#hasProposedWrite(span)) return span.start
     if (!locker) return null
     // An older waiter may be waiting for a lock that the attempt already holds in this range.
     const holdsLocks = txns.intentsOf(locker).length > 0
@@ -237,6 +246,28 @@ export class WaitQueue {
     if (holdsLocks || this.#waiters.size + this.#scans.size === 0) return null
     for (const key of writes) if (this.#hasOlderWaiter(key, true, age) || this.#hasOlderScan(key, age)) return key
     for (const key of reads) if (this.#hasOlderWaiter(key, false, age)) return key
+    return this.#olderSpanConflict(writes, spans, age)
+  }
+
+  #isInProposedSpan(key: string): boolean {
+    for (const span of this.#proposedSpans.values()) if (holds(span, key)) return true
+    return false
+  }
+
+  #hasProposedWrite(span: Span): boolean {
+    for (const [key, { isWrite }] of this.#proposed) if (isWrite && holds(span, key)) return true
+    return false
+  }
+
+  /** A key that the command writes in the span of an older waiter, or that such a waiter writes in one of `spans`. */
+  #olderSpanConflict(writes: readonly string[], spans: readonly Span[], age: Age): string | null {
+    const writtenIn = (some: readonly Span[], keys: readonly string[]): string | undefined =>
+      keys.find((key) => some.some((span) => holds(span, key)))
+    for (const waiter of spans.length > 0 ? this.#waiters : this.#spanWaiters) {
+      if (waiter.isStalled || byAge(waiter, age) >= 0) continue
+      const key = writtenIn(waiter.claim.spans ?? [], writes) ?? writtenIn(spans, waiter.claim.writes)
+      if (key !== undefined) return key
+    }
     return null
   }
 
@@ -257,7 +288,8 @@ export class WaitQueue {
     return false
   }
 
-  #isStalled({ writes, reads }: Claim): boolean {
+  #isStalled({ writes, reads, spans }: Claim): boolean {
+    if (spans?.some((span) => this.#stalled.blocksScan(span))) return true
     return writes.some((key) => this.#stalled.has(key)) || reads.some((key) => this.#stalled.has(key))
   }
 
@@ -276,7 +308,7 @@ export class WaitQueue {
 
   /** Resumes the waiters that can proceed. A resumed prepare is proposed at once, and so blocks those after it. */
   #pass(): void {
-    const due = new Set(this.#examinesAll ? this.#waiters : [])
+    const due = new Set(this.#examinesAll ? this.#waiters : this.#spanWaiters)
     for (const key of this.#changed) for (const { waiter } of this.#queues.get(key) ?? []) due.add(waiter)
     this.#changed.clear()
     this.#examinesAll = this.#isPassScheduled = false
@@ -310,6 +342,7 @@ export class WaitQueue {
     this.#reviewedMs = nowMs
     const before = this.#proposed.size
     for (const [key, { atMs }] of this.#proposed) if (nowMs - atMs >= PROPOSED_MS) this.#proposed.delete(key)
+    for (const [id, { atMs }] of this.#proposedSpans) if (nowMs - atMs >= PROPOSED_MS) this.#proposedSpans.delete(id)
     if (this.#proposed.size < before || before === 0) this.#proposedBytes = 0
   }
 }

@@ -17,6 +17,7 @@ import { readScenarios } from './read-scenarios.ts'
 import { recreateScenarios } from './recreate-scenarios.ts'
 import type { Scenario } from './scenario-steps.ts'
 import { snapshotScenarios } from './snapshot-scenarios.ts'
+import { spanScenarios } from './span-scenarios.ts'
 import { stopScenarios } from './stop-scenarios.ts'
 import { txnScenarios } from './txn-scenarios.ts'
 import { waitScenarios } from './wait-scenarios.ts'
@@ -45,6 +46,7 @@ export const dataScenarios = Object.entries({
   ...watchFairnessScenarios,
   ...waitScenarios,
   ...isolationScenarios,
+  ...spanScenarios,
 })
 
 /** Call it inside a simulation. */

@@ -1,0 +1,100 @@
+/** A scan inside `transact`. It overlays the attempt's writes on the stored keys, and records the part that was read. */
+import { type Boundary, compareKeys, keyAfter, needsUpgrade } from '@base-kv/base/internal'
+import type { KeyAt } from './entry.ts'
+import { ownBytes } from './request.ts'
+import { isEmptySpan, type KeySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from './scan.ts'
+import type { BufferedWrite } from './tx-writes.ts'
+import type { SpanCheck } from './txn.ts'
+
+export interface TxScanDeps {
+  pages(range: ScanRange): AsyncIterable<KeyValue[]>
+  /** Throws if the attempt has ended. */
+  checkOpen(): void
+  /** Throws if the attempt has scanned too much. */
+  count(item: KeyValue): void
+}
+
+const toKeySpan = ({ start, end }: Boundary): KeySpan => ({ ...(start && { start }), ...(end && { end }) })
+
+export class TxScan {
+  readonly #scan: Scan
+  /** Those that the scan has not reached; the next one is last. */
+  readonly #writes: BufferedWrite[]
+  readonly #deps: TxScanDeps
+  /** The part of the span that the function has seen, and the stored keys in it. */
+  #seenSpan: Boundary | null = null
+  readonly #seenKeys: KeyAt[] = []
+
+  /** @param writes in the scan's span, in key order */
+  constructor(scan: Scan, writes: readonly BufferedWrite[], deps: TxScanDeps) {
+    this.#scan = scan
+    this.#writes = scan.flags.reverse ? [...writes] : writes.toReversed()
+    this.#deps = deps
+  }
+
+  /** Null if the function has seen nothing. */
+  check(): SpanCheck | null {
+    const span = this.#seenSpan
+    return span && !isEmptySpan(span) ? { ...toKeySpan(span), keys: this.#seenKeys } : null
+  }
+
+  async *items(): AsyncGenerator<KeyValue, void, undefined> {
+    const { span, limit, flags } = this.#scan
+    let left = limit
+    for await (const [key, stored, write] of this.#merged()) {
+      this.#deps.checkOpen()
+      if (stored) {
+        if (stored.revision === undefined) throw needsUpgrade('a scan in a transaction')
+        this.#deps.count(stored)
+        this.#seenKeys.push({ key, revision: stored.revision })
+      }
+      this.#seenSpan = flags.reverse ? { start: key, end: span.end } : { start: span.start, end: keyAfter(key) }
+      const item = this.#item(key, stored, write)
+      if (!item) continue
+      yield item
+      if (--left === 0) return
+    }
+    this.#deps.checkOpen()
+    this.#seenSpan = span
+  }
+
+  /** A key that the attempt has written has no metadata yet. */
+  #item(key: Uint8Array, stored: KeyValue | undefined, write: BufferedWrite | undefined): KeyValue | undefined {
+    const { keysOnly, metadata } = this.#scan.flags
+    const value = write ? write.valueAfter(keysOnly ? undefined : stored?.value) : stored?.value
+    if (!value) return undefined
+    return { ...(metadata && !write && stored), key: ownBytes(key), value: keysOnly ? new Uint8Array() : value }
+  }
+
+  /** Each key that is stored or written, in the order of the scan. */
+  async *#merged(): AsyncGenerator<[Uint8Array, KeyValue | undefined, BufferedWrite | undefined], void, undefined> {
+    const writes = this.#writes
+    const direction = this.#scan.flags.reverse ? -1 : 1
+    for await (const stored of this.#stored()) {
+      const order = (): number =>
+        writes.length > 0 ? direction * compareKeys(writes.at(-1)?.key ?? stored.key, stored.key) : 1
+      while (order() < 0) {
+        const write = writes.pop() as BufferedWrite
+        yield [write.key, undefined, write]
+      }
+      yield [stored.key, stored, order() === 0 ? writes.pop() : undefined]
+    }
+    for (const write of writes.reverse()) yield [write.key, undefined, write]
+  }
+
+  /** Reads short scans, which share the client's pipeline. */
+  async *#stored(): AsyncGenerator<KeyValue, void, undefined> {
+    const { span, limit: total, flags } = this.#scan
+    // The attempt's deletes may hide as many stored keys.
+    const limit = Math.min(SHORT_SCAN_KEYS, total + this.#writes.length)
+    for (let rest = span, count = limit; count === limit;) {
+      count = 0
+      for await (const page of this.#deps.pages({ ...toKeySpan(rest), ...flags, limit, metadata: true })) {
+        const { key } = page.at(-1) as KeyValue
+        rest = flags.reverse ? { ...rest, end: key } : { ...rest, start: keyAfter(key) }
+        count += page.length
+        yield* page
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+/** The writes that an attempt of `transact` has buffered: one per key. */
+import { type Boundary, compareKeys, contains } from '@base-kv/base/internal'
+import type { Lifetime } from './options.ts'
+import { badRequest, type IncrementOp, ownBytes } from './request.ts'
+import type { TxnWrite } from './txn.ts'
+
+export interface BufferedWrite {
+  readonly key: Uint8Array
+  readonly op: TxnWrite | IncrementOp
+  /** It is an increment, so its result depends on the stored value. */
+  readonly needsStored: boolean
+  /** Undefined if the key is deleted. @throws KvError BadRequest */
+  valueAfter(stored: Uint8Array | undefined): Uint8Array | undefined
+}
+
+const RANGE_HINT = 'a counter holds a decimal integer within ±(2^53 - 1), without spaces or a newline'
+
+const idOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1')
+
+function sum(number: number, delta: number): number {
+  if (!Number.isSafeInteger(number + delta)) throw badRequest('the counter would overflow', RANGE_HINT)
+  return number + delta
+}
+
+/** As a node adds to a value. */
+function added(value: Uint8Array | undefined, delta: number): Uint8Array {
+  const text = value ? idOf(value) : '0'
+  if (!/^-?\d{1,16}$/.test(text) || !Number.isSafeInteger(Number(text)))
+    throw badRequest('the value of the key is not an integer', RANGE_HINT)
+  return ownBytes(Buffer.from(String(sum(Number(text), delta))))
+}
+
+export class TxWrites {
+  readonly #writes = new Map<string, BufferedWrite>()
+
+  find(key: Uint8Array): BufferedWrite | undefined {
+    return this.#writes.get(idOf(key))
+  }
+
+  /** In key order. */
+  within(span: Boundary): BufferedWrite[] {
+    return [...this.#writes.values()].filter(({ key }) => contains(span, key)).sort((a, b) => compareKeys(a.key, b.key))
+  }
+
+  all(): (TxnWrite | IncrementOp)[] {
+    return Array.from(this.#writes.values(), ({ op }) => op)
+  }
+
+  put(key: Uint8Array, value: Uint8Array, lifetime: Lifetime | undefined): void {
+    this.#set({ key, op: { put: { ...lifetime, key, value } }, needsStored: false, valueAfter: () => ownBytes(value) })
+  }
+
+  delete(key: Uint8Array): void {
+    this.#set({ key, op: { delete: { key } }, needsStored: false, valueAfter: () => undefined })
+  }
+
+  /** @throws KvError BadRequest */
+  increment(key: Uint8Array, change: number, newTtlMs: number | undefined): void {
+    const earlier = this.find(key)
+    const op = earlier?.op ?? { increment: { key, delta: 0, ttlMs: newTtlMs } }
+    if ('put' in op) return this.put(key, added(earlier?.valueAfter(undefined), change), op.put)
+    if ('delete' in op) return this.put(key, added(undefined, change), { ttlMs: newTtlMs })
+    const increment = { ...op.increment, delta: sum(op.increment.delta ?? 0, change) }
+    this.#set({ key, op: { increment }, needsStored: true, valueAfter: (stored) => added(stored, increment.delta) })
+  }
+
+  #set(write: BufferedWrite): void {
+    this.#writes.set(idOf(write.key), write)
+  }
+}

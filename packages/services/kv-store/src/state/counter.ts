@@ -1,0 +1,55 @@
+/** Adds to the decimal integer in a key. Apply depends on all of this, so changing it needs a new feature level. */
+import { KvError } from '@base-kv/base/internal'
+import type { RangeReader } from '@base-kv/range/internal'
+import { checkTtl } from '../kv-commands.ts'
+import { toKey } from '../spans.ts'
+import { expiryVersion, type Lifetime, lifetimeOf, readEntry, startLifetime } from './entry.ts'
+
+const INTEGER = /^-?\d{1,16}$/
+const INTEGER_BYTES_MAX = 17
+const RANGE_HINT = 'a counter holds a decimal integer within ±(2^53 - 1), without spaces or a newline'
+
+/** Stands in for the result of an increment where only its size matters. */
+export const LONGEST_INTEGER: Uint8Array = Buffer.from(String(Number.MIN_SAFE_INTEGER))
+
+/** What a write leaves in a key. */
+export interface Content {
+  readonly value: Uint8Array
+  readonly lifetime: Lifetime | null
+}
+
+export interface Increment {
+  readonly delta: number
+  /** Applies only if the key is created. */
+  readonly ttlMs: number | null
+}
+
+export const checkIncrement = ({ delta, ttlMs }: Increment): KvError | null =>
+  Number.isSafeInteger(delta) ? checkTtl(ttlMs) : new KvError('BadRequest', 'the delta must be within ±(2^53 - 1)')
+
+/** Keeps the expiry version, so that increments neither restart the timer nor defeat an expire command in flight. */
+export function readCounter(pairs: Pick<RangeReader, 'getStored'>, key: string): Content | null {
+  const entry = readEntry(pairs, key)
+  if (!entry) return null
+  const lifetime = lifetimeOf(entry)
+  return {
+    value: entry.value,
+    lifetime: lifetime && { ...lifetime, renewedAt: expiryVersion(entry.revision, lifetime) },
+  }
+}
+
+/** @param before null if the key is absent */
+export function incremented(before: Content | null, { delta, ttlMs }: Increment, nowMs: number): Content | KvError {
+  const number = before ? parseInteger(before.value) : 0
+  if (!Number.isSafeInteger(number))
+    return new KvError('BadRequest', 'the value of the key is not an integer', { hint: RANGE_HINT })
+  if (!Number.isSafeInteger(number + delta))
+    return new KvError('BadRequest', 'the counter would overflow', { hint: RANGE_HINT })
+  const lifetime = before ? before.lifetime : startLifetime({ ttlMs, lease: null }, nowMs)
+  return { value: Buffer.from(String(number + delta), 'latin1'), lifetime }
+}
+
+export function parseInteger(bytes: Uint8Array): number {
+  const text = bytes.length <= INTEGER_BYTES_MAX ? toKey(bytes) : ''
+  return INTEGER.test(text) ? Number(text) : Number.NaN
+}
