@@ -12,6 +12,7 @@ test.each([
   { fixture: '0.2.0/format-4', format: 4, level: 3 },
   { fixture: '0.2.0/format-4-journal', format: 4, level: 3 },
   { fixture: '0.3.0/format-4', format: 4, level: 3 },
+  { fixture: 'format-5', format: 5, level: 4 },
 ])(
   'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
   checkDataDirectory,
@@ -21,6 +22,7 @@ test.each([
   { fixture: 'backup', level: 2 },
   { fixture: 'backup-level-3', level: 3 },
   { fixture: '0.2.0/backup', level: 3 },
+  { fixture: 'backup-level-4', level: 4 },
 ])('$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded', checkBackup)
 
 test.each([

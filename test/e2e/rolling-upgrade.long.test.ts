@@ -35,7 +35,7 @@ describeRelease(LEVEL_1_RELEASE, async (nodes, release, restart) => {
 
   // The released command still works against the upgraded cluster, but the released node refuses the new format.
   expect(await nodes.ok(['get', 'k'], { checkout: release })).toBe('v\n')
-  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: 3 })
+  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: 4 })
   await checkRefusesStores(nodes, 'n2', release)
   await restart('n2', root)
 })
@@ -84,7 +84,7 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
   await restartAtLevel2('n1', root)
 
   await using lock = await client.lock('locks/upgrade')
-  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 3, done: true })
+  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 4, done: true })
   expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
   await checkRefusesStores(nodes, 'n2', release)
   await restartAtLevel2('n2', root)
@@ -101,7 +101,7 @@ for (const { version: released, commit } of LEVEL_3_RELEASES) {
     const versions = new Map(nodes.names.map((name) => [name, released]))
     await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
-    // Both releases have the same level and format, so the whole cluster can go back.
+    // At level 3, both releases have the same format, so the whole cluster can go back.
     for (const checkout of [root, release]) {
       for (const name of nodes.names) {
         samples.push(await restart(name, checkout))
@@ -110,15 +110,23 @@ for (const { version: released, commit } of LEVEL_3_RELEASES) {
         versions.set(name, checkout === root ? version : released)
         const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
         expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
+        await checkLevel4IsRefused(nodes)
         // Each command accepts the answers of both releases.
         for (const command of [root, release]) {
-          expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 3, done: true })
+          if ([...versions.values()].includes(released))
+            expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 3, done: true })
           await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
         }
       }
     }
 
     expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('6\n')
+    for (const name of nodes.names) await restart(name, root)
+    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 4, done: true })
+    await client.transact(async (tx) => tx.increment('restarts', await tx.count({ prefix: 'restarts' })))
+    expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('7\n')
+    await checkRefusesStores(nodes, 'n2', release)
+    await restart('n2', root)
     expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
     await checkLevel2Samples(nodes, release, { samples, cursor })
   })
@@ -144,20 +152,20 @@ function testNewClusters(): void {
     expect(status).toMatchObject({ currentLevel: 2, targetLevel: 2, done: true })
   }, 120_000)
 
-  test('a node of that release joins a level 3 cluster without effect, and its command refuses the backups', async () => {
+  test('a node of that release joins a level 4 cluster without effect, and its command refuses the backups', async () => {
     await using nodes = await TestCluster.reserve({ nodes: 2 })
     const [endpoints, env] = [['--endpoints', nodes.endpoints[0]!], { BASE_KV_BOOTSTRAP_EXPECT: '0' }]
     nodes.startNode('n1', { env: { BASE_KV_BOOTSTRAP_EXPECT: '1', BASE_KV_CLUSTER_SEEDS: nodes.endpoints[0]! } })
     await nodes.ready('n1')
     nodes.startNode('n2', { env, checkout: release })
-    const why = 'node n2 receives no replicas: its release does not support feature level 3'
+    const why = 'node n2 receives no replicas: its release does not support feature level 4'
     await until('status says why', async () =>
       (await nodes.run(['status', ...endpoints], { inProcess: true })).stdout.includes(why),
     )
     expect(await nodes.ok(['status', ...endpoints], { checkout: release })).toContain(why)
     await nodes.ok(['put', 'k', 'v', '--endpoints', nodes.endpoints[1]!], { checkout: release })
     expect(await upgradeCluster(nodes, ['--endpoints', nodes.endpoints.toReversed().join()])).toMatchObject({
-      currentLevel: 3,
+      currentLevel: 4,
       outdatedNodes: ['n2'],
     })
     expect(JSON.parse(await nodes.ok(['status', ...endpoints])).members).toMatchObject([
@@ -207,6 +215,22 @@ async function checkMixedLockers(nodes: TestCluster, release: string): Promise<v
     code: 'Unimplemented',
     message: expect.stringContaining('cluster upgrade'),
   })
+}
+
+/** An old node must not take an increment for a delete, or ignore a span check or a new TTL. Conflicts still resolve. */
+async function checkLevel4IsRefused({ kv: client }: TestCluster): Promise<void> {
+  await client.put('level-4', '0', { ttlMs: 600_000 })
+  const entry = (await client.getEntry('level-4'))!
+  for (const call of [
+    () => client.batch([{ increment: { key: 'level-4' } }]),
+    () => client.txn({ checks: [{ prefix: 'level-4', keys: [] }], writes: [{ delete: { key: 'level-4' } }] }),
+    () => client.renew(entry, { ttlMs: 1_000 }),
+  ])
+    await expect(call()).rejects.toMatchObject({ code: 'Unimplemented' })
+  const add = () =>
+    client.transact(async (tx) => tx.put('level-4', String(Number(Buffer.from((await tx.get('level-4'))!)) + 1)))
+  await Promise.all([add(), add(), add(), add()])
+  expect(await client.getText('level-4')).toBe('4')
 }
 
 /** A watch from `cursor` has every change of the samples, and their leases have survived. */

@@ -32,7 +32,7 @@ export async function checkDataDirectory({ fixture, format, level }: Fixture & {
   const { expected, env } = unpackLevel2(fixture, nodes)
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
-  if (level === 3) await checkRetainedVersions(nodes)
+  if (level >= 3) await checkRetainedVersions(nodes)
   checkIdentities(nodes, { formatVersion: format, level })
   await checkUpgradeFrom(nodes, level)
   expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
@@ -49,7 +49,7 @@ export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
-  if (level === 3) await checkRetainedVersions(nodes)
+  if (level >= 3) await checkRetainedVersions(nodes)
   checkIdentities(nodes, { level })
   await checkUpgradeFrom(nodes, level)
 }
@@ -91,8 +91,8 @@ async function checkUpgradeFrom(nodes: TestCluster, level: number): Promise<void
   const upgrade = async (...flags: string[]): Promise<unknown> =>
     JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { inProcess: true }))
   expect(await upgrade('--dry-run')).toMatchObject({ currentLevel: level })
-  expect(await upgrade()).toMatchObject({ currentLevel: 3, done: true })
-  checkIdentities(nodes, { formatVersion: 4, level: 3 })
+  expect(await upgrade()).toMatchObject({ currentLevel: 4, done: true })
+  checkIdentities(nodes, { formatVersion: 5, level: 4 })
 }
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */

@@ -291,7 +291,7 @@ describe('a lost service', () => {
     await healthy(c)
     for (const node of c.nodes) {
       await until('the node is ready', async () => (await node.admin.request('/readyz?strict')).status === 200)
-      expect(node.daemon.stores.get(service)).toMatchObject({ epoch: { epoch }, level: 3 })
+      expect(node.daemon.stores.get(service)).toMatchObject({ epoch: { epoch }, level: 4 })
     }
   })
 

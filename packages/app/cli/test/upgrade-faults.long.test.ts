@@ -18,7 +18,7 @@ async function expectRefusal(c: NodeCluster, line: string, step: string): Promis
 }
 
 async function expectUpgrade(c: NodeCluster, line = 'cluster upgrade'): Promise<void> {
-  expect(await ok(c, line)).toContain('the cluster is at feature level 3')
+  expect(await ok(c, line)).toContain('the cluster is at feature level 4')
   await reaches(c, 3)
 }
 
@@ -127,9 +127,9 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     await n5.start()
     await sleep(15_000)
     const line = upgradeVia(c, n5, position)
-    expect((await run(c, `${line} --dry-run`)).stdout).toContain('ready to upgrade kv.store to feature level 3')
+    expect((await run(c, `${line} --dry-run`)).stdout).toContain('ready to upgrade kv.store to feature level 4')
     const { code, stdout } = await run(c, line)
-    expect([code, stdout]).toEqual([1, expect.stringContaining('upgraded kv.store to feature level 3')])
+    expect([code, stdout]).toEqual([1, expect.stringContaining('upgraded kv.store to feature level 4')])
     expect(stdout).toContain('--recreate retain.store')
     await reaches(c, 3)
     await ok(c, 'cluster recover --lost n4 --recreate retain.store --accept-data-loss')
@@ -175,7 +175,7 @@ describe.each(['the contacted node', 'every node'])('a power failure of %s', (vi
     for (const key of ['g', 'm']) await c.client.split({ key })
     await sleep(3_000)
     const command = run(c, 'cluster upgrade --timeout 20s')
-    while (n1.disk.level < 3) await sleep(0.2)
+    while (n1.disk.level < 4) await sleep(0.2)
     await sleep(ms)
     const crashed = victims === 'every node' ? c.nodes : [n1]
     for (const node of crashed) node.crash()

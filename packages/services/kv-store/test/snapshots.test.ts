@@ -286,12 +286,14 @@ test('parallel gets share the pipeline, far beyond the limit on scans', async ()
   await using snapshot = await client.snapshot()
   await client.batch(puts(['a', 'b', 'i', 'x'], 'new'))
   const keys = Array.from({ length: 8 * limits.scansMax }, (_, at) => 'abix'[at % 4]!)
+  const clientStartMs = clock.monotonicMs()
+  await Promise.all(keys.map((key) => client.get(key)))
   const startMs = clock.monotonicMs()
   const values = await Promise.all(
     keys.map((key, at) => (at % 3 ? snapshot.get(key) : snapshot.getEntry(key).then((entry) => entry?.value))),
   )
   // A get that is refused waits before its retry.
-  expect(clock.monotonicMs() - startMs).toBeLessThan(10)
+  expect(clock.monotonicMs() - startMs).toBeLessThan(2 * (startMs - clientStartMs))
   expect(values.map(text)).toEqual(keys.map((key) => (key === 'b' ? undefined : 'old')))
 })
 

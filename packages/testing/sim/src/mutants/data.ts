@@ -553,4 +553,32 @@ export const dataMutants: readonly Mutant[] = [
     ],
     seed: 2,
   },
+  {
+    id: 'span-check-allows-phantoms',
+    bug: 'a span check ignores keys that were added',
+    among: 'data',
+    edits: [
+      {
+        package: 'kv-store',
+        file: 'txn/span-checks.ts',
+        find: 'if (missing.get(toKey(key)) !== revision)',
+        replace: 'if ((missing.get(toKey(key)) ?? revision) !== revision)',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'span-not-locked',
+    bug: 'a key can be added to a span between its check and the commit',
+    among: 'data-scenarios',
+    edits: [{ package: 'kv-store', file: 'txn/txn-table.ts', find: '|| this.#isInSharedSpan(key)', replace: '' }],
+    seed: 1,
+  },
+  {
+    id: 'intent-forgets-counters',
+    bug: 'an increment across ranges adds to 0 instead of the stored value',
+    among: 'data',
+    edits: [{ package: 'kv-store', file: 'txn/txn-apply.ts', find: ', counters: result.counters', replace: '' }],
+    seed: 1,
+  },
 ]
