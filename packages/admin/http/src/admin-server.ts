@@ -15,6 +15,7 @@ import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc/internal'
 import type { AdminNode } from './admin-node.ts'
 import { addDashboardRoutes } from './dashboard-routes.ts'
+import { Drain, Stopping } from './drain.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
 import { addKeyRoutes, isKeyRequest, keyRoutes } from './keys/add-key-routes.ts'
@@ -38,7 +39,11 @@ const HEADER_BYTES_MAX = 64 * 1024
 const CONNECTIONS_MAX = 1_024
 /** Time allowed for receiving a whole request. */
 const REQUEST_WITHIN_MS = 30_000
-/** How long shutdown waits for in-flight requests. */
+/** Longer than the 60 s for which load balancers reuse an idle connection. Fastify applies none of its own to this server. */
+const KEEP_ALIVE_MS = 72_000
+/** How long a stopping node keeps serving the requests in flight. */
+const DRAIN_MS = 2_000
+/** How long the server then waits for their error responses to be sent. */
 const ANSWERS_END_MS = 1_000
 const OPENAPI_HINT = 'GET /openapi.json describes the API'
 
@@ -66,6 +71,8 @@ export interface AdminServer {
    * @throws KvError BadRequest for an invalid method or path, TryLater during shutdown
    */
   call(request: AdminCall, credentials?: Credentials): Promise<AdminAnswer>
+  /** Refuses new requests, ends watches, and waits briefly for the other requests. Call it while the node still serves. */
+  drain?(): Promise<void>
   close(): Promise<void>
 }
 
@@ -78,11 +85,13 @@ export interface LocalAdminServer extends Omit<AdminServer, 'address'> {
 interface AdminApp {
   readonly app: FastifyInstance
   readonly guard: RouteGuard
+  readonly drain: Drain
 }
 
 /** @throws KvError BadConfig: port taken, certificates that cannot be used */
 export async function startAdminServer(options: AdminServerOptions, deps: AdminServerDeps): Promise<AdminServer> {
-  const { app, guard } = await buildApp(options, deps)
+  const built = await buildApp(options, deps)
+  const { app } = built
   const { host, port } = parseAddress(options.bind)
   try {
     await app.listen({ host, port })
@@ -91,8 +100,8 @@ export async function startAdminServer(options: AdminServerOptions, deps: AdminS
     throw listenError(options.bind, port, cause)
   }
   const { address, port: bound } = app.server.address() as AddressInfo
-  const { call, close } = serve({ app, guard }, deps)
-  return { address: formatAddress({ host: address, port: bound }), call, close }
+  const { request: _, ...server } = serve(built, deps)
+  return { address: formatAddress({ host: address, port: bound }), ...server }
 }
 
 /** Serves the same routes as `startAdminServer`, but only to callers in this process. */
@@ -111,6 +120,8 @@ async function buildApp(
   const app = fastify({
     bodyLimit: BODY_BYTES_MAX,
     forceCloseConnections: 'idle',
+    // Its response is no problem document, and would end an EventSource permanently.
+    return503OnClosing: false,
     rewriteUrl: ({ url = '' }) => hideKey(url),
     genReqId: (raw) => requestIdOf(raw) ?? String(hlcToBigint(requestIds.now())),
     serverFactory: (handler) => {
@@ -121,6 +132,7 @@ async function buildApp(
         : createServer({ maxHeaderSize: HEADER_BYTES_MAX }, handler)
       limitConnections(server, connectionsMax)
       server.requestTimeout = REQUEST_WITHIN_MS
+      server.keepAliveTimeout = KEEP_ALIVE_MS
       return server
     },
     clientErrorHandler: refuseMalformed,
@@ -131,7 +143,10 @@ async function buildApp(
   const guard = new RouteGuard(deps.access, served)
   // A rebinding page can neither pass the certificate check nor obtain a token.
   const allowsHostNames = tls !== undefined || deps.access?.isEnabled
-  app.addHook('onRequest', (request, _reply, done) => {
+  const drain = new Drain()
+  app.addHook('onRequest', (request, reply, done) => {
+    if (drain.hasBegun && request.routeOptions.url !== '/healthz') return refuseWhileStopping(request, reply, done)
+    drain.track(reply.raw)
     const verifying = guard.verify(request)
     if (verifying) void verifying.then(() => done())
     else done()
@@ -168,28 +183,36 @@ async function buildApp(
   for (const endpoint of served) addRoute(app, endpoint, deps)
   addDashboardRoutes(app)
   const protection = { ...keys, hasTls: tls !== undefined, hasAccessControl: deps.access?.isEnabled ?? false }
-  await addKeyRoutes(app, { node: deps.node, clock, guard, protection, watchesMax: connectionsMax / 2 })
-  return { app, guard }
+  await addKeyRoutes(app, { node: deps.node, clock, guard, drain, protection, watchesMax: connectionsMax / 2 })
+  return { app, guard, drain }
 }
 
-function serve({ app, guard }: AdminApp, deps: AdminServerDeps): LocalAdminServer {
+function serve({ app, guard, drain }: AdminApp, deps: AdminServerDeps): LocalAdminServer {
   const stopSampling = sampleHistory(deps)
   const exchange = new LocalExchange((request, response) => app.routing(request, response))
-  let isClosing = false
   return {
     request: (request, headers) => exchange.request(request, headers),
     async call(request, credentials) {
-      if (isClosing) throw new KvError('TryLater', 'the node is shutting down')
+      if (drain.hasBegun) throw new Stopping()
       return guard.tunnel(credentials, (headers) => exchange.send(request, headers))
     },
+    drain: () => drain.run(DRAIN_MS),
     async close() {
-      isClosing = true
+      void drain.run(0)
       stopSampling()
       const cut = setTimeout(() => app.server.closeAllConnections(), ANSWERS_END_MS)
       await app.close()
       clearTimeout(cut)
     },
   }
+}
+
+/** After the body, the client is told to reconnect, so that it does not send its next request on a connection that is about to close. */
+function refuseWhileStopping(request: FastifyRequest, reply: FastifyReply, refuse: (error: KvError) => void): void {
+  request.raw.resume().once('end', () => {
+    echoRequestId(request, reply).header('connection', 'close')
+    refuse(new Stopping())
+  })
 }
 
 const echoRequestId = ({ id }: FastifyRequest, reply: FastifyReply): FastifyReply =>
@@ -224,7 +247,7 @@ function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyRep
     log.error('an admin request failed', { asked: `${request.method} ${request.url}`, error: problem.detail })
   }
   // Closing while the body is still arriving could discard the response, so keep the connection and drain the body.
-  reply.removeHeader('connection')
+  if (!(thrown instanceof Stopping)) reply.removeHeader('connection')
   sendJson(reply.status(problem.status), PROBLEM_TYPE, problem)
 }
 

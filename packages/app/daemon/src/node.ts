@@ -29,7 +29,7 @@ export interface RunningNode {
   readonly address: string
   readonly gateway: Gateway
   readonly stores: ReadonlyMap<string, Store>
-  /** Transfers leaderships, ends the calls in flight and closes everything. */
+  /** Finishes HTTP requests, transfers leaderships, ends the calls in flight and closes everything. */
   stop(): Promise<void>
   /** The current shutdown step, or empty. */
   readonly stopsAt: string
@@ -67,6 +67,9 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
     balancing = background.balancing
 
     view.serving = { ...local, ...cluster, ...background, grpcErrors, certificates: () => security.tls }
+    stopSteps.add('clients of the admin API', () => view.close())
+    // Requests in flight need the whole node, so this step runs first.
+    stopSteps.add('HTTP requests', () => admin.drain?.())
     log.info('serves', { address: server.address, version: VERSION, pid: process.pid })
     return runningNode(node, local, cluster.gateway, server)
   } catch (thrown) {
@@ -76,7 +79,7 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
 }
 
 function runningNode(node: NodeContext, local: Local, gateway: Gateway, server: RpcServer): RunningNode {
-  const { log, view, stopSteps } = node
+  const { log, stopSteps } = node
   let stopping: Promise<void> | null = null
   const running: RunningNode = {
     name: node.config.node.name,
@@ -95,7 +98,6 @@ function runningNode(node: NodeContext, local: Local, gateway: Gateway, server: 
     stop() {
       stopping ??= (async () => {
         setServing(server, false)
-        view.close()
         await stopSteps.run()
         log.info('stopped')
       })()

@@ -4,8 +4,9 @@ import type { TSchema } from '@sinclair/typebox'
 import type { FastifyInstance, FastifyReply, FastifyRequest, FastifySchema } from 'fastify'
 import { type Clock, KvError, limits, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
 import type { AdminNode, KeyTraffic } from '../admin-node.ts'
+import type { Drain } from '../drain.ts'
 import { DEFAULT_STORE } from '../endpoint.ts'
-import { HttpError, PROBLEM_TYPE, problemOf, problemSchema } from '../problem.ts'
+import { HttpError, PROBLEM_TYPE, problemSchema } from '../problem.ts'
 import type { RouteGuard } from '../route-guard.ts'
 import { record, text } from '../schema.ts'
 import { OBJECT_HINT, validatorCompiler } from '../validation.ts'
@@ -19,7 +20,7 @@ import { badRequest, KEY_PATH, Parameters, parametersAbout } from './parameters.
 import { listRoute } from './list-route.ts'
 import { snapshotRoutes } from './snapshot-routes.ts'
 import { NO_BODY_BYTES, readBody } from './read-body.ts'
-import { eventOf, EVENTS_TYPE, RETRY_FIELD, watchRoute } from './watch-route.ts'
+import { EVENTS_TYPE, keepEventSourceTrying, watchRoute } from './watch-route.ts'
 import { asRead, BYTES_TYPE, bytesSchema, valueRoutes } from './value-routes.ts'
 import { ValueSizes } from './value-sizes.ts'
 
@@ -54,6 +55,7 @@ export interface KeyRoutesDeps {
   readonly node: AdminNode
   readonly clock: Clock
   readonly guard: RouteGuard
+  readonly drain: Drain
   readonly protection: Protection
   /** Watches hold their connections, and must leave room for probes and other requests. */
   readonly watchesMax: number
@@ -83,7 +85,7 @@ interface Shared extends KeyRoutesDeps {
 }
 
 function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): void {
-  const { node, clock, guard, protection, budget, compile } = shared
+  const { node, clock, guard, drain, protection, budget, compile } = shared
   const { method, path: url, body } = route
   const bodyLimit = body === 'bytes' ? limits.valueBytesCeiling : body ? JSON_BYTES_MAX : NO_BODY_BYTES
   const validate = typeof body === 'object' ? compile({ schema: body, httpPart: 'body', method, url }) : null
@@ -102,6 +104,7 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
       if (refusal) done(refusal)
       else awaitPipelined(reply.raw, done)
     },
+    ...(isStream && { errorHandler: keepEventSourceTrying }),
     handler: async (request, reply) => {
       try {
         const bytes = method === 'GET' ? Buffer.alloc(0) : await readBody(reply.raw, bodyLimit, budget)
@@ -120,7 +123,10 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
             if (refusal) throw refusal
             return node.keys(expected)
           },
-          watchToken: (end) => guard.watch(request, end),
+          onInterrupt(end) {
+            for (const stopWatching of [guard.watch(request, end), drain.watch(end)])
+              reply.raw.once('close', stopWatching)
+          },
           valueSizes: shared.valueSizes,
           eventIds: { clock, bases: node.cursorBases },
           idempotent: id && node.idempotentWriter(id, traffic),
@@ -132,11 +138,7 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
         if (refusal) throw refusal
         return reply.type(route.type ?? 'application/json').send(payload)
       } catch (thrown) {
-        const error = explain(method === 'GET' ? asRead(thrown) : toKvError(thrown))
-        if (!isStream || !error.retry || !request.headers.accept?.includes(EVENTS_TYPE)) throw error
-        // A browser reconnects after a stream that ends, but never after an error status.
-        const status = eventOf('status', { connected: false, reason: problemOf(error, request.id).detail })
-        return reply.type(EVENTS_TYPE).send(RETRY_FIELD + status)
+        throw explain(method === 'GET' ? asRead(thrown) : toKvError(thrown))
       }
     },
   })

@@ -20,8 +20,8 @@ export interface KeyRequest<Body> {
    * @throws KvError if the caller's grants do not allow it
    */
   authorize(isAllowed: (user: User) => boolean, traffic?: KeyTraffic): CurrentClient
-  /** For a stream: calls `end` when the caller's token stops being valid. @returns stops watching */
-  watchToken(end: (reason: KvError) => void): () => void
+  /** For a stream: calls `end` when the caller's token stops being valid, or the node stops. */
+  onInterrupt(end: (reason: KvError) => void): void
   readonly valueSizes: ValueSizes
   readonly eventIds: EventIdsDeps
   /** Set if the request has an `Idempotency-Key`. After `authorize`, it must execute the write in place of the client. */

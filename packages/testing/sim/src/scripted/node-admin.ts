@@ -38,6 +38,7 @@ export class NodeAdmin {
     return {
       address: bind,
       call: async (request, credentials) => (await server()).call(request, credentials),
+      drain: async () => (await started)?.drain?.(),
       close: async () => (await started)?.close(),
     }
   }
