@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { KvError, type Log } from '@base-kv/base/internal'
 import {
+  ANONYMOUS,
   type CallContext,
   type Permit,
   RENEWAL_METADATA,
@@ -86,6 +87,13 @@ export class AccessControl {
     return isAllowed(caller.user) ? undefined : this.#deny(action, credentials, keysDenied(caller.user, KV_STORE))
   }
 
+  /** Who owns the idempotency keys that come with these credentials. @throws KvError if they are no longer valid */
+  ownerOf(credentials: Credentials): string {
+    const caller = this.#authenticator?.authenticate(credentials)
+    if (caller instanceof KvError) throw caller
+    return caller ? ownerName(caller, credentials) : ANONYMOUS
+  }
+
   admitCall(call: CallContext): Permit | KvError | undefined {
     const rule = rules.get(call.path)
     const audit = rule && 'audit' in rule ? rule.audit : undefined
@@ -99,6 +107,7 @@ export class AccessControl {
     if (caller instanceof KvError) return caller
     const user = caller?.user
     const permit: Permit = user ? { recheck: () => this.#recheck(user, credentials) } : {}
+    if (caller) permit.owner = ownerName(caller, credentials)
     if (caller?.token) permit.watch = (end) => this.watch(call.path, credentials, end)
     if (user && rule?.needs === 'grant') permit.hidesKeys = !user.has('read', call.storeName())
     if (audit) {
@@ -171,10 +180,14 @@ function unmetRequirement(rule: Rule, user: User, requested: () => string | unde
 }
 
 function callerName(caller: Caller | undefined, { transport }: Credentials): string {
-  if (caller === undefined) return transport.commonName || transport.uris?.[0] || transport.dnsNames?.[0] || 'anonymous'
+  if (caller === undefined) return transport.commonName || transport.uris?.[0] || transport.dnsNames?.[0] || ANONYMOUS
   const { user, provenName = user.name } = caller
   return provenName === user.name ? user.name : `${user.name} (${provenName})`
 }
+
+/** Certificates and tokens are credentials of one user, whereas the holders of JSON Web Tokens share a user as a group. */
+const ownerName = (caller: Caller, credentials: Credentials): string =>
+  caller.token ? callerName(caller, credentials) : caller.user.name
 
 function describeRequest(request: Buffer, type: { decode(request: Uint8Array): object }): string {
   try {

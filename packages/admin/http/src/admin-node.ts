@@ -1,10 +1,10 @@
 /** The node's side of the admin API. While the node starts or stops, unavailable methods throw TryLater. */
 import type { HostId, LatencyHistogram } from '@base-kv/base/internal'
-import type { Client, KeyWriter, KvClient, WriteId } from '@base-kv/client/internal'
+import type { Client, KeyWriter, KvClient } from '@base-kv/client/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import type { History } from '@base-kv/history/internal'
 import type { Landscape } from '@base-kv/landscape/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import type { RpcChannel, WriteId } from '@base-kv/rpc/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { CursorBases } from './keys/event-ids.ts'
 import type { Lifecycle } from './lifecycle.ts'
@@ -44,6 +44,8 @@ export interface AdminNode {
   keys(traffic?: KeyTraffic): Client
   /** Executes one write, unless its range has already applied one with this ID. */
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter
+  /** The feature level of kv.store. */
+  keyLevel(): number
   readonly cursorBases: CursorBases
   /** Channels to all other reachable nodes. */
   others(): readonly RpcChannel[]

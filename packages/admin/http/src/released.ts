@@ -1,4 +1,5 @@
 import { KvError, withMembers } from '@base-kv/base/internal'
+import { FIRST_LEVEL } from '@base-kv/landscape/internal'
 import type { BalancerControl } from '@base-kv/steering'
 import type { BalancerControl as WorkingControl } from '@base-kv/steering/internal'
 import type { MetricFamily, AdminNode as WorkingNode } from './admin-node.ts'
@@ -12,7 +13,15 @@ export interface Lifecycle
   extends Omit<WorkingLifecycle, 'checkStop' | 'select'>, Partial<Pick<WorkingLifecycle, 'checkStop' | 'select'>> {}
 
 type Added =
-  'isDecommissioned' | 'history' | 'enableLevel' | 'keys' | 'idempotentWriter' | 'cursorBases' | 'channelOf' | 'mqtt'
+  | 'isDecommissioned'
+  | 'history'
+  | 'enableLevel'
+  | 'keys'
+  | 'idempotentWriter'
+  | 'keyLevel'
+  | 'cursorBases'
+  | 'channelOf'
+  | 'mqtt'
 /** A route that needs a missing member responds with an error. */
 export interface AdminNode
   extends Omit<WorkingNode, Added | 'lifecycle' | 'steering'>, Partial<Pick<WorkingNode, Added>> {
@@ -41,6 +50,7 @@ const completeNode = (node: AdminNode): WorkingNode =>
       channelOf: () => undefined,
       keys: () => fail('Unimplemented', 'this node does not serve keys'),
       idempotentWriter: () => fail('Unimplemented', 'this node does not support idempotency keys'),
+      keyLevel: () => FIRST_LEVEL,
       cursorBases: { keep: async () => null, find: async () => null },
       mqtt: () => fail('Unimplemented', 'this node does not track MQTT brokers'),
       enableLevel: () => fail('Unimplemented', 'this node cannot start an upgrade'),

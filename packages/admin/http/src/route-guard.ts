@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import type { FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials, User } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
-import { type Transport, transportOf } from '@base-kv/rpc/internal'
+import { ANONYMOUS, type Transport, transportOf } from '@base-kv/rpc/internal'
 import { type Endpoint, storeOf } from './endpoint.ts'
 import { argumentsOf } from './request-arguments.ts'
 
@@ -13,7 +13,7 @@ const TUNNEL_HEADER = 'base-kv-tunnel'
 const callers = new WeakMap<FastifyRequest, { readonly caller: string; readonly from: string }>()
 
 /** The fields that identify a request's caller in the audit log. */
-export const callerOf = (request: FastifyRequest) => callers.get(request) ?? { caller: 'anonymous', from: request.ip }
+export const callerOf = (request: FastifyRequest) => callers.get(request) ?? { caller: ANONYMOUS, from: request.ip }
 
 export class RouteGuard {
   readonly #access: AccessControl | undefined
@@ -70,6 +70,11 @@ export class RouteGuard {
   checkKeys(request: FastifyRequest, isAllowed: (user: User) => boolean): KvError | undefined {
     if (!this.#access?.isEnabled) return undefined
     return this.#access.admitKeys(actionOf(request), this.#credentialsOf(request), isAllowed)
+  }
+
+  /** Who owns the idempotency key of an admitted request. @throws KvError */
+  ownerOf(request: FastifyRequest): string {
+    return this.#access?.ownerOf(this.#credentialsOf(request)) ?? ANONYMOUS
   }
 
   /** Calls `end` when the token of an admitted request stops being valid. @returns stops watching */

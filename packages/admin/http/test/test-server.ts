@@ -77,6 +77,7 @@ export function startTestServer({
     keys: noCluster,
     cursorBases: { keep: noCluster, find: noCluster },
     idempotentWriter: noCluster,
+    keyLevel: () => 1,
     enableLevel: noCluster,
     isDecommissioned: () => false,
     history: () => null,

@@ -6,14 +6,13 @@ import {
   type KeyWriter,
   type KvClient,
   openClient,
-  type WriteId,
 } from '@base-kv/client/internal'
 import type { History } from '@base-kv/history/internal'
 import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
-import { impairmentLimits } from '@base-kv/landscape/internal'
+import { highestLevel, impairmentLimits } from '@base-kv/landscape/internal'
 import { usualSyncMs } from '@base-kv/range/internal'
-import type { RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
+import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { ClusterLevel } from './cluster-level.ts'
@@ -157,6 +156,10 @@ export class AdminView implements AdminNode {
 
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter {
     return this.#keys.writer(id, traffic)
+  }
+
+  keyLevel(): number {
+    return this.#serving.stores.get(KV_STORE)?.level ?? highestLevel(this.landscapes().get(KV_STORE)?.stores ?? [])
   }
 
   others(): readonly RpcChannel[] {

@@ -6,11 +6,10 @@ import {
   IdempotentWriter,
   type KeyWriter,
   openClient,
-  type WriteId,
 } from '@base-kv/client/internal'
 import type { KeyTraffic } from '@base-kv/http/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
-import type { ChannelOptions, RpcChannel } from '@base-kv/rpc/internal'
+import type { ChannelOptions, RpcChannel, WriteId } from '@base-kv/rpc/internal'
 
 /** The range's leader applies the configured limit for values. */
 const valueBytesMax = limits.valueBytesCeiling

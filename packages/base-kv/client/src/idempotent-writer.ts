@@ -1,10 +1,7 @@
-/**
- * Writes whose request ID is given, so that any process can repeat them. Such a process does not know the `seen` of the
- * first attempt, so it first searches the range's whole table. docs/internals/exactly-once.md explains the protocol.
- */
-import { isRetryableIfIdempotent, KvError, limits, sleep, toKvError } from '@base-kv/base/internal'
+/** Writes whose request ID is given, so that any process can repeat them. It retries them through a failover. */
+import { isRetryableIfIdempotent, KvError, sleep, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import { type RpcChannel, type WriteId, writeOnce } from '@base-kv/rpc/internal'
 import { backOffMs, operationBackoff } from './back-off.ts'
 import type { KeyAt } from './entry.ts'
 import { decodeIncrement, explainOldNode, incrementRequest } from './increment.ts'
@@ -12,13 +9,6 @@ import type { Bytes, ClientDeps, Lifetime } from './options.ts'
 import { errorOf } from './reply-error.ts'
 import { deleteRequest, type Request, type ValueLimit } from './request.ts'
 import { decodeRenew, encodeTxn, renewRequest, type Transaction, type TxnResult } from './txn.ts'
-
-export interface WriteId {
-  /** 16 bytes in hexadecimal. */
-  readonly client: string
-  /** From 1 to 2^53 - 1. */
-  readonly sequence: number
-}
 
 /** A subset of `Client`. */
 export interface KeyWriter {
@@ -71,16 +61,8 @@ export class IdempotentWriter implements KeyWriter {
     return decodeRenew(await this.#write(renewRequest(key)))
   }
 
-  async #write(request: Request): Promise<Uint8Array> {
-    // Invariant: the range reported this position before the next search.
-    for (let earlier = 0; ;) {
-      const searched = await this.#send(request, 0)
-      if (typeof searched !== 'number') return searched
-      // The position is that after the search's log entry, which may also have applied a concurrent repeat.
-      const result = await this.#send(request, Math.max(earlier, searched - limits.entryCommandsMax))
-      if (typeof result !== 'number') return result
-      earlier = result
-    }
+  #write(request: Request): Promise<Uint8Array> {
+    return writeOnce((seen) => this.#send(request, seen))
   }
 
   /** Retries with one `seen`. @returns the reply, or the range's position if `seen` is too old and the ID not recorded */

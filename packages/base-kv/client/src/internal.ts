@@ -2,7 +2,7 @@
 export * from './public.ts'
 export type { SnapshotClient as CurrentClient } from './client-calls.ts'
 export { realDeps } from './options.ts'
-export { IdempotentWriter, type KeyWriter, type WriteId } from './idempotent-writer.ts'
+export { IdempotentWriter, type KeyWriter } from './idempotent-writer.ts'
 export { snapshotCalls } from './open-client.ts'
 export { checkScan } from './scan.ts'
 export { parseBytes, showText } from './bytes-text.ts'

@@ -1,6 +1,6 @@
 /**
- * Call metadata. `store_name` and `client_id` also have hyphenated spellings, because proxies such as nginx drop
- * headers with underscores. Clients send both spellings and servers accept either.
+ * Call metadata. `store_name`, `client_id` and `idempotency_key` also have hyphenated spellings, because proxies such as
+ * nginx drop headers with underscores. Clients send both spellings and servers accept either.
  */
 import { KvError, nearest } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
@@ -13,6 +13,7 @@ export const DEFAULT_STORE = 'kv.store'
 const hyphenated = new Map([
   ['store_name', 'store-name'],
   ['client_id', 'client-id'],
+  ['idempotency_key', 'idempotency-key'],
 ])
 /** Names on nearly every call, which need no spelling check. */
 const COMMON_NAME = /^(?::|grpc-|base-kv-|(?:te|content-type|user-agent|accept-encoding|authorization)$)/
@@ -45,6 +46,7 @@ function intendedName(name: string): string | undefined {
   const letters = name.replace(/-bin$|[-_.]/g, '')
   // Match exactly: gateways add `client-ip` and `x-client-id` for their own purposes.
   if (letters === 'clientid') return 'client_id'
+  if (letters === 'idempotencykey') return 'idempotency_key'
   const bare = letters.replace(/^x/, '')
   return bare === 'store' || nearest(bare, ['storename'], 2) ? 'store_name' : undefined
 }

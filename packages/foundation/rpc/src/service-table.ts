@@ -28,6 +28,8 @@ export interface Permit {
   watch?(end: (reason: KvError) => void): () => void
   /** The caller may not read all keys of the store, so a description must not contain any. */
   hidesKeys?: boolean
+  /** Owns the call's idempotency key. */
+  owner?: string
 }
 
 /** One call as its handler sees it. */

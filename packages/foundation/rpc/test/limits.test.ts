@@ -177,7 +177,7 @@ test('metadata has two spellings, near misses are refused, and the answer names 
   })
   expect(await ask('/t/Store', { 'client-ip': '1', 'x-client-id': '2' })).toMatchObject({ 'store-name': 'kv.store' })
   expect(await ask('/t/Store', { store_name: 'k\xe4se' })).toMatchObject({ 'store-name': 'k?se' })
-  for (const name of ['store', 'storename', 'x-store-name', 'store_nmae', 'clientid']) {
+  for (const name of ['store', 'storename', 'x-store-name', 'store_nmae', 'clientid', 'idempotencykey']) {
     expect(await ask('/t/Store', { [name]: 'a' })).toMatchObject({ 'grpc-status': '3' })
   }
   expect(await ask('/t/Store', { store_name: 'a', 'store-name': 'b' })).toMatchObject({ 'grpc-status': '3' })

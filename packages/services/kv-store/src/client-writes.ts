@@ -6,6 +6,7 @@ import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
 import { explainOldLeader } from './caller.ts'
 import type { ClientRequest, Command, RequestDeps } from './commands/command.ts'
 import { commands } from './commands/table.ts'
+import { executeOnce } from './idempotent-call.ts'
 import { refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { refuseLongRequest } from './request-readers.ts'
@@ -48,8 +49,10 @@ export function writeCalls(deps: RequestDeps): Record<string, UnaryHandler> {
     const method = write.request.operation.replace(/^./, (first) => first.toUpperCase())
     calls[`/basekv.v1.KV/${method}`] = (body, call, reply) => {
       const request = routeWrite(write, { store: call.storeName(), deadline: call }, body)
+      const key = call.get('idempotency_key')
       if (request instanceof KvError) reply(request)
-      else executeWrite(write, request, reply, deps)
+      else if (key === undefined) executeWrite(write, request, reply, deps)
+      else executeOnce({ key, call, request }, reply, (stamped, answer) => executeWrite(write, stamped, answer, deps))
     }
   }
   return calls

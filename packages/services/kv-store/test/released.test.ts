@@ -56,7 +56,7 @@ test('a coprocessor uses the runtime that it is given', () => {
 test('the service needs only a gateway', () => {
   const taken = []
   const { unary } = kvService({ execute: (request) => taken.push(request) })
-  unary['/basekv.v1.KV/Txn'](putWithTtl, { storeName: () => 'kv.store' }, () => {})
+  unary['/basekv.v1.KV/Txn'](putWithTtl, { storeName: () => 'kv.store', get() {} }, () => {})
   expect(taken).toMatchObject([{ kind: KvCommand.txn, key }])
 })
 

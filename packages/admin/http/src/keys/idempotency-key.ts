@@ -1,11 +1,12 @@
 /** Derives what identifies a write from its `Idempotency-Key` header. */
-import { createHash } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
-import type { WriteId } from '@base-kv/client/internal'
-import { callerOf } from '../route-guard.ts'
-import { badRequest, type Parameters } from './parameters.ts'
+import { deriveWriteId, type WriteId } from '@base-kv/rpc/internal'
+import type { AdminNode } from '../admin-node.ts'
+import { callerOf, type RouteGuard } from '../route-guard.ts'
+import type { Parameters } from './parameters.ts'
 
-const CHARS_MAX = 255
+/** Below this feature level, a node of release 0.3.0 may serve the repeat, and it gives each certificate its own keys. */
+const KEYS_PER_USER_LEVEL = 4
 
 export const IDEMPOTENCY_HEADER = {
   'idempotency-key':
@@ -13,29 +14,25 @@ export const IDEMPOTENCY_HEADER = {
 }
 
 /**
- * The ID covers the whole request. A range could not detect the reuse of a header for keys in another range, and
- * answering another request with the first response would acknowledge a write that was never applied.
  * @param body bytes, or parsed JSON
  * @returns undefined without the header
- * @throws KvError BadRequest
+ * @throws KvError
  */
-export function writeIdOf(request: FastifyRequest, parameters: Parameters, body: unknown): WriteId | undefined {
+export function writeIdOf(
+  request: FastifyRequest,
+  parameters: Parameters,
+  body: unknown,
+  { guard, node }: { readonly guard: RouteGuard; readonly node: AdminNode },
+): WriteId | undefined {
   const { method, headers } = request
-  const given = headers['idempotency-key']
-  if (given === undefined) return undefined
-  // The header's specification quotes the text, and most clients do not.
-  const key = String(given).replace(/^"(.*)"$/, '$1')
-  if (key === '' || key.length > CHARS_MAX)
-    throw badRequest(`idempotency-key must have 1 to ${CHARS_MAX} characters`, 'use a new UUID for each write')
-  // Every release must derive the same ID.
-  const head = [key, method, parameters.canonical(), headers['if-match'], headers['if-none-match']]
-  const digest = createHash('sha256')
-    .update(JSON.stringify(head))
-    .update(Buffer.isBuffer(body) ? body : JSON.stringify(body, sortFields))
-    .digest()
-  // A range indexes requests by client, at a cost for each. So a caller has only 256 client IDs.
-  const client = createHash('sha256').update(digest.subarray(0, 1)).update(callerOf(request).caller).digest('hex')
-  return { client: client.slice(0, 32), sequence: Number(digest.readBigUInt64BE(1) >> 11n) || 1 }
+  const key = headers['idempotency-key']
+  if (key === undefined) return undefined
+  return deriveWriteId({
+    key: String(key),
+    owner: node.keyLevel() >= KEYS_PER_USER_LEVEL ? guard.ownerOf(request) : callerOf(request).caller,
+    head: [method, parameters.canonical(), headers['if-match'], headers['if-none-match']],
+    body: Buffer.isBuffer(body) ? body : JSON.stringify(body, sortFields),
+  })
 }
 
 const sortFields = (_name: string, value: unknown): unknown =>

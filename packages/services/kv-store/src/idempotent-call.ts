@@ -1,0 +1,38 @@
+/** Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. */
+import { assert, toKvError } from '@base-kv/base/internal'
+import { clientIdFromHex } from '@base-kv/range/internal'
+import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc/internal'
+import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { EMPTY } from './kv-commands.ts'
+
+export interface IdempotentCall {
+  readonly key: string
+  readonly call: CallContext
+  readonly request: GatewayRequest
+}
+
+/** @throws KvError BadRequest if the key is invalid */
+export function executeOnce(
+  { key, call, request }: IdempotentCall,
+  reply: UnaryReply,
+  execute: (request: GatewayRequest, reply: GatewayReply) => void,
+): void {
+  const owner = call.permit?.owner ?? ANONYMOUS
+  // The body is not decoded, so that a node that lacks one of its fields derives the same ID.
+  const id = deriveWriteId({ key, owner, head: [call.path], body: request.body })
+  const client = clientIdFromHex(id.client)
+  assert(client !== null, 'a derived client ID is valid')
+  const send = (seen: number): Promise<Uint8Array | number> =>
+    new Promise((resolve, reject) => {
+      const stamp = { client, sequence: id.sequence, seen, isRetry: true }
+      execute({ ...request, stamp }, (error, response = EMPTY, position) => {
+        if (!error) resolve(response)
+        else if (error.reason === 'belowHorizon' && position !== undefined) resolve(position)
+        else reject(error)
+      })
+    })
+  writeOnce(send).then(
+    (response) => reply(null, response),
+    (thrown: unknown) => reply(toKvError(thrown)),
+  )
+}
