@@ -10,7 +10,7 @@ import {
 import type { History } from '@base-kv/history/internal'
 import type { AdminNode, CursorBases, KeyTraffic, MqttOverview } from '@base-kv/http/internal'
 import { KV_STORE } from '@base-kv/kv-store/internal'
-import { highestLevel, impairmentLimits } from '@base-kv/landscape/internal'
+import { FIRST_LEVEL, highestLevel, impairmentLimits } from '@base-kv/landscape/internal'
 import { usualSyncMs } from '@base-kv/range/internal'
 import type { RpcChannel, TlsOptions, WriteId } from '@base-kv/rpc/internal'
 import type { NodePeers } from '@base-kv/server/internal'
@@ -159,7 +159,11 @@ export class AdminView implements AdminNode {
   }
 
   keyLevel(): number {
-    return this.#serving.stores.get(KV_STORE)?.level ?? highestLevel(this.landscapes().get(KV_STORE)?.stores ?? [])
+    // A new store has level 1 until its node has bootstrapped the service or heard of it.
+    if (!this.#joined.has(KV_STORE) && !this.joined().has(KV_STORE))
+      throw new KvError('TryLater', `this node has not joined ${KV_STORE} yet`)
+    const own = this.#serving.stores.get(KV_STORE)?.level ?? FIRST_LEVEL
+    return Math.max(own, highestLevel(this.landscapes().get(KV_STORE)?.stores ?? []))
   }
 
   others(): readonly RpcChannel[] {

@@ -1,8 +1,18 @@
-/** The metadata `idempotency-key` on unary gRPC calls. */
+/** Idempotency keys on complete nodes. */
 import { expect } from '@jest/globals'
 import { isRetryableIfIdempotent, limits, retry } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { bytes, type ClusterNode, mergeAt, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
+import {
+  bytes,
+  type ClusterNode,
+  mergeAt,
+  noBalancers,
+  NodeCluster,
+  sleep,
+  splitAt,
+  startNodes,
+  test,
+} from '@base-kv/sim/nodes'
 
 const [a, z] = [bytes('a'), bytes('z')]
 const increment = v1.IncrementRequest.encode({ key: a }).finish()
@@ -82,4 +92,15 @@ test('another key or request is another write, and an invalid key is refused', a
   expect(await counted(node, 'Increment', v1.IncrementRequest.encode({ key: a, delta: 5 }).finish(), 'one')).toBe(7)
   for (const key of ['', 'x'.repeat(256)])
     await expect(call(node, 'Increment', increment, key)).rejects.toThrow('must have 1 to 255 characters')
+})
+
+test('a node derives no ID over HTTP before it knows the feature level, on which the ID depends', async () => {
+  const c = new NodeCluster(2, { settings: noBalancers })
+  const [first, second] = c.nodes as [ClusterNode, ClusterNode]
+  await first.start()
+  const request = { method: 'POST', headers: { 'idempotency-key': 'early' }, body: '{"key":"a"}' }
+  const early = first.admin.request('/increment', request)
+  await sleep(10)
+  await second.start()
+  expect(await early).toMatchObject({ status: 503, json: { applied: 'no', detail: expect.stringContaining('joined') } })
 })
