@@ -23,18 +23,19 @@ export class BoundaryNodes {
     this.#router = router
   }
 
-  /** @throws KvError TryLater; `NoBoundaries`, unless the watch was established, which waits through outages */
+  /** Whether the node is not known to be old. */
+  isCandidate(node: Node): boolean {
+    return node.state !== 'open' || this.#old.get(node) !== node.triedMs
+  }
+
+  /** @throws KvError TryLater, or `NoBoundaries`. An established watch waits for the nodes that are down. */
   choose(preferred: Node): Node {
-    const isCandidate = (node: Node): boolean => node.state !== 'open' || this.#old.get(node) !== node.triedMs
-    if (isCandidate(preferred)) return preferred
-    const candidates = this.#router.book
-      .all()
-      .map((address) => this.#router.nodeAt(address))
-      .filter(isCandidate)
+    if (this.isCandidate(preferred)) return preferred
+    const candidates = this.#router.knownNodes().filter((node) => this.isCandidate(node))
     const open = candidates.find(({ state }) => state === 'open')
     if (open) return open
     for (const node of candidates) node.dial({ ignoreBackoff: false })
-    if (!this.#wasServed && !candidates.some(({ state }) => state === 'connecting')) throw new NoBoundaries()
+    if (!candidates.some(({ state }) => this.#wasServed || state === 'connecting')) throw new NoBoundaries()
     throw new KvError('TryLater', NONE, { hint: HINT })
   }
 

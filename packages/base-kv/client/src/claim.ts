@@ -68,7 +68,11 @@ export class Claim {
       return this.#confirm(isFirst ? signal : resolveUntil)
     }
     return retry(attempt, {
-      shouldRetry: (thrown) => resolveUntil !== undefined && this.mayOwnKey && isRetryableIfIdempotent(thrown),
+      shouldRetry: (thrown) =>
+        resolveUntil !== undefined &&
+        this.mayOwnKey &&
+        isRetryableIfIdempotent(thrown) &&
+        !this.#deps.router.replacement,
       pause: () => delay(this.#deps.timers, RETRY_PAUSE_MS, resolveUntil),
     })
   }

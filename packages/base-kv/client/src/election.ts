@@ -1,14 +1,15 @@
 /** Leader election: the leader is the holder of a lock, and the lock's value says who that is. */
 import { toKvError } from '@base-kv/base/internal'
 import { onAbort } from './abort.ts'
-import { checkCallOptions, checkFields } from './check-arguments.ts'
+import { checkCallOptions, checkFields, wrongType } from './check-arguments.ts'
 import type { Entry } from './entry.ts'
 import type { Lock } from './lease.ts'
 import type { WaitOptions } from './lock-queue.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import { checkedTtl } from './txn.ts'
-import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
+import { StatusReporter } from './watch-status.ts'
+import { OUTAGE, type OwnWatchOptions, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
 export interface ElectionOptions {
   /** How long a leader that has crashed stays in office. Default 10,000. */
@@ -97,15 +98,27 @@ async function* observe(
 ): AsyncGenerator<Leader | undefined> {
   checkCallOptions(call)
   checkFields(call, 'the options object', ['onStatus', 'timeoutMs', 'signal'])
+  const { onStatus } = call
+  if (onStatus !== undefined && typeof onStatus !== 'function')
+    throw wrongType('onStatus', 'a function', onStatus, 'pass a callback that takes the status')
   /** 0 for no leader; null until the first is known. */
   let shown: number | null = null
+  // It outlives each watch, because a new watch reports neither that it is still opening nor that it has opened.
+  const status = new StatusReporter(onStatus)
+  const own: OwnWatchOptions = {
+    initial: true,
+    keepMs: OBSERVER_KEEP_MS,
+    onStatus: ({ reason }) => (reason ? status.lost(reason) : status.established()),
+    [OUTAGE]: { isUnobserved: !onStatus },
+  }
   for (;;) {
     // Once the observer runs, it waits through outages.
     const timeout: CallOptions = shown === null ? {} : { timeoutMs: Infinity }
-    const watch = client.watch({ key }, { ...call, ...timeout, initial: true, keepMs: OBSERVER_KEEP_MS })
+    const watch = client.watch({ key }, { ...call, ...timeout, ...own })
     let isEmpty = true
     try {
       for await (const { events, caughtUp } of watch.pages()) {
+        if (watch.connected !== false) status.established()
         const leaders = events.map(({ value, revision }) => value && { value, token: revision })
         if (isEmpty && caughtUp && leaders.length === 0) leaders.push(undefined)
         isEmpty &&= leaders.length === 0
@@ -117,7 +130,9 @@ async function* observe(
       }
       return
     } catch (thrown) {
-      if (toKvError(thrown).code !== 'HistoryLost') throw thrown
+      const error = toKvError(thrown)
+      if (error.code !== 'HistoryLost') throw thrown
+      status.lost(error)
     }
   }
 }

@@ -1,5 +1,5 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
-import { KvError, type KvErrorCode, type Random, toKvError } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base/internal'
 import { abortable, cancelled, onAbort } from './abort.ts'
 import { coerceCallOptions } from './call-options.ts'
 import { checkCallOptions, checkFields, checkFlag } from './check-arguments.ts'
@@ -56,8 +56,6 @@ export interface LeaseDeps extends ClaimDeps {
 const TTL_DEFAULT_MS = 10_000
 const RENEW_RETRY_MS = 100
 const ABORT_WAIT_MS = 250
-/** Errors that mean the cluster is working, and will expire the key. */
-const REFUSALS: ReadonlySet<KvErrorCode> = new Set(['PermissionDenied', 'Unauthenticated', 'BadRequest', 'BadConfig'])
 /** setTimeout fires immediately for longer delays. */
 const DELAY_MAX_MS = 2 ** 31 - 1
 
@@ -222,8 +220,11 @@ class HeldKey implements Lock {
     const delayMs = Math.max(RENEW_RETRY_MS, this.#leftMs - (2 / 3) * this.#grant.ttlMs)
     const next = (): void => this.#keepAlive()
     const failed = (thrown: unknown): void => {
-      const { code, message } = toKvError(thrown)
-      if (REFUSALS.has(code) && this.#leftMs < 1) this.#end(`its renewal is refused: ${message}`)
+      const error = toKvError(thrown)
+      // Only an outage stops the key's expiry too. Another replica takes over from a corrupt one.
+      const isOutage = isRetryableIfIdempotent(error) || error.code === 'Corrupt'
+      const refusal = isOutage ? this.#deps.router.replacement : error
+      if (refusal && this.#leftMs < 1) this.#end(`its renewal is refused: ${refusal.message}`)
       else next()
     }
     this.#cancelRenewal = this.#deps.timers.after(

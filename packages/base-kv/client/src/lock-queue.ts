@@ -7,6 +7,7 @@ import { claim, type LeaseDeps, type Lock, type LockOptions } from './lease.ts'
 import { reserveStream } from './long-streams.ts'
 import type { Bytes } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
+import { StreamNodes } from './stream-nodes.ts'
 import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
 
 export interface WaitOptions extends LockOptions {
@@ -20,6 +21,8 @@ export interface LockQueueDeps extends LeaseDeps {
 
 /** A node answers every two seconds. */
 const SILENCE_TIMEOUT_MS = 12_000
+/** A node that has missed an answer may be cut off. */
+const LATE_MS = 3_000
 const REQUEST_MIN_MS = 1_000
 const WAITER_KEEP_MS = 10_000
 const WAIT_MAX_MS = 2 ** 31 - 1
@@ -79,6 +82,7 @@ class Waiter {
   readonly #key: Uint8Array
   readonly #stop: AbortSignal
   readonly #deps: LockQueueDeps
+  readonly #nodes: StreamNodes
   #ticket = 0
   /** Stays open while the lock is claimed, so that the next waiter is not notified yet. */
   #call = new AbortController()
@@ -87,6 +91,7 @@ class Waiter {
     this.#key = key
     this.#stop = stop
     this.#deps = deps
+    this.#nodes = new StreamNodes(key, deps)
     onAbort(stop, () => this.#call.abort())
   }
 
@@ -99,6 +104,8 @@ class Waiter {
       } catch (thrown) {
         this.#call.abort()
         if (this.#stop.aborted) throw cancelled(this.#stop)
+        const { replacement } = router
+        if (replacement) throw replacement
         const error = toKvError(thrown)
         if (error.code === 'Unimplemented') return this.#untilFree()
         const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
@@ -112,14 +119,21 @@ class Waiter {
   async #queue(): Promise<void> {
     const { router, timers } = this.#deps
     this.#call.abort()
-    const node = await abortable(router.reach(this.#key, false, SILENCE_TIMEOUT_MS), this.#stop)
+    const preferred = await abortable(router.reach(this.#key, false, SILENCE_TIMEOUT_MS), this.#stop)
     this.#stop.throwIfAborted()
     const call = (this.#call = new AbortController())
+    const node = this.#nodes.choose(preferred, call)
+    // Until it answers. A node that has answered ends the call to make the waiter rejoin, which is no fault.
+    this.#nodes.failed(node)
     const body = v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
     const stream = node.longStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
     for (;;) {
-      const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => call.abort()))
+      const next = await stream
+        .next()
+        .finally(timers.after(LATE_MS, () => this.#nodes.leaveForLeader(node, call)))
+        .finally(timers.after(SILENCE_TIMEOUT_MS, () => call.abort()))
       if (next.done) throw new KvError('TryLater', 'the node ended the call')
+      this.#nodes.served()
       const { ticket, isNext } = v1.AwaitLockReply.decode(next.value)
       this.#ticket = ticket
       if (isNext) return

@@ -13,8 +13,17 @@ import { checkCallOptions, checkFields, toBytes, wrongType } from './check-argum
 import type { Entry } from './entry.ts'
 import type { Bytes } from './options.ts'
 import { intervalOf } from './scan.ts'
+import { warnOfStaleData } from './watch-outage.ts'
 import { StatusReporter } from './watch-status.ts'
-import type { Watch, WatchBoundary, WatchEvent, WatchOptions, WatchSpan } from './watch.ts'
+import {
+  OUTAGE,
+  type OwnWatchOptions,
+  type Watch,
+  type WatchBoundary,
+  type WatchEvent,
+  type WatchOptions,
+  type WatchSpan,
+} from './watch.ts'
 
 export interface MirrorOptions extends Pick<WatchOptions, 'keepMs' | 'onStatus' | 'signal' | 'timeoutMs'> {
   /** Called after each group of changes has been applied, with one item per key. The first group has the initial keys. */
@@ -31,12 +40,13 @@ export interface MirrorChange {
 
 /**
  * Reads are synchronous, and those without an `await` between them see the same state. They throw `BadRequest` before
- * `ready` and for a key outside the span; after the mirror has ended, they return its last state. Do not modify the returned bytes.
+ * `ready` and for a key outside the span. After the mirror has failed they throw its error, and after a close or an abort
+ * they return its last state. Do not modify the returned bytes.
  */
 export interface Mirror extends Iterable<Entry> {
   /** Resolves once the mirror holds every write that was acknowledged before it was opened. */
   readonly ready: Promise<void>
-  /** Resolves when the mirror or its client is closed. Rejects if it is aborted, or on an error that retries cannot fix. */
+  /** Resolves when the mirror or its client is closed. Rejects if it is aborted, or if it is refused for a minute. */
   readonly ended: Promise<void>
   /** False before `ready`, while the mirror is disconnected or reloading, and after it has ended. */
   readonly connected: boolean
@@ -79,7 +89,7 @@ class WatchMirror implements Mirror {
   readonly ended: Promise<void>
   readonly #span: Boundary
   readonly #onChange: MirrorOptions['onChange']
-  readonly #open: (options: WatchOptions) => Watch
+  readonly #open: () => Watch
   readonly #status: StatusReporter
   readonly #loaded = withResolvers()
   #entries: Map<string, Entry> | null = null
@@ -87,16 +97,23 @@ class WatchMirror implements Mirror {
   /** The entries are not those of the current watch yet. */
   #isLoading = true
   #isClosed = false
+  #failure: KvError | undefined
 
-  constructor(span: WatchSpan, { onChange, onStatus }: MirrorOptions, open: (options: WatchOptions) => Watch) {
+  constructor(span: WatchSpan, { onChange, onStatus }: MirrorOptions, open: (options: OwnWatchOptions) => Watch) {
     this.#onChange = onChange
     this.#status = new StatusReporter(onStatus)
-    this.#open = (options) =>
+    this.#open = () =>
       open({
-        ...options,
-        onStatus: ({ reason }) => (reason ? this.#status.lost(reason) : this.#isLoading || this.#status.established()),
+        // Once the mirror is ready, it waits through outages.
+        ...(this.#entries && { timeoutMs: Infinity }),
+        [OUTAGE]: { isUnobserved: !onStatus, outlastsRefusals: this.#entries ? 'fromStart' : 'onceServed' },
+        onStatus: ({ reason }) => {
+          if (!reason) return this.#isLoading || this.#status.established()
+          // `ready` waits through an outage that begins during the first load, so the application must hear of it.
+          return this.#entries ? this.#status.lost(reason) : this.#status.failed(reason)
+        },
       })
-    this.#watch = this.#open({})
+    this.#watch = this.#open()
     // The watch has checked the span.
     this.#span = intervalOf('key' in span ? { start: span.key, end: keyAfter(toBytes(span.key)) } : span)
     this.ready = this.#loaded.promise
@@ -141,27 +158,45 @@ class WatchMirror implements Mirror {
   }
 
   get #current(): Map<string, Entry> {
+    if (this.#failure) throw this.#failure
     if (this.#entries) return this.#entries
     throw new KvError('BadRequest', 'the mirror has not loaded its keys', { hint: 'await `ready` first' })
   }
 
   async #run(): Promise<void> {
-    while (!this.#isClosed) {
-      try {
-        await this.#follow()
-        this.close()
-      } catch (thrown) {
-        const error = toKvError(thrown)
-        if (error.code !== 'Cancelled') this.#status.lost(error)
-        if (error.code !== 'HistoryLost') {
-          this.close()
-          throw error
-        }
+    try {
+      while (await this.#followUntilGap()) {
         this.#isLoading = true
-        // Once the mirror is ready, it waits through outages.
-        if (!this.#isClosed) this.#watch = this.#open(this.#entries ? { timeoutMs: Infinity } : {})
+        this.#watch = this.#open()
       }
+    } catch (thrown) {
+      const error = toKvError(thrown)
+      if (error.code !== 'Cancelled' && this.#entries) this.#fail(error)
+      throw error
+    } finally {
+      this.close()
     }
+  }
+
+  /** @returns whether the mirror must reload */
+  async #followUntilGap(): Promise<boolean> {
+    try {
+      await this.#follow()
+      return false
+    } catch (thrown) {
+      const error = toKvError(thrown)
+      if (error.code !== 'HistoryLost') throw error
+      this.#status.lost(error)
+      return !this.#isClosed
+    }
+  }
+
+  /** An application that only uses `onChange` neither reads nor awaits `ended`, so the process is warned too. */
+  #fail(error: KvError): void {
+    const { code, message, hint } = error
+    this.#failure = new KvError(code, `the mirror has failed: ${message}`, { hint, cause: error })
+    this.#status.failed(this.#failure)
+    warnOfStaleData(this.#failure.message)
   }
 
   async #follow(): Promise<void> {

@@ -87,7 +87,7 @@ export class Router implements NodeOwner, OperationOwner {
       wheel: this.#wheel,
       timeoutMs: settings.unreachablePatienceMs,
       nowMs: () => this.nowMs,
-      nodes: () => this.#book.all().map((address) => this.nodeAt(address)),
+      nodes: () => this.knownNodes(),
       isAnyConnecting: () => this.#someNodeIs('connecting'),
     })
     this.#clientId = randomId(deps.random)
@@ -179,6 +179,25 @@ export class Router implements NodeOwner, OperationOwner {
     // A node created after `close()` would leak its connection.
     if (this.#isClosed) node.close()
     return node
+  }
+
+  /** The endpoints, then the discovered nodes. */
+  knownNodes(): Node[] {
+    return this.#book.all().map((address) => this.nodeAt(address))
+  }
+
+  /**
+   * Set if no node of the client's cluster is connected, and all endpoints or most known nodes belong to another one, as
+   * after a restore. Calls without a deadline must end with it, because the client never changes its cluster.
+   */
+  get replacement(): KvError | undefined {
+    if (this.#someNodeIs('open')) return undefined
+    const isForeign = ({ lastError }: Node): boolean => lastError?.reason === 'foreignCluster'
+    const known = this.knownNodes()
+    const foreign = known.filter(isForeign)
+    const isReplaced =
+      2 * foreign.length > known.length || this.#settings.endpoints.every((address) => isForeign(this.nodeAt(address)))
+    return isReplaced ? foreign[0]?.lastError : undefined
   }
 
   get book(): AddressBook {

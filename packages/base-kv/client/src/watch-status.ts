@@ -32,6 +32,11 @@ export class StatusReporter {
     if (this.#state === 'connected') this.#report({ connected: false, reason })
   }
 
+  /** Unlike `lost`, also before the first connection, and again while disconnected. */
+  failed(reason: KvError): void {
+    this.#report({ connected: false, reason })
+  }
+
   #report(status: WatchStatus): void {
     this.#state = status.connected ? 'connected' : 'disconnected'
     // Deferred, so that an exception of the callback is not taken for a failure of the watch.

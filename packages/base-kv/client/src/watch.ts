@@ -1,14 +1,24 @@
 /** A watch: one server stream at a time, resumed from the last cursor whenever it breaks. */
-import { keyAfter, KvError, needsUpgrade, type Timers, toKvError } from '@base-kv/base/internal'
+import {
+  isRetryableIfIdempotent,
+  keyAfter,
+  KvError,
+  needsUpgrade,
+  type Timers,
+  toKvError,
+} from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { abortable, cancelled, onAbort } from './abort.ts'
+import { abortable, cancelled, delay, onAbort } from './abort.ts'
 import { BoundaryNodes, NoBoundaries } from './boundary-nodes.ts'
 import { checkCallOptions, checkFields, checkFlag, checkObject, wrongType } from './check-arguments.ts'
 import { reserveStream } from './long-streams.ts'
+import type { Node } from './node.ts'
 import type { Bytes, CallOptions } from './options.ts'
 import { badRequest, checkedKey, ownBytes } from './request.ts'
 import type { Router } from './router.ts'
 import { intervalOf, type KeySpan } from './scan.ts'
+import { StreamNodes } from './stream-nodes.ts'
+import { type OutageOptions, WatchOutage } from './watch-outage.ts'
 import { StatusReporter, type WatchStatus } from './watch-status.ts'
 
 export type WatchSpan = KeySpan | { readonly key: Bytes }
@@ -25,7 +35,8 @@ export interface WatchOptions extends CallOptions {
   readonly keepMs?: number | undefined
   /**
    * Called when an established watch loses its node or one of its ranges, and when it is back. No change is lost
-   * meanwhile. The status is updated only while the watch is iterated.
+   * meanwhile. The status is updated only while the watch is iterated. Without this callback, a long disconnection
+   * causes a process warning.
    */
   readonly onStatus?: ((status: WatchStatus) => void) | undefined
 }
@@ -69,6 +80,11 @@ export interface Watch extends AsyncIterable<WatchEvent> {
   [Symbol.dispose](): void
 }
 
+/** The key of an option that only the library's own users of a watch pass. A wrapper of the client forwards it unseen. */
+export const OUTAGE = Symbol('outage')
+
+export type OwnWatchOptions = WatchOptions & { readonly [OUTAGE]?: OutageOptions }
+
 interface WatchDeps {
   readonly router: Router
   readonly timers: Timers
@@ -79,15 +95,20 @@ interface WatchDeps {
 
 /** A node sends progress at least every ten seconds. */
 const SILENCE_TIMEOUT_MS = 20_000
+/** A node that has sent no page by then may be cut off. */
+const FIRST_PAGE_MS = 2_000
+const REFUSED_PAUSE_MS = 1_000
+const NO_ANSWER = 'the watch got no answer in time; its node or one of its ranges is unavailable'
 
-export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDeps): Watch {
+export function openWatch(span: WatchSpan, options: OwnWatchOptions, deps: WatchDeps): Watch {
   const request = watchRequest(span, options)
   const { signal, timeoutMs = deps.timeoutMs } = options
   const stop = new AbortController()
   const close = () => stop.abort()
   for (const source of [signal, deps.closed]) onAbort(stop.signal, onAbort(source, close))
   const status = new StatusReporter(options.onStatus)
-  const received = receive(request, stop.signal, status, { ...deps, timeoutMs })
+  const outage = new WatchOutage(options[OUTAGE] ?? { isUnobserved: !options.onStatus }, deps.router)
+  const received = receive(request, stop.signal, { ...deps, timeoutMs, status, outage })
   const first = received.next()
   const ready = first.then(() => {})
   // The iteration reports the same error, so callers need not await `ready`.
@@ -122,54 +143,73 @@ export function openWatch(span: WatchSpan, options: WatchOptions, deps: WatchDep
 async function* receive(
   request: v1.WatchRequest.$Properties,
   stop: AbortSignal,
-  status: StatusReporter,
-  { router, timers, timeoutMs: setupMs }: WatchDeps,
+  deps: WatchDeps & { readonly status: StatusReporter; readonly outage: WatchOutage },
 ): AsyncGenerator<v1.WatchPage, never> {
+  const { router, timers, status, outage } = deps
   onAbort(stop, reserveStream(router))
-  const nodes = request.boundaries ? new BoundaryNodes(router) : null
+  const key = request.span?.start ?? null
+  const upgraded = request.boundaries ? new BoundaryNodes(router) : null
+  const nodes = new StreamNodes(key, { router, timers, isSuitable: (node) => upgraded?.isCandidate(node) ?? true })
   let refusal: KvError | undefined
-  let timeoutMs = setupMs
+  let { timeoutMs } = deps
   let sinceMs = router.nowMs
   const leftMs = () => Math.max(0, Math.min(SILENCE_TIMEOUT_MS, sinceMs + timeoutMs - router.nowMs))
-  for (;;) {
-    const call = new AbortController()
-    const unsubscribe = onAbort(stop, () => call.abort())
+
+  async function* pagesFrom(node: Node, call: AbortController): AsyncGenerator<v1.WatchPage, never> {
+    const body = v1.WatchRequest.encode(request).finish()
+    const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
+    const receiveNext = () => stream.next().finally(timers.after(leftMs(), () => call.abort()))
     try {
-      const preferred = await abortable(router.reach(request.span?.start ?? null, false, leftMs()), stop)
-      const node = nodes?.choose(preferred) ?? preferred
-      const body = v1.WatchRequest.encode(request).finish()
-      const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
-      for (;;) {
-        const next = await stream.next().finally(timers.after(leftMs(), () => call.abort()))
-        if (next.done) throw new KvError('TryLater', 'the node ended the watch')
+      let next = await receiveNext().finally(timers.after(FIRST_PAGE_MS, () => nodes.leaveForLeader(node, call)))
+      for (; !next.done; next = await receiveNext()) {
         const page = v1.WatchPage.decode(next.value)
-        nodes?.check(node, page)
+        upgraded?.check(node, page)
         request.cursor = ownBytes(page.cursor)
         timeoutMs = Number.POSITIVE_INFINITY
         refusal = undefined
         status.received(page)
+        outage.received(page)
+        if (page.interruption) nodes.leave(node, call)
+        else if (!page.connecting) nodes.served()
         yield page
         sinceMs = router.nowMs
       }
+      throw new KvError('TryLater', 'the node ended the watch')
+    } finally {
+      nodes.failed(node)
+    }
+  }
+
+  for (;;) {
+    const call = new AbortController()
+    const unsubscribe = onAbort(stop, () => call.abort())
+    let error: KvError
+    try {
+      const preferred = await abortable(router.reach(key, false, leftMs()), stop)
+      return yield* pagesFrom(nodes.choose(upgraded?.choose(preferred) ?? preferred, call), call)
     } catch (thrown) {
-      if (stop.aborted) throw cancelled(stop)
-      const error = toKvError(thrown)
-      if (error.code === 'Unimplemented') throw error instanceof NoBoundaries ? error : needsUpgrade('watch')
-      const isSilent = error.code === 'Cancelled' || error.code === 'DeadlineExceeded'
-      // The timeout can cut the last attempt short. An earlier refusal then explains more.
-      if (!isSilent) refusal = error
-      const reason =
-        refusal ??
-        new KvError('TryLater', 'the watch got no answer in time; its node or one of its ranges is unavailable')
-      // A watch applies nothing, so its outcome is never unknown.
-      if (reason.code === 'OutcomeUnknown') status.lost(new KvError('Unreachable', reason.message, { cause: reason }))
-      else if (reason.retry) status.lost(reason)
-      await abortable(router.pauseAfter(reason, sinceMs, timeoutMs), stop)
+      error = toKvError(thrown)
     } finally {
       unsubscribe()
       call.abort()
     }
+    if (stop.aborted) throw cancelled(stop)
+    // The timeout can cut the last attempt short. An earlier refusal then explains more.
+    if (error.code !== 'Cancelled' && error.code !== 'DeadlineExceeded') refusal = explain(error)
+    const { replacement } = router
+    const reason = replacement ?? refusal ?? new KvError('TryLater', NO_ANSWER)
+    const isPermanent = replacement !== undefined || !isRetryableIfIdempotent(reason)
+    if (timeoutMs === Infinity ? !outage.failed(reason, isPermanent) : isPermanent) throw reason
+    status.lost(reason)
+    if (isPermanent) await delay(timers, REFUSED_PAUSE_MS, stop)
+    else await abortable(router.pauseAfter(reason, sinceMs, timeoutMs), stop)
   }
+}
+
+function explain(error: KvError): KvError {
+  if (error.code === 'Unimplemented' && !(error instanceof NoBoundaries)) return needsUpgrade('watch')
+  // A watch applies nothing, so its outcome is never unknown.
+  return error.code === 'OutcomeUnknown' ? new KvError('Unreachable', error.message, { cause: error }) : error
 }
 
 function watchRequest(span: WatchSpan, options: WatchOptions): v1.WatchRequest.$Properties {
