@@ -93,6 +93,44 @@ test('a token is confined to its prefix, on the leader and through a forwarding 
   }
 })
 
+test('an idempotency key over gRPC belongs to its user, on every node', async () => {
+  const body = v1.IncrementRequest.encode({ key: Buffer.from('shop/orders') }).finish()
+  const ca = read('ca.crt')
+  const values: number[] = []
+  for (const credentials of [
+    { token, tls: { ca } },
+    { tls: { ca, cert: read('alice.crt'), key: read('alice.key') } },
+  ]) {
+    for (const endpoint of cluster.endpoints) {
+      const channel = openChannel(endpoint, { ...credentials, stuckMs: 60_000 })
+      const metadata = { 'idempotency-key': 'order-17' }
+      const reply = await until('an answer', () => channel.unary('/basekv.v1.KV/Increment', body, { metadata }))
+      values.push(v1.IncrementReply.decode(reply).value)
+      channel.close()
+    }
+  }
+  await shop.delete('shop/orders')
+  expect(values).toEqual([1, 1, 2, 2])
+})
+
+test('a prefix user exports a key whose lease is outside its grant', async () => {
+  const tls = { ca: read('ca.crt'), cert: read('alice.crt'), key: read('alice.key') }
+  const alice = cluster.client({ tls, timeoutMs: 60_000, unreachablePatienceMs: 60_000 })
+  await using outside = await alice.lease({ ttlMs: 600_000 })
+  await using inside = await alice.lease({ key: 'shop/lease', ttlMs: 600_000 })
+  await alice.put('shop/leased/in', '', { lease: inside })
+  await alice.put('shop/leased/out', '', { lease: outside })
+  const env = { BASE_KV_TLS_CA: at('ca.crt'), BASE_KV_TOKEN_FILE: at('shop.token') }
+  const { code, stdout, stderr } = await cluster.run(['export', '--prefix', 'shop/leased/'], { env })
+  await alice.deleteRange({ prefix: 'shop/leased/' })
+  expect([code, stderr]).toEqual([0, expect.stringContaining('1 key has a lease that this user may not read')])
+  const [known, unknown] = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line).ttlMs)
+  expect([known > 60_000, unknown]).toEqual([true, 10_000])
+})
+
 test('the CLI takes credentials from the environment, and only an admin changes ranges', async () => {
   const common = { BASE_KV_TLS_CA: at('ca.crt') }
   const split = ['range', 'split', '--key', 'shop/m']

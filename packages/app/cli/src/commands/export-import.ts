@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import { KvError, limits, toKvError } from '@base-kv/base/internal'
-import { type KeyValue, type KvClient, type ScanRange, showText } from '@base-kv/client/internal'
+import { type Entry, type KeyValue, type KvClient, type ScanRange, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'
@@ -10,19 +10,37 @@ import { reading, withKeys } from './data.ts'
 import { atLine, type Line, readChunks } from './import-lines.ts'
 import { jsonLine, type LiteralFlag, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
+/** For a key whose lease the user may not read. It must not become permanent, so it gets the default TTL of a lease. */
+const UNKNOWN_LEASE_MS = 10_000
+
 export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly snapshot?: boolean }): Promise<void> {
   if ((flags.output ?? 'json') !== 'json')
     throw new KvError('BadRequest', 'export always writes JSON Lines', { hint: 'remove -o' })
   const range = { ...spanOf(flags), metadata: true }
   const progress = new Progress('exported')
+  let guessed = 0
   await withKeys(flags, (client) =>
     reading(async () => {
       for await (const page of pagesOf(client, range, flags.snapshot ?? true)) {
-        await writeOut((await Promise.all(page.map((item) => exportLine(client, item)))).join(''))
+        const ttls = await ttlsOf(client, page)
+        guessed += ttls.filter((ttlMs) => ttlMs === null).length
+        await writeOut(
+          page
+            .map(({ key, value }, at) =>
+              recordLine({ key, value, ttlMs: ttls[at] === null ? UNKNOWN_LEASE_MS : ttls[at] }),
+            )
+            .join(''),
+        )
         progress.add(page.length)
       }
     }),
   ).finally(() => progress.clear())
+  if (guessed > 0) {
+    const keys = guessed === 1 ? '1 key has a lease' : `${guessed} keys have leases`
+    process.stderr.write(
+      `warning: ${keys} that this user may not read; exported with a TTL of ${UNKNOWN_LEASE_MS / 1_000} s\n`,
+    )
+  }
   process.stderr.write(`${progress.text}\n`)
 }
 
@@ -42,12 +60,27 @@ async function* pagesOf(client: KvClient, range: ScanRange, snapshot: boolean): 
   }
 }
 
-/** A lease cannot move to another cluster, so a leased key is exported with the time that its lease has left. */
-async function exportLine(client: KvClient, { key, value, ttlMs, lease }: KeyValue): Promise<string> {
-  const leftMs = lease
-    ? await client.getEntry(lease.key).then((entry) => (entry?.revision === lease.revision ? entry.ttlMs : 0))
-    : ttlMs
-  return recordLine({ key, value, ttlMs: leftMs })
+/**
+ * A lease cannot move to another cluster, so a leased key is exported with the time that its lease has left.
+ * @returns the TTL of each key; null if the user may not read its lease
+ */
+function ttlsOf(client: KvClient, page: readonly KeyValue[]): Promise<(number | null | undefined)[]> {
+  const leases = new Map<string, Promise<Entry | null | undefined>>()
+  return Promise.all(
+    page.map(async ({ ttlMs, lease }) => {
+      if (!lease) return ttlMs
+      const name = Buffer.from(lease.key).toString('latin1')
+      if (!leases.has(name)) leases.set(name, client.getEntry(lease.key).catch(nullIfDenied))
+      const entry = await leases.get(name)
+      if (entry === null) return null
+      return entry?.revision === lease.revision ? entry.ttlMs : 0
+    }),
+  )
+}
+
+function nullIfDenied(thrown: unknown): null {
+  if (toKvError(thrown).code !== 'PermissionDenied') throw thrown
+  return null
 }
 
 export const recordLine = ({ key, value, ttlMs }: Omit<Line, 'place'>): string =>
