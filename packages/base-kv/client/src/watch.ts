@@ -159,6 +159,7 @@ async function* receive(
     const body = v1.WatchRequest.encode(request).finish()
     const stream = node.longStream('/basekv.v1.KV/Watch', body, call.signal)[Symbol.asyncIterator]()
     const receiveNext = () => stream.next().finally(timers.after(leftMs(), () => call.abort()))
+    let awaitsBoundary = upgraded !== null
     try {
       let next = await receiveNext().finally(timers.after(FIRST_PAGE_MS, () => nodes.leaveForLeader(node, call)))
       for (; !next.done; next = await receiveNext()) {
@@ -167,6 +168,9 @@ async function* receive(
         request.cursor = ownBytes(page.cursor)
         timeoutMs = Number.POSITIVE_INFINITY
         refusal = undefined
+        // Until its first boundary, a call has not shown that it can serve them, and a mirror applies nothing.
+        awaitsBoundary &&= !page.boundary
+        page.connecting ||= awaitsBoundary
         status.received(page)
         outage.received(page)
         if (page.interruption) nodes.leave(node, call)
