@@ -86,13 +86,18 @@ class Waiter {
   #ticket = 0
   /** Stays open while the lock is claimed, so that the next waiter is not notified yet. */
   #call = new AbortController()
+  /** The call before a move. Ending it gives up the waiter's place, so it stays open until the next one is answered. */
+  #left = new AbortController()
 
   constructor(key: Uint8Array, stop: AbortSignal, deps: LockQueueDeps) {
     this.#key = key
     this.#stop = stop
     this.#deps = deps
     this.#nodes = new StreamNodes(key, deps)
-    onAbort(stop, () => this.#call.abort())
+    onAbort(stop, () => {
+      this.#call.abort()
+      this.#left.abort()
+    })
   }
 
   /** Resolves when the lock is worth claiming. @throws KvError Cancelled if `stop` aborts */
@@ -122,22 +127,31 @@ class Waiter {
     const preferred = await abortable(router.reach(this.#key, false, SILENCE_TIMEOUT_MS), this.#stop)
     this.#stop.throwIfAborted()
     const call = (this.#call = new AbortController())
-    const node = this.#nodes.choose(preferred, call)
+    const move = new AbortController()
+    onAbort(call.signal, () => move.abort())
+    onAbort(move.signal, () => call.signal.aborted || this.#keepOpen(call))
+    const node = this.#nodes.choose(preferred, move)
     // Until it answers. A node that has answered ends the call to make the waiter rejoin, which is no fault.
     this.#nodes.failed(node)
     const body = v1.AwaitLockRequest.encode({ key: this.#key, ticket: this.#ticket }).finish()
     const stream = node.longStream('/basekv.v1.KV/AwaitLock', body, call.signal)[Symbol.asyncIterator]()
     for (;;) {
-      const next = await stream
-        .next()
-        .finally(timers.after(LATE_MS, () => this.#nodes.leaveForLeader(node, call)))
+      const next = await abortable(stream.next(), move.signal)
+        .finally(timers.after(LATE_MS, () => this.#nodes.leaveForLeader(node, move)))
         .finally(timers.after(SILENCE_TIMEOUT_MS, () => call.abort()))
       if (next.done) throw new KvError('TryLater', 'the node ended the call')
       this.#nodes.served()
+      this.#left.abort()
       const { ticket, isNext } = v1.AwaitLockReply.decode(next.value)
       this.#ticket = ticket
       if (isNext) return
     }
+  }
+
+  #keepOpen(call: AbortController): void {
+    this.#left.abort()
+    this.#left = call
+    this.#call = new AbortController()
   }
 
   /** For nodes of release 0.1.x, which keep no queue. */
