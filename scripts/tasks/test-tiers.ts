@@ -28,6 +28,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/app/daemon/test', [
     'balancing',
     'displayed-load',
+    'idempotency-keys',
     'inherited-load',
     'join-obstacles',
     'leader-removal',

@@ -6,7 +6,9 @@ import { elasticReport } from './capped/elastic-report.ts'
 import { runElasticBench } from './capped/elastic-suite.ts'
 import { scaleReport } from './capped/scale-report.ts'
 import { runScaleBench } from './capped/scale-suite.ts'
-import { dataTable, runDataBench } from './data/data-suite.ts'
+import { dataTable } from './data/comparisons.ts'
+import { runDataBench } from './data/data-suite.ts'
+import { runTransactionsBench } from './data/transactions-suite.ts'
 import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
 import { fillTable, runFillBench } from './fill-suite.ts'
@@ -77,6 +79,8 @@ async function measure(
       )
     case 'data':
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
+    case 'transactions':
+      return pair(await runTransactionsBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'sharding':
       return pair(await runShardingBench(options, deps), shardingReport)
     case 'entry':

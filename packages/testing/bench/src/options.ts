@@ -204,6 +204,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 const runsAlone = (suite: SuiteName): boolean =>
   [
     'data',
+    'transactions',
     'growth',
     'sharding',
     'entry',

@@ -120,6 +120,7 @@ export const suiteNames = [
   'client',
   'growth',
   'data',
+  'transactions',
   'sharding',
   'entry',
   'scale',

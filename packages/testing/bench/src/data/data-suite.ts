@@ -4,13 +4,13 @@ import { type KvClient, openClient } from '@base-kv/client/internal'
 import { startEtcd } from '../etcd-cluster.ts'
 import { fill, runLoad } from '../load/generator.ts'
 import { keyOf, splitKeys, uniform } from '../load/data-set.ts'
-import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
 import { startOurs } from '../our-cluster.ts'
 import { splitAndSpread } from '../range-layout.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
+import { comparer, type DataResults } from './comparisons.ts'
 import { handoverMs, microsPerCall } from './coordination.ts'
 import { type Calls, httpCalls, unaryCalls } from './http-calls.ts'
 import { putCost } from './put-cost.ts'
@@ -29,42 +29,13 @@ const COUNTER_CLIENTS = 32
 const WRITERS = 64
 const VALUE = Buffer.alloc(256, 'v')
 
-interface Comparison {
-  readonly what: string
-  readonly measured: number
-  readonly baseline: number
-  readonly ratioMax: number
-}
-
-export interface DataResults {
-  readonly startedAt: string
-  readonly machine: Machine
-  readonly comparisons: readonly Comparison[]
-}
-
 export async function runDataBench(
   { seconds, rounds, warmUpSeconds, sides }: BenchOptions,
   { say, signal }: BenchDeps,
 ): Promise<DataResults> {
   await using run = beginRun(signal)
   const { children, startedAt, machine } = run
-  const comparisons: Comparison[] = []
-  const compare = async (
-    what: string,
-    ratioMax: number,
-    measure: () => Promise<number>,
-    baseline: () => Promise<number>,
-  ) => {
-    say(what)
-    const pairs: [number, number][] = []
-    while (pairs.length < rounds) pairs.push([await measure(), await baseline()])
-    comparisons.push({
-      what,
-      ratioMax,
-      measured: median(pairs.map(([a]) => a)),
-      baseline: median(pairs.map(([, b]) => b)),
-    })
-  }
+  const { comparisons, compare } = comparer(rounds, say)
 
   let stores = 0
   const costAt = (level: number) => () => putCost(join(children.folder, `store-${stores++}`), level)
@@ -183,12 +154,3 @@ async function medianMs(seconds: number, call: () => Promise<unknown>): Promise<
   }
   return median(times)
 }
-
-export const dataTable = ({ comparisons }: DataResults): string[][] => [
-  ['Comparison', 'Measured', 'Baseline', 'Ratio', 'Target'],
-  ...comparisons.map(({ what, measured, baseline, ratioMax }) => [
-    what,
-    ...[measured, baseline, measured / baseline].map((number) => number.toFixed(2)),
-    `<= ${ratioMax}: ${measured / baseline <= ratioMax ? 'reached' : 'missed'}`,
-  ]),
-]

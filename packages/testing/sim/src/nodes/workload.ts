@@ -1,5 +1,5 @@
 /** What the clients of complete nodes do, and how their results are checked. */
-import { sleep } from '@base-kv/base/internal'
+import { isRetryableIfIdempotent, sleep, toKvError } from '@base-kv/base/internal'
 import { openBrokerState } from '@base-kv/broker-state/internal'
 import { DataLoad } from '@base-kv/data-load/internal'
 import { startRegisterLoad } from '@base-kv/test-kit/internal'
@@ -78,7 +78,13 @@ export const dataApi: StartWorkload = async (rig) => {
   const { thinkMs, drift } = rig.world.plan
   const client = rig.openClient({ timeoutMs: 20_000, unreachablePatienceMs: 20_000 })
   for (const key of ['c', 'f']) {
-    await client.split({ key })
+    // A node may crash meanwhile. If it had split the range, the next attempt finds the boundary and is refused.
+    for (let isRetry = false; ; isRetry = true) {
+      const error = await client.split({ key }).then(() => null, toKvError)
+      if (!error || (isRetry && error.code === 'BadRequest')) break
+      if (!isRetryableIfIdempotent(error)) throw error
+      await sleep(timers, 500)
+    }
     await client.get(`${key}\0`)
   }
   const options = { name: 'sim', letters: LETTERS, pauseMs: thinkMs, clockRateMax: 1 + drift }
