@@ -268,6 +268,18 @@ describe('CLI', () => {
     )
   })
 
+  test('txn checks the output of a scan, and renew changes a TTL', async () => {
+    await client.batch([
+      { put: { key: 'listed/a', value: 'v', ttlMs: 600_000 } },
+      { put: { key: 'listed/b', value: 'v' } },
+    ])
+    const keys = JSON.parse(await cluster.ok(['scan', '--prefix', 'listed/', '--metadata', '-o', 'json'], inProcess))
+    const json = JSON.stringify({ checks: [{ prefix: 'listed/', keys }], writes: [{ increment: { key: 'listed/n' } }] })
+    for (const code of [0, 3]) expect(await cluster.run(['txn', json], inProcess)).toMatchObject({ code })
+    await cluster.ok(['renew', 'listed/a', '--ttl', '2h'], inProcess)
+    expect((await client.getEntry('listed/a'))?.ttlMs).toBeGreaterThan(3_600_000)
+  })
+
   test('txn and import refuse a field that appears twice', async () => {
     const json =
       '{"checks":[{"key":"twice","revision":9}],"writes":[{"put":{"key":"twice","value":"\\"}:"}}],"check\\u0073":[]}'

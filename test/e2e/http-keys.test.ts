@@ -97,6 +97,18 @@ test('TTLs, leases, renewals, increments and transactions', async () => {
   expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded: false, entries: [{}, { value: 'hex:ff' }] })
 })
 
+test('a transaction checks a span and increments, and a renewal changes the TTL', async () => {
+  await call('PUT', '/kv/span/a?ttl=1h', 'v')
+  const { entries: keys } = (await call('POST', '/txn', { gets: ['span/a'] })).json
+  const txn = { checks: [{ prefix: 'span/', keys }], writes: [{ increment: { key: 'span/n', delta: 2 } }] }
+  for (const succeeded of [true, false]) expect((await call('POST', '/txn', txn)).json).toMatchObject({ succeeded })
+  for (const check of [{ prefix: 'span/' }, { key: 'span/a', keys }, { keys, revision: 1 }])
+    expect((await call('POST', '/txn', { checks: [check] })).status).toBe(400)
+  expect((await call('POST', '/renew', { key: 'span/a', ttlMs: 7_200_000 })).status).toBe(204)
+  const { entries } = (await call('POST', '/txn', { gets: ['span/a', 'span/n'] })).json
+  expect([entries[0].ttlMs > 3_600_000, entries[1].value]).toEqual([true, '2'])
+})
+
 test('a write with an Idempotency-Key is applied once, and every node gives its first answer', async () => {
   const headers = { 'idempotency-key': 'once' }
   await call('PUT', '/kv/idem/session?ttl=1h', 'v')

@@ -116,8 +116,8 @@ export const coordinationMutants: readonly Mutant[] = [
     'increment-restarts-ttl',
     'each increment starts the TTL again',
     55,
-    'kv-store/commands/counters.ts',
-    'renewedAt: expiryVersion(revision, lifetime)',
+    'kv-store/state/counter.ts',
+    'renewedAt: expiryVersion(entry.revision, lifetime)',
     'renewedAt: 0',
   ]),
   mutant([
@@ -213,7 +213,7 @@ export const coordinationMutants: readonly Mutant[] = [
     'transact takes a validation that failed for one that passed',
     73,
     'client/transact.ts',
-    '(await commit(checks))',
-    '(await commit(checks).catch(() => true))',
+    '(await commit({ checks })).succeeded',
+    '(await commit({ checks }).catch(() => ({ succeeded: true }))).succeeded',
   ]),
 ]

@@ -572,13 +572,13 @@ export const dataMutants: readonly Mutant[] = [
     bug: 'a key can be added to a span between its check and the commit',
     among: 'data-scenarios',
     edits: [{ package: 'kv-store', file: 'txn/txn-table.ts', find: '|| this.#isInSharedSpan(key)', replace: '' }],
-    seed: 1,
+    seed: 90,
   },
   {
     id: 'intent-forgets-counters',
     bug: 'an increment across ranges adds to 0 instead of the stored value',
-    among: 'data',
+    among: 'data-scenarios',
     edits: [{ package: 'kv-store', file: 'txn/txn-apply.ts', find: ', counters: result.counters', replace: '' }],
-    seed: 1,
+    seed: 90,
   },
 ]
