@@ -128,13 +128,14 @@ async function* pipelinedPages(
       if (page.code !== 'Unimplemented' || options.snapshot === undefined) throw page
       return yield* streamedPages(router, scan, options)
     }
-    const { items, next } = page
+    const { items, next, isLast } = page
     const last = items.at(-1)?.key
     const border = last ?? next
     if (!border) return
     rest = flags.reverse ? { ...rest, end: border } : { ...rest, start: last ? keyAfter(last) : border }
     left -= items.length
     if (last) yield items.map(toKeyValue)
+    if (isLast) return
   }
 }
 

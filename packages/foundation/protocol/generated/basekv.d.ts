@@ -3871,6 +3871,9 @@ export namespace basekv {
             /** ScanPage next. */
             next?: (Uint8Array|null);
 
+            /** ScanPage isLast. */
+            isLast: boolean;
+
             /**
              * Encodes the specified ScanPage message. Does not implicitly {@link basekv.v1.ScanPage.verify|verify} messages.
              * @param message ScanPage message or plain object to encode
@@ -3900,6 +3903,9 @@ export namespace basekv {
 
                 /** ScanPage next */
                 next?: (Uint8Array|null);
+
+                /** ScanPage isLast */
+                isLast?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -6090,6 +6090,7 @@ export const basekv = $root.basekv = (() => {
 
             ScanPage.prototype.items = $util.emptyArray;
             ScanPage.prototype.next = null;
+            ScanPage.prototype.isLast = false;
 
             let $oneOfFields;
 
@@ -6111,6 +6112,8 @@ export const basekv = $root.basekv = (() => {
                         $root.basekv.v1.KeyValue.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
                     writer.uint32(18).bytes(message.next);
+                if (message.isLast != null && $Object.hasOwnProperty.call(message, "isLast") && message.isLast !== false)
+                    writer.uint32(24).bool(message.isLast);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6124,7 +6127,7 @@ export const basekv = $root.basekv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -6157,6 +6160,15 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.next = reader.bytes();
                             message._next = "next";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isLast = value;
+                            else
+                                delete message.isLast;
                             continue;
                         }
                     }

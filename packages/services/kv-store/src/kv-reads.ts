@@ -10,6 +10,7 @@ import {
 } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
+import type { Pair } from '@base-kv/storage/internal'
 import { checkKey, EMPTY, outside } from './kv-commands.ts'
 import type { KvReplica } from './kv-replica.ts'
 import { successor, toKey, toSpan } from './spans.ts'
@@ -65,6 +66,9 @@ async function readPage(request: v1.ScanRequest, state: RangeReader, replica: Kv
   const range = intersect(asked, boundary) ?? { start: EMPTY, end: EMPTY }
   await using iterator = view.scan('user', { ...range, reverse, pageBytes: limits.scanPageBytes, pagePairs })
   const pairs = await iterator.next()
+  // Looking ahead saves a short scan its second request. A page that ended at its size has more to come.
+  const isShort = pairs.length > 0 && pairs.length < Math.min(limit, pagePairs) && sizeOf(pairs) < limits.scanPageBytes
+  const isExhausted = isShort && (await iterator.next()).length === 0
   if (request.metadata) {
     const metas = pairs.map(([, , meta = FIRST_META]) => meta)
     await replica?.timeFor(metas, request.consistency === v1.Consistency.STALE)
@@ -75,8 +79,13 @@ async function readPage(request: v1.ScanRequest, state: RangeReader, replica: Kv
   })
   const next = reverse ? boundary.start : boundary.end
   const isMore = reverse ? compareStarts(asked.start, next) < 0 : compareEnds(next, asked.end) < 0
-  return v1.ScanPage.encode(items.length === 0 && isMore ? { items, next } : { items }).finish()
+  return v1.ScanPage.encode(
+    items.length === 0 && isMore ? { items, next } : { items, isLast: isExhausted && !isMore },
+  ).finish()
 }
+
+const sizeOf = (pairs: readonly Pair[]): number =>
+  pairs.reduce((sum, [key, value]) => sum + key.length + value.length, 0)
 
 /** The routing key of a scan: the first key that it could return. */
 export const firstOfScan = ({ start, end }: Boundary, reverse: boolean): Uint8Array =>

@@ -88,7 +88,7 @@ async function sendPages(
     if (call.cancelled)
       return stream.fail(new KvError('DeadlineExceeded', 'the deadline passed before the scan finished'))
     const page = await read({ ...rest, limit: Math.min(left, limits.scanPageKeysMax), keysOnly, reverse, metadata })
-    const { items, next } = v1.ScanPage.decode(page)
+    const { items, next, isLast } = v1.ScanPage.decode(page)
     const last = items.at(-1)?.key
     const border = last ?? next
     if (!border) break
@@ -96,6 +96,7 @@ async function sendPages(
     if (!last) continue
     left -= items.length
     await running.write(page)
+    if (isLast) break
   }
   stream.end()
 }

@@ -11,6 +11,7 @@ import { KvState, type PairWriter } from '../state/kv-state.ts'
 import { applyIntent } from '../txn/txn-apply.ts'
 import { type Decision, type Intent, txnName } from '../txn/txn-table.ts'
 import { writtenKeys } from '../txn/txn.ts'
+import type { Answer } from '../waiters.ts'
 
 export interface PinnedPartDeps extends Pick<KvReplicaDeps, 'remainingMs' | 'clusterClock'> {
   readonly clock: Clock
@@ -70,12 +71,15 @@ export class PinnedPart {
   }
 
   /** Like one page of a plain scan. If the view is closed meanwhile, the result is wrong. @throws KvError */
-  async page(request: v1.ScanRequest): Promise<Uint8Array> {
-    const { reverse, keysOnly, metadata } = request
+  page(request: v1.ScanRequest): Answer {
     const asked = toSpan(request)
+    const isOneKey = asked.end === successor(asked.start) && holds(this.span, asked.start)
+    return isOneKey && !request.metadata ? this.#onlyKey(asked, request.keysOnly) : this.#scan(request, asked)
+  }
+
+  async #scan(request: v1.ScanRequest, asked: Span): Promise<Uint8Array> {
+    const { reverse, keysOnly, metadata } = request
     const [span = { start: '', end: '' }] = clip([asked], this.span)
-    if (!metadata && span.end === successor(span.start) && span.end === asked.end && span.start === asked.start)
-      return this.#onlyKey(span, keysOnly)
     const pagePairs = Math.min(request.limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
     await using iterator = this.view.scan('user', { ...toBoundary(span), reverse, pagePairs })
     const stored = await iterator.next()

@@ -7,6 +7,7 @@ import { checkKey, decodeRequest, EMPTY, KV_STORE, KvQuery, outside } from '../k
 import type { KvReplica } from '../kv-replica.ts'
 import { holds, type Span, toSpan } from '../spans.ts'
 import { uncommitted } from '../txn/txn-table.ts'
+import type { Answer } from '../waiters.ts'
 import { OpenSnapshots, RENEWAL_INTERVAL_MS, type Snapshot } from './open-snapshots.ts'
 import type { PinnedPartDeps } from './pinned-part.ts'
 import { SnapshotHolder, type SnapshotStore } from './snapshot-holder.ts'
@@ -48,7 +49,7 @@ export class Snapshots {
       self: store.id,
       holder: new SnapshotHolder({ store, open: this.#open, node: this.#deps }),
     }
-    const answer = <T>(kind: number, type: { decode(body: Uint8Array): T }, run: (request: T) => Promise<Uint8Array>) =>
+    const answer = <T>(kind: number, type: { decode(body: Uint8Array): T }, run: (request: T) => Answer) =>
       gateway.addStoreQuery(KV_STORE, kind, (body) => run(decodeRequest(() => type.decode(body))))
     answer(KvQuery.holdSnapshot, v1.SnapshotHold, (request) => this.#running.holder.hold(request))
     answer(KvQuery.confirmSnapshot, v1.SnapshotConfirm, (request) => this.#running.holder.confirm(request))
@@ -149,7 +150,8 @@ export class Snapshots {
     return snapshot
   }
 
-  async #read({ id, scan: wire, relay }: Call): Promise<Uint8Array> {
+  /** A get is answered synchronously, because the gateway lets only a few asynchronous queries run at a time. */
+  #read({ id, scan: wire, relay }: Call): Answer {
     const snapshot = this.#confirmed(id)
     const { parts, pinned } = snapshot
     const scan = wire as v1.ScanRequest
@@ -170,12 +172,21 @@ export class Snapshots {
       if (!part) throw this.#open.lost(id)
       return this.#ask(part.store, KvQuery.readSnapshot, { id, scan })
     }
-    const page = await own.page(scan).catch(toKvError)
-    // A view that has failed stays failed, and one that was closed meanwhile may have left out keys.
-    if (page instanceof KvError && page.retry) this.#open.end(snapshot, page.message)
-    if (snapshot.ending !== null) throw this.#open.lost(id)
-    if (page instanceof KvError) throw page
-    return page
+    const fail = (thrown: unknown): never => {
+      const error = toKvError(thrown)
+      // A view that has failed stays failed.
+      if (error.retry) this.#open.end(snapshot, error.message)
+      throw snapshot.ending === null ? error : this.#open.lost(id)
+    }
+    try {
+      const page = own.page(scan)
+      // A view that was closed meanwhile may have left out keys.
+      return page instanceof Promise
+        ? page.then((bytes) => (snapshot.ending === null ? bytes : fail(this.#open.lost(id))), fail)
+        : page
+    } catch (thrown) {
+      return fail(thrown)
+    }
   }
 
   #renew({ id, relay, isRead }: Call): Uint8Array {
