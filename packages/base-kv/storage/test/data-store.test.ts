@@ -182,6 +182,24 @@ describe.each(stores)('data store on $name', ({ use }) => {
       await storage.close()
     }))
 
+  test('a view of a span has its buffered writes, and keeps the buffer only if that changes the span', () =>
+    use(async (reopen) => {
+      const storage = await reopen()
+      await storage.createReplica(R1, newReplica())
+      await apply(storage, R1, 'c=1', 'd=1')
+      await storage.data.flushNow()
+      const span = { start: bytes('c'), end: bytes('e') }
+      await apply(storage, R1, 'b=2', 'e=2')
+      await using before = storage.data.range(R1).readView(span)
+      await apply(storage, R1, 'c', 'cc=3')
+      await using after = storage.data.range(R1).readView(span)
+      await apply(storage, R1, 'd=4')
+      await storage.data.flushNow()
+      expect([await scan(before, span), before.memtables]).toEqual([['c=1', 'd=1'], []])
+      expect(await scan(after, span)).toEqual(['cc=3', 'd=1'])
+      await storage.close()
+    }))
+
   test('a flush in the middle of a scan loses no key', () =>
     use(async (reopen) => {
       const storage = await reopen()

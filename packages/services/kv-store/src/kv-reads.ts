@@ -61,7 +61,7 @@ async function readPage(request: v1.ScanRequest, state: RangeReader, replica: Kv
   const { reverse, keysOnly, limit } = request
   const asked = { start: request.start ?? null, end: request.end ?? null }
   if (!contains(boundary, firstOfScan(asked, reverse))) throw outside()
-  await using view = state.readView()
+  await using view = state.readView(asked)
   const pagePairs = Math.min(limit || limits.scanPageKeysMax, limits.scanPageKeysMax)
   const range = intersect(asked, boundary) ?? { start: EMPTY, end: EMPTY }
   await using iterator = view.scan('user', { ...range, reverse, pageBytes: limits.scanPageBytes, pagePairs })

@@ -60,8 +60,8 @@ export interface RangeReader {
   get(key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined
-  /** A consistent view for scans; the caller closes it. */
-  readView(): RangeView
+  /** A consistent view for scans; the caller closes it. With `span`, it is cheaper, and valid only for the pairs in that. */
+  readView(span?: Boundary): RangeView
   /**
    * Declares that the client's request needs all of `span`, whichever keys this query reads. Load splits avoid dividing the spans
    * of most requests. Without effect in a background query.

@@ -57,8 +57,8 @@ export class QueryReader implements RangeReader {
     return meteredGetStored(this.#current().data(), key, this.#source.window, this.#usage)
   }
 
-  readView(): RangeView {
-    const view = this.#current().data().readView()
+  readView(span?: Boundary): RangeView {
+    const view = this.#current().data().readView(span)
     return this.#usage ? meteredView(view, this.#source.window, this.#usage) : view
   }
 

@@ -1,5 +1,5 @@
 /** One range's applied state. Puts go to the write buffer; reads check it before the engine. */
-import { assert, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base/internal'
+import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaId } from '@base-kv/base/internal'
 import { slotKey, slotRange } from './data-keys.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
@@ -186,10 +186,11 @@ export class BufferedRange implements RangeData {
     this.frozen = true
   }
 
-  readView(): RangeView {
+  readView(span?: Boundary): RangeView {
     const { buffer, engine } = this.#deps
-    if (this.#hasChanges(buffer.current)) buffer.seal()
-    const memtables = buffer.alive.filter((memtable) => this.#hasChanges(memtable))
+    // Sealing often forces small flushes, which slow down all writes of the store.
+    if (span ? this.#mayChange(buffer.current, span) : this.#hasChanges(buffer.current)) buffer.seal()
+    const memtables = buffer.alive.filter((memtable) => memtable !== buffer.current && this.#hasChanges(memtable))
     return new BufferedView(this.#stored, memtables, engine.readView(this.#slices))
   }
 
@@ -254,6 +255,11 @@ export class BufferedRange implements RangeData {
 
   #slot(space: KeySpace, key: Key): number {
     return space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
+  }
+
+  #mayChange(memtable: Memtable, { start, end }: Boundary): boolean {
+    const [from, to] = [start ? keyText(start) : '', end && keyText(end)]
+    return this.#stored.segments.some(({ slot }) => memtable.slots.get(slot)?.mayChange(from, to))
   }
 
   #hasChanges(memtable: Memtable): boolean {

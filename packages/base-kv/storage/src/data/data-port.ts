@@ -60,8 +60,8 @@ export interface RangeData {
    * synchronously after each entry's writes. Pass `state` only if it changed.
    */
   setApplied(applied: Applied, state?: Uint8Array): void
-  /** Everything as of now, unchanged by later puts and flushes. Close it. */
-  readView(): RangeView
+  /** Everything as of now, unchanged by later puts and flushes; with `span`, only the user's pairs in that. Close it. */
+  readView(span?: Boundary): RangeView
   /** Bytes of the range on disk and in the buffer, roughly. */
   approximateBytes(): Promise<number>
   /** Runs `Engine.checkFiles` over the range's keys. */

@@ -1,6 +1,6 @@
 /**
  * The write buffer is a list of memtables. Writes go to the newest, which is sealed and becomes immutable when a flush
- * or read view begins. A flush drops the oldest ones only after its sync, and a view keeps those that were unflushed
+ * or a read view that needs it begins. A flush drops the oldest ones only after its sync, and a view keeps those that were unflushed
  * when it was opened. A view thus finds every key in its memtables or its engine view, whatever is flushed meanwhile.
  *
  * A memtable has one Map per slot, so a put costs one `set`. Keys are sorted once, when the first iterator needs them.
@@ -11,6 +11,9 @@ import type { LateValue } from './data-port.ts'
 import type { StoredValue } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import type { PairEncoder } from './value-codec.ts'
+
+/** Looking through more unsorted keys than this costs more than sealing them. */
+const SEARCHED_KEYS_MAX = 4096
 
 /** One slot's changes; null deletes. Keys are one character a byte. */
 export class SlotBuffer {
@@ -40,6 +43,14 @@ export class SlotBuffer {
     const late = this.#late.size > 0 ? this.#late.get(key) : undefined
     if (late !== undefined) this.change(key, late.encode())
     return this.changes.get(key)
+  }
+
+  /** False only if no key from `start` to before `end` is changed here. */
+  mayChange(start: string, end: string | null): boolean {
+    if (this.changes.size + this.#late.size > SEARCHED_KEYS_MAX) return true
+    for (const keys of [this.changes.keys(), this.#late.keys()])
+      for (const key of keys) if (key >= start && (end === null || key < end)) return true
+    return false
   }
 
   /** Encodes all late values. */

@@ -57,7 +57,7 @@ export async function spanKeys(request: v1.ScanRequest, state: RangeReader): Pro
   const asked = toSpan(request)
   const [span] = clip([asked], toSpan(state.boundary))
   if (span?.start !== asked.start) throw outside()
-  await using view = state.readView()
+  await using view = state.readView(toBoundary(span))
   await using iterator = view.scan('user', { ...toBoundary(span), pagePairs: request.limit })
   const keys: v1.KeyAt.$Properties[] = []
   let bytes = 0
