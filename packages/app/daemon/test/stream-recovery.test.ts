@@ -137,6 +137,17 @@ test.each(['Unauthenticated', 'PermissionDenied', 'InternalError'] as const)(
   },
 )
 
+test('a mirror reports lost access that first looked like an outage', async () => {
+  const { client, refuse } = openRefusable(await startNodes(1, { settings: noBalancers }))
+  const { statuses, onStatus } = recordStatus()
+  await mirror(client, {}, { onStatus }).ready
+  refuse(new KvError('Unreachable', 'the channel was closed'))
+  await until('it is disconnected', () => statuses.length === 1)
+  refuse(new KvError('PermissionDenied', 'refused'))
+  await sleep(10_000)
+  expect(statuses).toEqual(['Unreachable', 'PermissionDenied'])
+})
+
 test('a refusal ends a plain watch, and a mirror that was never served, at once', async () => {
   const { client, refuse } = openRefusable(await startNodes(1, { settings: noBalancers }))
   const pages = client.watch({}).pages()[Symbol.asyncIterator]()

@@ -19,6 +19,10 @@ export interface SnapshotCallsDeps {
   readonly timeoutMs: number
 }
 
+/** Aborted opens go on at the nodes. With this many, a client starts no other, so that they cannot pile up. */
+const ABANDONED_MAX = 8
+const abandonedOpens = new WeakMap<Router, Set<Promise<unknown>>>()
+
 export class SnapshotCalls {
   readonly #deps: SnapshotCallsDeps
 
@@ -30,8 +34,17 @@ export class SnapshotCalls {
   async open(span: Boundary, maxAgeMs: number, options: CallOptions = {}): Promise<string> {
     const request = v1.OpenSnapshotRequest.encode({ span, maxAgeMs }).finish()
     const { signal } = options
+    const abandoned = abandonedOpens.get(this.#deps.router) ?? new Set()
+    abandonedOpens.set(this.#deps.router, abandoned)
     // The reply is awaited even after an abort, because only it tells which snapshot to close.
-    const abandon = (reply: Uint8Array): void => void this.close(v1.SnapshotId.decode(reply).id).catch(() => {})
+    const abandon = (call: Promise<Uint8Array>): void => {
+      const closed: Promise<unknown> = call
+        .then((reply) => this.close(v1.SnapshotId.decode(reply).id))
+        .catch(() => {})
+        .finally(() => abandoned.delete(closed))
+      abandoned.add(closed)
+    }
+    while (abandoned.size >= ABANDONED_MAX) await abortable(Promise.race(abandoned), signal)
     if (signal?.aborted) throw cancelled(signal)
     return v1.SnapshotId.decode(await this.#call('OpenSnapshot', request, span.start, options, abandon)).id
   }
@@ -75,7 +88,7 @@ export class SnapshotCalls {
     request: Uint8Array,
     key: Uint8Array | null,
     options: CallOptions,
-    onLateReply?: (reply: Uint8Array) => void,
+    onAbandoned?: (call: Promise<Uint8Array>) => void,
   ): Promise<Uint8Array> {
     const { router } = this.#deps
     const { timeoutMs = this.#deps.timeoutMs, signal } = options
@@ -85,7 +98,7 @@ export class SnapshotCalls {
       const node = await abortable(router.reach(key, false, leftMs()), signal)
       const call = node.unary(`/basekv.v1.KV/${method}`, request, leftMs())
       const reply = await abortable(call.catch(toKvError), signal).catch((thrown: unknown) => {
-        call.then(onLateReply, () => {})
+        onAbandoned?.(call)
         throw thrown
       })
       if (!(reply instanceof KvError)) return reply

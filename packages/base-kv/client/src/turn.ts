@@ -54,7 +54,6 @@ export class Turn {
     const { signal } = this.#options
     // The turn would end before the attempt does, and only delay the others.
     if (attemptMs > limits.turnHoldMsMax) {
-      this.#isRefused = true
       this.giveUp()
       return false
     }

@@ -80,7 +80,9 @@ export class Attempt implements SpanTx {
   }
 
   readonly scan = (range: ScanRange = {}, options?: object): AsyncIterable<KeyValue> => {
-    this.#checkCall(options, [])
+    if (typeof options === 'object' && Object.keys(options ?? {}).length > 0)
+      throw badRequest('a scan in a transaction takes no options', 'pass the limit and direction in its first argument')
+    this.#checkCall(undefined, [])
     const request = checkScan(range)
     this.#checkRoom()
     const scan = new TxScan(request, this.#writes.within(request.span), {

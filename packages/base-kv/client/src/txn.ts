@@ -75,7 +75,7 @@ const RELATIONS = new Map([
 ])
 
 export interface TxnEncoding {
-  /** For the puts that have no TTL or lease of their own. */
+  /** For the puts and increments that have no TTL or lease of their own. */
   readonly lifetime?: Lifetime | undefined
   /** See `yield_to_waiters` in kv.proto. */
   readonly yieldToWaiters?: boolean
@@ -216,6 +216,8 @@ function spanCheckToWire(check: SpanCheck): v1.TxnCheck.$Properties {
   if (!Array.isArray(keys))
     throw wrongType('the keys of a span check', 'an array', keys, 'list each key of the span as { key, revision }')
   if (keys.length > limits.txnSpanKeysMax) throw tooManySpanKeys()
+  if (keys.some((one) => typeof one === 'object' && one?.revision == null))
+    throw badRequest('a key of a span check has no revision', 'scan with metadata (--metadata in the CLI)')
   return {
     span: { span: intervalOf(check), keys: Array.from(keys, (one) => keyAtToWire(one, 'a key of a span check')) },
   }
@@ -243,7 +245,9 @@ function writeToWire(op: TxnWrite | IncrementOp, limit: ValueLimit, fallback?: L
   }
   if ('increment' in op) {
     checkShape(op.increment, 'an increment', ['key', 'delta', 'ttlMs'])
-    return { increment: incrementToWire(op.increment) }
+    const { ttlMs, lease } = lifetimeIn(op.increment) ?? fallback ?? {}
+    if (lease) throw badRequest('an increment cannot take a lease', 'give the lease in each put, not in the options')
+    return { increment: incrementToWire({ ...op.increment, ttlMs }) }
   }
   if ('delete' in op) {
     checkShape(op.delete, 'a delete', ['key'])

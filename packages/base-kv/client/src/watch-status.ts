@@ -8,6 +8,8 @@ export type WatchStatus =
 export class StatusReporter {
   readonly #onStatus: ((status: WatchStatus) => void) | undefined
   #state: 'opening' | 'connected' | 'disconnected' = 'opening'
+  /** Of the last report. */
+  #reason: KvError | undefined
 
   constructor(onStatus: ((status: WatchStatus) => void) | undefined) {
     this.#onStatus = onStatus
@@ -28,8 +30,11 @@ export class StatusReporter {
     this.#state = 'connected'
   }
 
+  /** A node closes the connection of a user who has lost access, so the real reason can follow an apparent outage. */
   lost(reason: KvError): void {
-    if (this.#state === 'connected') this.#report({ connected: false, reason })
+    const isDenial = reason.code === 'Unauthenticated' || reason.code === 'PermissionDenied'
+    const explainsMore = isDenial && this.#reason !== undefined && this.#reason.code !== reason.code
+    if (this.#state === 'connected' || explainsMore) this.#report({ connected: false, reason })
   }
 
   /** Unlike `lost`, also before the first connection, and again while disconnected. */
@@ -39,6 +44,7 @@ export class StatusReporter {
 
   #report(status: WatchStatus): void {
     this.#state = status.connected ? 'connected' : 'disconnected'
+    this.#reason = status.reason
     // Deferred, so that an exception of the callback is not taken for a failure of the watch.
     queueMicrotask(() => this.#onStatus?.(status))
   }

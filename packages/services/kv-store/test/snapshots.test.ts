@@ -309,6 +309,33 @@ test('an open that is cancelled in flight leaves no snapshot', async () => {
   expect(await held(cluster)).toEqual([0, 0, 0])
 })
 
+test('hundreds of cancelled opens do not keep another client from opening one', async () => {
+  const cluster = await startSharded()
+  let opens = 0
+  for (const { gateway } of cluster.nodes) {
+    const queryAt = gateway.queryAt.bind(gateway)
+    gateway.queryAt = (store, request, reply) => {
+      if (request.kind === KvQuery.confirmSnapshot) opens += 1 / 3
+      queryAt(store, request, reply)
+    }
+  }
+  for (let round = 0; round < 100; round++) {
+    const request = new AbortController()
+    const opening = [1, 2, 3, 4].map(() =>
+      cluster.client.snapshot({}, { signal: request.signal }).then(
+        (one) => one.close(),
+        () => {},
+      ),
+    )
+    await sleep(0.5)
+    request.abort()
+    await Promise.all(opening)
+  }
+  await using snapshot = await cluster.client.snapshot()
+  expect(await snapshot.getText('a')).toBe('old')
+  expect(opens).toBeLessThan(50)
+})
+
 test('the TTLs of a snapshot stay those of its instant', async () => {
   const { client } = await startSharded()
   await client.put('b', '', { ttlMs: 30_000 })

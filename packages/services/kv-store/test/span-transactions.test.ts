@@ -129,9 +129,13 @@ test('increments conflict with nothing, and a bad one writes nothing', async () 
   expect([runs, await client.getText('a'), await client.getText('x')]).toEqual([20, '25', '-40'])
   for (const other of ['a', 'n']) {
     const failing = client.batch([{ increment: { key: other } }, { increment: { key: 'word' } }])
-    await expect(failing).rejects.toMatchObject({ ...badRequest, message: expect.stringContaining('not an integer') })
+    await expect(failing).rejects.toMatchObject({
+      ...badRequest,
+      message: expect.stringMatching(/word.*not an integer/),
+    })
   }
   await client.txn({ writes: [...puts(['b'], '5'), { increment: { key: 'b' } }, { increment: { key: 'b' } }] })
+  await client.batch([{ increment: { key: 'brief' } }], { ttlMs: 1_000 })
   await sleep(5_000)
   expect(await pairs(client.scan())).toEqual(['a=25', 'b=7', 'word=one'])
 })
@@ -153,6 +157,25 @@ test.each([
     return count
   })
   expect(Math.min(...commits)).toBeGreaterThan(0.5 * Math.max(...commits))
+})
+
+test('a caller whose first run was too slow for a turn gets one later', async () => {
+  const { client } = await start()
+  const rivals = { isRunning: true }
+  const add = (waitMs) =>
+    client.transact(async (tx) => {
+      await tx.get('hot')
+      await sleep(waitMs())
+      tx.put('hot', '')
+    })
+  const running = times(3, async () => {
+    while (rivals.isRunning) await add(() => 20)
+  })
+  let runs = 0
+  await add(() => (++runs === 1 ? 4_200 : 200))
+  rivals.isRunning = false
+  await running
+  expect(runs).toBeLessThan(5)
 })
 
 test('a caller that stalls during its turn delays other transactions briefly, and plain writes not at all', async () => {

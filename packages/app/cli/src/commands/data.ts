@@ -129,6 +129,11 @@ export async function renew(
 
 async function currentLease(client: KvClient, key: string, flags: LiteralFlag): Promise<KeyAt> {
   const entry = await reading(() => client.getEntry(bytesOf(key, flags)))
+  if (entry?.lease) {
+    throw new KvError('LeaseEnded', `key "${key}" has a lease instead of a TTL`, {
+      hint: `renew the key of its lease, ${showText(entry.lease.key)}`,
+    })
+  }
   if (entry?.ttlMs === undefined) throw noLease(key)
   return entry
 }

@@ -1,9 +1,13 @@
 /** What the writes of a transaction leave in their keys. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, showBytesShort } from '@base-kv/base/internal'
 import type { RangeReader } from '@base-kv/range/internal'
+import { keyBytes } from '@base-kv/storage/internal'
 import { type Content, incremented, readCounter } from '../state/counter.ts'
 import { startLifetime } from '../state/entry.ts'
 import { bothBranches, type Txn, type Write } from './txn.ts'
+
+const withKey = ({ code, message, hint }: KvError, key: string): KvError =>
+  new KvError(code, `cannot increment ${showBytesShort(keyBytes(key))}: ${message}`, { hint })
 
 /**
  * One entry per key, because the last write of a key is its only event. Null deletes.
@@ -21,7 +25,7 @@ export function contentsAfter(
       delta === undefined
         ? value && { value, lifetime: startLifetime(write, nowMs) }
         : incremented(contents.has(key) ? (contents.get(key) ?? null) : stored(key), { delta, ttlMs }, nowMs)
-    if (content instanceof KvError) return content
+    if (content instanceof KvError) return withKey(content, key)
     contents.set(key, content)
   }
   return contents
