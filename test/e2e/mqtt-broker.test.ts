@@ -3,6 +3,8 @@ import { once } from 'node:events'
 import { copyFileSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { connect as connectTcp, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
@@ -313,6 +315,20 @@ describe('with users', () => {
     await until('the error shows', async () => (await broker.metrics()).includes('{setting="mqtt.usersFile"} 0'))
     await (await as('root')).publishAsync('end', 'x', { qos: 1 })
     expect(await receivedUpTo(root, 'end x')).toEqual(['home/will gone', 'end x'])
+  })
+
+  test('a slow TLS handshake has all of mqtt.connectTimeoutMs', async () => {
+    const flags = ['--cert', path('b.crt'), '--key', path('b.key')]
+    const patient = await startBroker(['tls', 'wss'], flags, { BASE_KV_MQTT_CONNECT_TIMEOUT_MS: '10m' })
+    await patient.ready()
+    const sockets = Object.values(patient.address).map((one) => connectTcp(Number(one.split(':')[1]), '127.0.0.1'))
+    // Longer than a node allows for a handshake.
+    await sleep(6_000)
+    for (const socket of sockets) {
+      await once(connectTls({ socket, ca, servername: 'localhost' }), 'secureConnect')
+      socket.destroy()
+    }
+    patient.cli.child.kill('SIGKILL')
   })
 
   test('a renewed certificate is served without a restart', async () => {

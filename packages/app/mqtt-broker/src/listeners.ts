@@ -11,6 +11,9 @@ import { serveWebSockets, type WebSocketDeps } from './websocket.ts'
 
 /** Finds dead peers that have turned MQTT's own keep-alive off. */
 const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 }
+/** `Admission` limits the time until CONNECT, so Node's own limits on the handshakes must not end a connection first. */
+const NO_HTTP_TIMEOUTS = { headersTimeout: 0, requestTimeout: 0 }
+const NO_TLS_TIMEOUT = { handshakeTimeout: 2 ** 31 - 1 }
 /** Room for a storm of reconnects after another broker has failed. */
 const BACKLOG = 4_096
 
@@ -30,7 +33,8 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
     return createTlsServer(
       certificate as TlsOptions,
       log,
-      (options) => create({ ...options, ...SOCKET_OPTIONS, requestCert: clientCertificate !== undefined }),
+      (options) =>
+        create({ ...options, ...SOCKET_OPTIONS, ...NO_TLS_TIMEOUT, requestCert: clientCertificate !== undefined }),
       clientCertificate,
     )
   }
@@ -38,7 +42,9 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
   if (protocol === 'tcp') return accepting(net.createServer(SOCKET_OPTIONS)).on('connection', serve)
   if (protocol === 'tls') return accepting(secure((options) => tls.createServer(options, serve)))
   const server =
-    protocol === 'ws' ? http.createServer(SOCKET_OPTIONS) : secure((options) => https.createServer(options))
+    protocol === 'ws'
+      ? http.createServer({ ...SOCKET_OPTIONS, ...NO_HTTP_TIMEOUTS })
+      : secure((options) => https.createServer({ ...options, ...NO_HTTP_TIMEOUTS }))
   serveWebSockets(server, deps)
   return accepting(server)
 }
