@@ -28,6 +28,7 @@ import {
   checkConnect,
   ConnectRefused,
   type Emitter,
+  type Engine,
   type Host,
   type Link,
   type LinkHandlers,
@@ -38,6 +39,7 @@ import {
   type PrivateParser,
   PUBLISH_HEADER_BYTES,
   tooLarge,
+  within,
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
@@ -210,6 +212,9 @@ export function wrapHook<Owner, Name extends keyof Owner>(
 /** The brokers that were passed to `shareSubscriptions`. */
 export const sharingBrokers = new WeakSet<object>()
 
+/** The engine of each broker that runs on this adapter. */
+export const engines = new WeakMap<object, Engine>()
+
 export const isListening = (client: Client, filter: string): boolean =>
   (client as PrivateClient).subscriptions[filter] !== undefined
 
@@ -234,6 +239,11 @@ export const SESSION_PRESENT: Subscription = Object.freeze({ topic: '$SYS/sessio
 
 const SUBSCRIPTION_REFUSED = 0x80
 const returnCodes = new WeakMap<Subscription, number>()
+const whenAuthorized = new WeakMap<Subscription, () => void>()
+/** Each client's latest write of subscriptions. */
+export const subscriptionWrites = new WeakMap<Client, Promise<void>>()
+/** An application's hook may never answer for a client that has closed. */
+const CLOSED_AUTHORIZE_MS = 5_000
 
 /**
  * Wraps the callback of `authorizeSubscribe` to record the return code for SUBACK, where aedes would repeat the requested
@@ -244,6 +254,7 @@ export const recordingGrant =
   (error, granted) => {
     returnCodes.set(asked, granted ? (granted.qos ?? 0) : SUBSCRIPTION_REFUSED)
     done(error, granted)
+    whenAuthorized.get(asked)?.()
   }
 
 export interface BrokerHandlers {
@@ -379,6 +390,8 @@ class AedesLink implements Link {
   readonly requestedSession = null
   readonly receiveMax = Infinity
   readonly #client: PrivateClient
+  /** Completes the SUBSCRIBE in progress, because aedes does not call back once the client has closed. */
+  #completeClosed: (() => Promise<void>) | null = null
 
   constructor(client: AedesClient) {
     this.#client = client as PrivateClient
@@ -425,6 +438,7 @@ class AedesLink implements Link {
     onClose(client, () => {
       const { will } = client
       client.will = null
+      void this.#completeClosed?.()
       handlers.closed(will ?? null)
     })
   }
@@ -448,7 +462,10 @@ class AedesLink implements Link {
     const error = filters.map((filter) => checkFilter(filter, passingTopicLimits)).find(Boolean)
     if (error) done(error)
     else if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
-    else this.#client.unsubscribe(packet as UnsubscribePacket, done)
+    else {
+      // On a closed connection, writing UNSUBACK fails after the change is stored.
+      this.#client.unsubscribe(packet as UnsubscribePacket, (thrown) => done(this.#client.closed ? null : thrown))
+    }
   }
 
   /** aedes sends no SUBACK for a request without a packet identifier. Of a repeated filter, it handles the last. */
@@ -456,7 +473,17 @@ class AedesLink implements Link {
     const last = new Map(subscriptions.map((one) => [one.topic, one as Subscription]))
     // Copied first, because hooks may change a subscription in place.
     const requests = subscriptions.map((one) => ({ qos: one.qos, handled: last.get(one.topic), one }))
+    const authorized = Array.from(
+      last.values(),
+      (one) => new Promise<void>((resolve) => whenAuthorized.set(one, resolve)),
+    )
+    this.#completeClosed = async () => {
+      await within(CLOSED_AUTHORIZE_MS, Promise.all(authorized))
+      await Promise.resolve(subscriptionWrites.get(this.#client)).then(() => done(), done)
+    }
+    if (this.#client.closed) void this.#completeClosed()
     this.#client.subscribe(subscriptions, (error) => {
+      this.#completeClosed = null
       if (error) return done(error)
       const granted = requests.map(({ qos, handled, one }) => {
         const code = (handled && returnCodes.get(handled)) ?? SUBSCRIPTION_REFUSED

@@ -30,10 +30,12 @@ import { v1 } from '@base-kv/protocol/internal'
 import {
   type AedesBroker,
   checkAedes,
+  engines,
   hostOf,
   patchBroker,
   SESSION_PRESENT,
   sharingBrokers,
+  subscriptionWrites,
 } from './aedes-internals.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
 import { inPublishedOrder } from './published-order.ts'
@@ -115,6 +117,7 @@ export class AedesPersistence {
     })
     const { connections } = engine
     this.#served = { broker, engine }
+    engines.set(broker, engine)
     patchBroker(broker, {
       accept: (link) => {
         const connection = connections.accept(link)
@@ -205,6 +208,7 @@ export class AedesPersistence {
         return store(given.filter((one) => this.granted.delete(one)))
       })
     this.#subscribing.set(given, pending)
+    subscriptionWrites.set(client, pending)
     await pending
   }
 

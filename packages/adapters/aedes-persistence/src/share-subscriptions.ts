@@ -2,7 +2,7 @@
 import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
 import type { Aedes } from 'aedes'
-import { beforeUnsubscribe, recordingGrant, sharingBrokers, wrapHook } from './aedes-internals.ts'
+import { beforeUnsubscribe, engines, recordingGrant, sharingBrokers, wrapHook } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
@@ -34,6 +34,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     tenant,
     state,
     failed,
+    departures: () => engines.get(broker)?.departures,
     isClosed: () => broker.closed,
     unsubscribe: (client, filters) => persistence.removeSubscriptions(client, filters),
   })

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { expect } from '@jest/globals'
+import { Incarnations } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import type { AedesPersistence } from '../src/aedes-persistence.ts'
@@ -17,6 +18,7 @@ function routeTable() {
   const stampOf = (route: Route | undefined) => route?.incarnation ?? 0
   const state = {
     routes: {
+      incarnations: new Incarnations(),
       async add({ routes }: { routes: Route[] }) {
         const results = routes.map((route) => {
           if (stored.size >= 2 && !stored.has(keyOf(route))) return v1.RouteResult.ROUTE_GROUP_FULL

@@ -14,7 +14,7 @@ import type { v1 } from '@base-kv/protocol/internal'
 import { type ClientTlsOptions, openChannel, type TokenFunction, tokenOptions } from '@base-kv/rpc/internal'
 import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
 import mqemitter from 'mqemitter'
-import { JoinedNode } from './joined-node.ts'
+import { JoinedNode, type JoinedNodeEvents } from './joined-node.ts'
 
 type Message = mqemitter.Message
 type Listener = (message: Message, done: () => void) => void
@@ -55,6 +55,16 @@ const RELAY_CHECK_MS = 2_000
 const SWITCH_PAUSE_MS = 500
 /** Time for a node to notice that a process has lost it, and for senders to switch to another relay. */
 const FAILOVER_MS = 15_000
+
+type Answerer = JoinedNodeEvents['asked']
+
+/** Not a member, because the class is a released API and only the broker needs this. */
+const answerers = new WeakMap<ClusterEmitter, Answerer>()
+
+/** Sets the function that answers the nodes' questions about MQTT clients. */
+export function answerQuestions(emitter: ClusterEmitter, answer: Answerer): void {
+  answerers.set(emitter, answer)
+}
 
 /** Relays messages between the processes connected to a cluster, at most once and in each sender's order. */
 export class ClusterEmitter {
@@ -233,6 +243,7 @@ export class ClusterEmitter {
         for (const one of addresses) this.#join(one)
       },
       processesChanged: () => this.#scheduleRelayCheck(),
+      asked: (question) => answerers.get(this)?.(question) ?? null,
       missed: () => this.#reportGap(),
       closed: () => this.#onClosed(node),
     })

@@ -1,2 +1,2 @@
 /** An MQEmitter that relays live messages through a base-kv cluster. */
-export { ClusterEmitter, type ClusterEmitterOptions } from './cluster-emitter.ts'
+export { answerQuestions, ClusterEmitter, type ClusterEmitterOptions } from './cluster-emitter.ts'

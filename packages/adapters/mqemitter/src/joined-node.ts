@@ -9,6 +9,7 @@ export interface JoinedNodeEvents {
   processesChanged(): void
   /** The node has dropped messages because this process read too slowly. */
   missed(): void
+  asked(question: v1.ClientQuestion.$Properties): v1.ClientConnection.$Properties | null
   /** The node has sent its first event and can take requests. */
   opened(node: JoinedNode): void
   /** The stream has ended, and its unacknowledged requests are lost. */
@@ -67,6 +68,10 @@ export class JoinedNode {
           }
           if (event.messages.length > 0) events.received(event.messages)
           if (event.missed > 0) events.missed()
+          for (const question of event.questions) {
+            const answer = { number: question.number ?? 0, connection: events.asked(question) }
+            this.send({ answers: [answer] }, { done: () => {}, lost: () => {} })
+          }
           this.#acknowledge(event.done)
         },
         onEnd,

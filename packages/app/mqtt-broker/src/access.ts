@@ -93,7 +93,7 @@ export class Access implements Permissions {
       if (login instanceof Error) throw login
       this.#logins.set(client, login)
     }
-    if (client.closed) return
+    if (client.closed || client.stream.destroyed) return
     const stopWatching =
       proof?.kind === 'token'
         ? this.#deps.tokens.watch(proof.token, ({ message }) => this.#deps.onRevoked(client, message))

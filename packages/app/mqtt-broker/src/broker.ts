@@ -6,18 +6,20 @@ import { TokenVerifier } from '@base-kv/access/internal'
 import type { Log } from '@base-kv/base/internal'
 import { type BrokerState, openBrokerState } from '@base-kv/broker-state/internal'
 import { processLimits, realClock, realTimers } from '@base-kv/config/internal'
-import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { expiryMsOf, parseCertificates, transportOf } from '@base-kv/rpc/internal'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'
 import { type ClientLog, clientLog } from './client-log.ts'
+import { type Peer, reportOf } from './client-report.ts'
 import { ClusterProbe, untilClusterAnswers } from './cluster-probe.ts'
 import type { BrokerConfig } from './config.ts'
 import type { Credentials } from './credentials.ts'
 import { checkAddress, createListener, listen } from './listeners.ts'
 import { CONNECT_RESULTS, createMetrics, DISCARD_REASONS } from './metrics.ts'
+import { IN_FLIGHT_DEFAULT } from './schema.ts'
 import { MqttServer } from './server/mqtt-server.ts'
 import type { ServerClient, ServerEvents } from './server/server-types.ts'
 import { reportStatus } from './status-reporter.ts'
@@ -46,7 +48,7 @@ export class Broker {
   readonly #access: Access
   readonly #admission: Admission
   readonly #listeners: Server[] = []
-  readonly #peers = new WeakMap<Duplex, { readonly address: string | undefined; readonly socket: Socket }>()
+  readonly #peers = new WeakMap<Duplex, Peer & { readonly socket: Socket }>()
   /** Null until the broker has its ID to itself. */
   #server: MqttServer | null = null
   #state: 'starting' | 'serving' | 'stopping' = 'starting'
@@ -80,6 +82,7 @@ export class Broker {
     const cluster = { endpoints: config.endpoints, ...deps.credentials.cluster }
     this.#cluster = openBrokerState(cluster)
     this.#emitter = new ClusterEmitter({ ...cluster, tenant: config.tenant })
+    answerQuestions(this.#emitter, ({ client, disconnect }) => this.#answerOperator(client ?? '', Boolean(disconnect)))
     this.#probe = new ClusterProbe(config.tenant, this.#cluster, deps.log)
   }
 
@@ -104,7 +107,7 @@ export class Broker {
         certificate: credentials.certificate,
         clientCertificate: config.clientCertificate,
         accept: (socket) => this.#admission.accept(socket),
-        serve: (stream, transport) => this.#serve(stream, transport),
+        serve: (stream, transport) => this.#serve(stream, transport, protocol),
         allowsOrigin: (origin, host) => this.#allowsOrigin(origin, host),
       })
       this.#listeners.push(server)
@@ -133,7 +136,7 @@ export class Broker {
     const { sessionExpiryMs, keepAliveMaxMs = 0, disconnectOnRefusal = false, ...config } = this.#config
     const [expirySeconds, keepAliveMaxSeconds] = [Math.ceil(sessionExpiryMs / 1_000), Math.ceil(keepAliveMaxMs / 1_000)]
     return new MqttServer(
-      { ...config, expirySeconds, keepAliveMaxSeconds, disconnectOnRefusal },
+      { inFlightMax: IN_FLIGHT_DEFAULT, ...config, expirySeconds, keepAliveMaxSeconds, disconnectOnRefusal },
       { state: this.#cluster, emitter: this.#emitter, permissions: this.#access, events: this.#events() },
     )
   }
@@ -143,10 +146,23 @@ export class Broker {
     server.on('error', ({ message }) => this.#clientLog.warn('cannot accept a connection', { bind, error: message }))
   }
 
-  #serve(stream: Duplex, transport: Socket): void {
-    this.#peers.set(stream, { address: transport.remoteAddress, socket: transport })
+  #serve(stream: Duplex, socket: Socket, transport: string): void {
+    this.#peers.set(stream, { address: socket.remoteAddress, port: socket.remotePort, transport, socket })
     this.#server?.handle(stream)
-    this.#admission.awaitConnect(stream, transport)
+    this.#admission.awaitConnect(stream, socket)
+  }
+
+  /** @returns the connection as it was before, or null if the client is not connected here */
+  #answerOperator(clientId: string, disconnects: boolean): ReturnType<typeof reportOf> | null {
+    const found = this.#server?.find(clientId)
+    if (!found) return null
+    const { client } = found
+    const report = reportOf(found, this.#peers.get(client.stream), this.#access.nameOf(client))
+    if (disconnects) {
+      this.#deps.log.info('disconnected a client for an operator', this.#describe(client))
+      client.close(reasonError(Reason.administrativeAction, 'an operator has disconnected this client'))
+    }
+    return report
   }
 
   /** Any web page could otherwise use a broker that needs no password, or the client certificate of the visitor's browser. */

@@ -62,6 +62,8 @@ export interface BrokerConfig {
   /** 0 or absent: no limit. */
   readonly keepAliveMaxMs?: number
   readonly disconnectOnRefusal?: boolean
+  /** Default: 20. */
+  readonly inFlightMax?: number
   readonly logLevel: string
 }
 
@@ -107,6 +109,7 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
     drainTimeoutMs: get('mqtt.drainTimeoutMs'),
     keepAliveMaxMs: get('mqtt.keepAliveMaxMs'),
     disconnectOnRefusal: get('mqtt.disconnectOnRefusal'),
+    inFlightMax: get('mqtt.inFlightMax'),
     logLevel: get('log.level'),
   }
   requireDistinctAddresses(config, settings)

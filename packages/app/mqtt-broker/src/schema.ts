@@ -6,6 +6,9 @@ import { schema as nodeSchema, type SettingSpec } from '@base-kv/config/internal
 
 export const PAGE = 'docs/mqtt-broker.md'
 
+/** What Mosquitto accepts by default. */
+export const IN_FLIGHT_DEFAULT = 20
+
 const DAY_MS = 86_400_000
 
 const path = (key: string, about: string): SettingSpec => ({ key, type: { kind: 'path' }, default: null, about })
@@ -108,6 +111,12 @@ export const brokerSchema: readonly SettingSpec[] = [
     default: false,
     about: 'When a queue is full, drop the oldest message instead of the newest.',
   },
+  integer(
+    'mqtt.inFlightMax',
+    [1, 65_535],
+    IN_FLIGHT_DEFAULT,
+    'Unacknowledged QoS 1 and 2 messages that an MQTT 3 client is sent at once. A Mosquitto bridge drops what exceeds its `max_inflight_messages`. An MQTT 5 client states its own limit.',
+  ),
   integer(
     'mqtt.sessionExpiryMs',
     [0, 3_650 * DAY_MS],

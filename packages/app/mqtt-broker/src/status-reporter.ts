@@ -24,7 +24,7 @@ export function reportStatus(
   { emitter, clients }: StatusReporterDeps,
 ): () => Promise<void> {
   const listeners = config.listeners.map(({ protocol, bind }) => `${protocol}://${bind}`)
-  const run = { id: config.id, startedMs: Date.now(), version: VERSION, listeners }
+  const run = { id: config.id, startedMs: Date.now(), version: VERSION, listeners, answersQuestions: true }
   let sequence = 0
   const send = (stopped: boolean): Promise<void> =>
     emitter.sendHeartbeat({ ...run, sequence: ++sequence, clients: clients(), stopped })

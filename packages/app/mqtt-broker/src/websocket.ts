@@ -4,6 +4,7 @@ import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { isLoopback } from '@base-kv/rpc/internal'
 import { createWebSocketStream, type WebSocket, WebSocketServer } from 'ws'
+import { ignoreWriteErrors } from './server/client-socket.ts'
 
 /** A message is buffered whole. This leaves room to answer an MQTT packet that is well over the broker's limit. */
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024
@@ -32,6 +33,7 @@ export function serveWebSockets(server: Server, deps: WebSocketDeps): void {
     if (!offered.split(',').some((name) => SUBPROTOCOLS.includes(name.trim()))) {
       return refuse(socket, 400, 'The subprotocol must be mqtt.')
     }
+    ignoreWriteErrors(socket)
     sockets.handleUpgrade(request, socket, head, (webSocket) => deps.serve(streamOf(webSocket), request.socket))
   })
 }

@@ -122,7 +122,7 @@ test.each(fuzzBatches())(
       bystanders[count % 2]!.send(publish(payload, 1, { topic: 'bystanders' }))
       for (const one of bystanders) await one.payloadsUpTo(payload)
       for (const one of bystanders) one.received.length = 0
-      await until('the client and its filters are gone', () => broker.server.clients === 2 && listeners() === 0, 10_000)
+      await until('the client is gone', () => broker.server.clients === 2, 10_000)
       return isAccepted || null
     }
     const target = { batch, allocatedBytesMax: 128 * 2 ** 20 }
@@ -151,6 +151,7 @@ test.each(fuzzBatches())(
       })
       expect(single.refused).toBeLessThan(single.inputs)
     }
+    await until('all filters are gone', () => listeners() === 0, 2 * DRAIN_MS)
   },
 )
 

@@ -4,6 +4,7 @@ import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
+import { IN_FLIGHT_DEFAULT } from '../src/schema.ts'
 import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
 import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
 
@@ -19,6 +20,7 @@ const defaults = {
   heartbeatMs: 2_000,
   drainTimeoutMs: 10_000,
   sharedSubscriptions: true,
+  inFlightMax: IN_FLIGHT_DEFAULT,
   keepAliveMaxSeconds: 0,
   disconnectOnRefusal: false,
 }
@@ -72,6 +74,8 @@ export const startHost: StartServices = async (level) => {
       heartbeatMs: 60_000,
       drainTimeoutMs: 60_000,
       disconnectOnRefusal: true,
+      // As on aedes.
+      inFlightMax: 65_535,
       ...options,
     })
     const { server, permissions, events } = one

@@ -37,6 +37,8 @@ describe.each([true, false])('a client (clean: %s)', (clean) => {
     }
     // The connections end before, between and after the two replies.
     expect(new Set(await Promise.all(ids.map(visit)))).toEqual(new Set([0, 1, 2]))
+    // The broker listens for the late jobs of clean members.
+    await sleep(DRAIN_MS)
     const sessions = await Promise.all(ids.map(stores.session))
     const subscribed = ids.filter((_id, n) => sessions[n]?.subscriptions)
     expect([listeners(), at.server.clients, (await members())?.sort()]).toEqual([0, 0, subscribed.sort()])

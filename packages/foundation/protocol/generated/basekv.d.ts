@@ -8533,6 +8533,9 @@ export namespace basekv {
             /** FetchRequest version. */
             version?: (basekv.v1.SessionVersion.$Properties|null);
 
+            /** FetchRequest withExpired. */
+            withExpired: boolean;
+
             /**
              * Encodes the specified FetchRequest message. Does not implicitly {@link basekv.v1.FetchRequest.verify|verify} messages.
              * @param message FetchRequest message or plain object to encode
@@ -8580,6 +8583,9 @@ export namespace basekv {
 
                 /** FetchRequest version */
                 version?: (basekv.v1.SessionVersion.$Properties|null);
+
+                /** FetchRequest withExpired */
+                withExpired?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9700,6 +9706,9 @@ export namespace basekv {
             /** GetSessionRequest nowMs. */
             nowMs: number;
 
+            /** GetSessionRequest withExpired. */
+            withExpired: boolean;
+
             /**
              * Encodes the specified GetSessionRequest message. Does not implicitly {@link basekv.v1.GetSessionRequest.verify|verify} messages.
              * @param message GetSessionRequest message or plain object to encode
@@ -9735,6 +9744,9 @@ export namespace basekv {
 
                 /** GetSessionRequest nowMs */
                 nowMs?: (number|null);
+
+                /** GetSessionRequest withExpired */
+                withExpired?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9772,6 +9784,9 @@ export namespace basekv {
             /** GetSessionReply subscriptions. */
             subscriptions: basekv.v1.Subscription.$Properties[];
 
+            /** GetSessionReply expired. */
+            expired?: (basekv.v1.GetSessionReply.$Properties|null);
+
             /**
              * Encodes the specified GetSessionReply message. Does not implicitly {@link basekv.v1.GetSessionReply.verify|verify} messages.
              * @param message GetSessionReply message or plain object to encode
@@ -9804,6 +9819,9 @@ export namespace basekv {
 
                 /** GetSessionReply subscriptions */
                 subscriptions?: (basekv.v1.Subscription.$Properties[]|null);
+
+                /** GetSessionReply expired */
+                expired?: (basekv.v1.GetSessionReply.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12495,6 +12513,9 @@ export namespace basekv {
             /** LiveRequest heartbeat. */
             heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
 
+            /** LiveRequest answers. */
+            answers: basekv.v1.ClientAnswer.$Properties[];
+
             /**
              * Encodes the specified LiveRequest message. Does not implicitly {@link basekv.v1.LiveRequest.verify|verify} messages.
              * @param message LiveRequest message or plain object to encode
@@ -12530,6 +12551,9 @@ export namespace basekv {
 
                 /** LiveRequest heartbeat */
                 heartbeat?: (basekv.v1.BrokerHeartbeat.$Properties|null);
+
+                /** LiveRequest answers */
+                answers?: (basekv.v1.ClientAnswer.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12579,6 +12603,9 @@ export namespace basekv {
             /** BrokerHeartbeat stopped. */
             stopped: boolean;
 
+            /** BrokerHeartbeat answersQuestions. */
+            answersQuestions: boolean;
+
             /**
              * Encodes the specified BrokerHeartbeat message. Does not implicitly {@link basekv.v1.BrokerHeartbeat.verify|verify} messages.
              * @param message BrokerHeartbeat message or plain object to encode
@@ -12624,12 +12651,315 @@ export namespace basekv {
                 /** BrokerHeartbeat stopped */
                 stopped?: (boolean|null);
 
+                /** BrokerHeartbeat answersQuestions */
+                answersQuestions?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a BrokerHeartbeat. */
             type $Shape = basekv.v1.BrokerHeartbeat.$Properties;
+        }
+
+        /**
+         * Properties of a ClientQuestion.
+         * @deprecated Use basekv.v1.ClientQuestion.$Properties instead.
+         */
+        interface IClientQuestion extends basekv.v1.ClientQuestion.$Properties {
+        }
+
+        /** Represents a ClientQuestion. */
+        class ClientQuestion {
+
+            /**
+             * Constructs a new ClientQuestion.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ClientQuestion.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClientQuestion number. */
+            number: number;
+
+            /** ClientQuestion client. */
+            client: string;
+
+            /** ClientQuestion disconnect. */
+            disconnect: boolean;
+
+            /**
+             * Encodes the specified ClientQuestion message. Does not implicitly {@link basekv.v1.ClientQuestion.verify|verify} messages.
+             * @param message ClientQuestion message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ClientQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientQuestion message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ClientQuestion & basekv.v1.ClientQuestion.$Shape} ClientQuestion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ClientQuestion & basekv.v1.ClientQuestion.$Shape;
+        }
+
+        namespace ClientQuestion {
+
+            /** Properties of a ClientQuestion. */
+            interface $Properties {
+
+                /** ClientQuestion number */
+                number?: (number|null);
+
+                /** ClientQuestion client */
+                client?: (string|null);
+
+                /** ClientQuestion disconnect */
+                disconnect?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClientQuestion. */
+            type $Shape = basekv.v1.ClientQuestion.$Properties;
+        }
+
+        /**
+         * Properties of a ClientAnswer.
+         * @deprecated Use basekv.v1.ClientAnswer.$Properties instead.
+         */
+        interface IClientAnswer extends basekv.v1.ClientAnswer.$Properties {
+        }
+
+        /** Represents a ClientAnswer. */
+        class ClientAnswer {
+
+            /**
+             * Constructs a new ClientAnswer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ClientAnswer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClientAnswer number. */
+            number: number;
+
+            /** ClientAnswer connection. */
+            connection?: (basekv.v1.ClientConnection.$Properties|null);
+
+            /**
+             * Encodes the specified ClientAnswer message. Does not implicitly {@link basekv.v1.ClientAnswer.verify|verify} messages.
+             * @param message ClientAnswer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ClientAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientAnswer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ClientAnswer & basekv.v1.ClientAnswer.$Shape} ClientAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ClientAnswer & basekv.v1.ClientAnswer.$Shape;
+        }
+
+        namespace ClientAnswer {
+
+            /** Properties of a ClientAnswer. */
+            interface $Properties {
+
+                /** ClientAnswer number */
+                number?: (number|null);
+
+                /** ClientAnswer connection */
+                connection?: (basekv.v1.ClientConnection.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClientAnswer. */
+            type $Shape = basekv.v1.ClientAnswer.$Properties;
+        }
+
+        /**
+         * Properties of a ClientConnection.
+         * @deprecated Use basekv.v1.ClientConnection.$Properties instead.
+         */
+        interface IClientConnection extends basekv.v1.ClientConnection.$Properties {
+        }
+
+        /** Represents a ClientConnection. */
+        class ClientConnection {
+
+            /**
+             * Constructs a new ClientConnection.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ClientConnection.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClientConnection address. */
+            address: string;
+
+            /** ClientConnection transport. */
+            transport: string;
+
+            /** ClientConnection user. */
+            user: string;
+
+            /** ClientConnection protocolLevel. */
+            protocolLevel: number;
+
+            /** ClientConnection connectedMs. */
+            connectedMs: number;
+
+            /** ClientConnection inFlight. */
+            inFlight: number;
+
+            /** ClientConnection buffered. */
+            buffered: number;
+
+            /** ClientConnection subscriptions. */
+            subscriptions: basekv.v1.ClientSubscription.$Properties[];
+
+            /** ClientConnection subscriptionCount. */
+            subscriptionCount: number;
+
+            /**
+             * Encodes the specified ClientConnection message. Does not implicitly {@link basekv.v1.ClientConnection.verify|verify} messages.
+             * @param message ClientConnection message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ClientConnection.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientConnection message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ClientConnection & basekv.v1.ClientConnection.$Shape} ClientConnection
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ClientConnection & basekv.v1.ClientConnection.$Shape;
+        }
+
+        namespace ClientConnection {
+
+            /** Properties of a ClientConnection. */
+            interface $Properties {
+
+                /** ClientConnection address */
+                address?: (string|null);
+
+                /** ClientConnection transport */
+                transport?: (string|null);
+
+                /** ClientConnection user */
+                user?: (string|null);
+
+                /** ClientConnection protocolLevel */
+                protocolLevel?: (number|null);
+
+                /** ClientConnection connectedMs */
+                connectedMs?: (number|null);
+
+                /** ClientConnection inFlight */
+                inFlight?: (number|null);
+
+                /** ClientConnection buffered */
+                buffered?: (number|null);
+
+                /** ClientConnection subscriptions */
+                subscriptions?: (basekv.v1.ClientSubscription.$Properties[]|null);
+
+                /** ClientConnection subscriptionCount */
+                subscriptionCount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClientConnection. */
+            type $Shape = basekv.v1.ClientConnection.$Properties;
+        }
+
+        /**
+         * Properties of a ClientSubscription.
+         * @deprecated Use basekv.v1.ClientSubscription.$Properties instead.
+         */
+        interface IClientSubscription extends basekv.v1.ClientSubscription.$Properties {
+        }
+
+        /** Represents a ClientSubscription. */
+        class ClientSubscription {
+
+            /**
+             * Constructs a new ClientSubscription.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.ClientSubscription.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClientSubscription filter. */
+            filter: string;
+
+            /** ClientSubscription qos. */
+            qos: number;
+
+            /**
+             * Encodes the specified ClientSubscription message. Does not implicitly {@link basekv.v1.ClientSubscription.verify|verify} messages.
+             * @param message ClientSubscription message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.ClientSubscription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientSubscription message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.ClientSubscription & basekv.v1.ClientSubscription.$Shape} ClientSubscription
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.ClientSubscription & basekv.v1.ClientSubscription.$Shape;
+        }
+
+        namespace ClientSubscription {
+
+            /** Properties of a ClientSubscription. */
+            interface $Properties {
+
+                /** ClientSubscription filter */
+                filter?: (string|null);
+
+                /** ClientSubscription qos */
+                qos?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClientSubscription. */
+            type $Shape = basekv.v1.ClientSubscription.$Properties;
         }
 
         /** BrokerRecordState enum. */
@@ -12892,6 +13222,9 @@ export namespace basekv {
             /** LiveEvent filtersMax. */
             filtersMax: number;
 
+            /** LiveEvent questions. */
+            questions: basekv.v1.ClientQuestion.$Properties[];
+
             /**
              * Encodes the specified LiveEvent message. Does not implicitly {@link basekv.v1.LiveEvent.verify|verify} messages.
              * @param message LiveEvent message or plain object to encode
@@ -12933,6 +13266,9 @@ export namespace basekv {
 
                 /** LiveEvent filtersMax */
                 filtersMax?: (number|null);
+
+                /** LiveEvent questions */
+                questions?: (basekv.v1.ClientQuestion.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

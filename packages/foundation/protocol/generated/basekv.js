@@ -13181,6 +13181,7 @@ export const basekv = $root.basekv = (() => {
             FetchRequest.prototype.nowMs = 0;
             FetchRequest.prototype.consistency = 0;
             FetchRequest.prototype.version = null;
+            FetchRequest.prototype.withExpired = false;
 
             let $oneOfFields;
 
@@ -13213,6 +13214,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(56).int32(message.consistency);
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                     $root.basekv.v1.SessionVersion.encode(message.version, writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.withExpired != null && $Object.hasOwnProperty.call(message, "withExpired") && message.withExpired !== false)
+                    writer.uint32(72).bool(message.withExpired);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13311,6 +13314,15 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.version = $root.basekv.v1.SessionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.withExpired = value;
+                            else
+                                delete message.withExpired;
                             continue;
                         }
                     }
@@ -15052,6 +15064,7 @@ export const basekv = $root.basekv = (() => {
             GetSessionRequest.prototype.client = "";
             GetSessionRequest.prototype.consistency = 0;
             GetSessionRequest.prototype.nowMs = 0;
+            GetSessionRequest.prototype.withExpired = false;
 
             GetSessionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15068,6 +15081,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).int32(message.consistency);
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(32).uint64(message.nowMs);
+                if (message.withExpired != null && $Object.hasOwnProperty.call(message, "withExpired") && message.withExpired !== false)
+                    writer.uint32(40).bool(message.withExpired);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15137,6 +15152,15 @@ export const basekv = $root.basekv = (() => {
                                 delete message.nowMs;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.withExpired = value;
+                            else
+                                delete message.withExpired;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -15170,6 +15194,7 @@ export const basekv = $root.basekv = (() => {
             GetSessionReply.prototype.result = 0;
             GetSessionReply.prototype.session = null;
             GetSessionReply.prototype.subscriptions = $util.emptyArray;
+            GetSessionReply.prototype.expired = null;
 
             GetSessionReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15185,6 +15210,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.subscriptions != null && message.subscriptions.length)
                     for (let i = 0; i < message.subscriptions.length; ++i)
                         $root.basekv.v1.Subscription.encode(message.subscriptions[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.expired != null && $Object.hasOwnProperty.call(message, "expired"))
+                    $root.basekv.v1.GetSessionReply.encode(message.expired, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15239,6 +15266,12 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.subscriptions && message.subscriptions.length))
                                 message.subscriptions = [];
                             message.subscriptions.push($root.basekv.v1.Subscription.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.expired = $root.basekv.v1.GetSessionReply.decode(reader, reader.size(), $undefined, _depth + 1, message.expired);
                             continue;
                         }
                     }
@@ -19337,6 +19370,7 @@ export const basekv = $root.basekv = (() => {
                 this.listen = [];
                 this.leave = [];
                 this.messages = [];
+                this.answers = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -19347,6 +19381,7 @@ export const basekv = $root.basekv = (() => {
             LiveRequest.prototype.leave = $util.emptyArray;
             LiveRequest.prototype.messages = $util.emptyArray;
             LiveRequest.prototype.heartbeat = null;
+            LiveRequest.prototype.answers = $util.emptyArray;
 
             LiveRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19366,6 +19401,9 @@ export const basekv = $root.basekv = (() => {
                         $root.basekv.v1.LiveMessage.encode(message.messages[i], writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.heartbeat != null && $Object.hasOwnProperty.call(message, "heartbeat"))
                     $root.basekv.v1.BrokerHeartbeat.encode(message.heartbeat, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.answers != null && message.answers.length)
+                    for (let i = 0; i < message.answers.length; ++i)
+                        $root.basekv.v1.ClientAnswer.encode(message.answers[i], writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19429,6 +19467,14 @@ export const basekv = $root.basekv = (() => {
                             message.heartbeat = $root.basekv.v1.BrokerHeartbeat.decode(reader, reader.size(), $undefined, _depth + 1, message.heartbeat);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.answers && message.answers.length))
+                                message.answers = [];
+                            message.answers.push($root.basekv.v1.ClientAnswer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -19466,6 +19512,7 @@ export const basekv = $root.basekv = (() => {
             BrokerHeartbeat.prototype.listeners = $util.emptyArray;
             BrokerHeartbeat.prototype.clients = 0;
             BrokerHeartbeat.prototype.stopped = false;
+            BrokerHeartbeat.prototype.answersQuestions = false;
 
             BrokerHeartbeat.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19489,6 +19536,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(48).uint32(message.clients);
                 if (message.stopped != null && $Object.hasOwnProperty.call(message, "stopped") && message.stopped !== false)
                     writer.uint32(56).bool(message.stopped);
+                if (message.answersQuestions != null && $Object.hasOwnProperty.call(message, "answersQuestions") && message.answersQuestions !== false)
+                    writer.uint32(64).bool(message.answersQuestions);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19584,6 +19633,15 @@ export const basekv = $root.basekv = (() => {
                                 delete message.stopped;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.answersQuestions = value;
+                            else
+                                delete message.answersQuestions;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -19602,6 +19660,476 @@ export const basekv = $root.basekv = (() => {
             };
 
             return BrokerHeartbeat;
+        })();
+
+        v1.ClientQuestion = (function() {
+
+            const ClientQuestion = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClientQuestion.prototype.number = 0;
+            ClientQuestion.prototype.client = "";
+            ClientQuestion.prototype.disconnect = false;
+
+            ClientQuestion.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
+                    writer.uint32(8).uint64(message.number);
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
+                    writer.uint32(18).string(message.client);
+                if (message.disconnect != null && $Object.hasOwnProperty.call(message, "disconnect") && message.disconnect !== false)
+                    writer.uint32(24).bool(message.disconnect);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClientQuestion.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.ClientQuestion();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.number = value;
+                            else
+                                delete message.number;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.client = value;
+                            else
+                                delete message.client;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.disconnect = value;
+                            else
+                                delete message.disconnect;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClientQuestion;
+        })();
+
+        v1.ClientAnswer = (function() {
+
+            const ClientAnswer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClientAnswer.prototype.number = 0;
+            ClientAnswer.prototype.connection = null;
+
+            ClientAnswer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
+                    writer.uint32(8).uint64(message.number);
+                if (message.connection != null && $Object.hasOwnProperty.call(message, "connection"))
+                    $root.basekv.v1.ClientConnection.encode(message.connection, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClientAnswer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.ClientAnswer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.number = value;
+                            else
+                                delete message.number;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.connection = $root.basekv.v1.ClientConnection.decode(reader, reader.size(), $undefined, _depth + 1, message.connection);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClientAnswer;
+        })();
+
+        v1.ClientConnection = (function() {
+
+            const ClientConnection = function (properties) {
+                this.subscriptions = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClientConnection.prototype.address = "";
+            ClientConnection.prototype.transport = "";
+            ClientConnection.prototype.user = "";
+            ClientConnection.prototype.protocolLevel = 0;
+            ClientConnection.prototype.connectedMs = 0;
+            ClientConnection.prototype.inFlight = 0;
+            ClientConnection.prototype.buffered = 0;
+            ClientConnection.prototype.subscriptions = $util.emptyArray;
+            ClientConnection.prototype.subscriptionCount = 0;
+
+            ClientConnection.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(10).string(message.address);
+                if (message.transport != null && $Object.hasOwnProperty.call(message, "transport") && message.transport !== "")
+                    writer.uint32(18).string(message.transport);
+                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                    writer.uint32(26).string(message.user);
+                if (message.protocolLevel != null && $Object.hasOwnProperty.call(message, "protocolLevel") && message.protocolLevel !== 0)
+                    writer.uint32(32).uint32(message.protocolLevel);
+                if (message.connectedMs != null && $Object.hasOwnProperty.call(message, "connectedMs") && (typeof message.connectedMs === "object" ? message.connectedMs.low || message.connectedMs.high : message.connectedMs !== 0))
+                    writer.uint32(40).uint64(message.connectedMs);
+                if (message.inFlight != null && $Object.hasOwnProperty.call(message, "inFlight") && message.inFlight !== 0)
+                    writer.uint32(48).uint32(message.inFlight);
+                if (message.buffered != null && $Object.hasOwnProperty.call(message, "buffered") && message.buffered !== 0)
+                    writer.uint32(56).uint32(message.buffered);
+                if (message.subscriptions != null && message.subscriptions.length)
+                    for (let i = 0; i < message.subscriptions.length; ++i)
+                        $root.basekv.v1.ClientSubscription.encode(message.subscriptions[i], writer.uint32(66).fork(), _depth + 1).ldelim();
+                if (message.subscriptionCount != null && $Object.hasOwnProperty.call(message, "subscriptionCount") && message.subscriptionCount !== 0)
+                    writer.uint32(72).uint32(message.subscriptionCount);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClientConnection.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.ClientConnection();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.transport = value;
+                            else
+                                delete message.transport;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.user = value;
+                            else
+                                delete message.user;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.protocolLevel = value;
+                            else
+                                delete message.protocolLevel;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.connectedMs = value;
+                            else
+                                delete message.connectedMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.inFlight = value;
+                            else
+                                delete message.inFlight;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.buffered = value;
+                            else
+                                delete message.buffered;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.subscriptions && message.subscriptions.length))
+                                message.subscriptions = [];
+                            message.subscriptions.push($root.basekv.v1.ClientSubscription.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.subscriptionCount = value;
+                            else
+                                delete message.subscriptionCount;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClientConnection;
+        })();
+
+        v1.ClientSubscription = (function() {
+
+            const ClientSubscription = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClientSubscription.prototype.filter = "";
+            ClientSubscription.prototype.qos = 0;
+
+            ClientSubscription.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.filter != null && $Object.hasOwnProperty.call(message, "filter") && message.filter !== "")
+                    writer.uint32(10).string(message.filter);
+                if (message.qos != null && $Object.hasOwnProperty.call(message, "qos") && message.qos !== 0)
+                    writer.uint32(16).uint32(message.qos);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClientSubscription.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.ClientSubscription();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.filter = value;
+                            else
+                                delete message.filter;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.qos = value;
+                            else
+                                delete message.qos;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClientSubscription;
         })();
 
         v1.BrokerRecordState = (function() {
@@ -19934,6 +20462,7 @@ export const basekv = $root.basekv = (() => {
             const LiveEvent = function (properties) {
                 this.messages = [];
                 this.nodes = [];
+                this.questions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -19946,6 +20475,7 @@ export const basekv = $root.basekv = (() => {
             LiveEvent.prototype.missed = 0;
             LiveEvent.prototype.programs = 0;
             LiveEvent.prototype.filtersMax = 0;
+            LiveEvent.prototype.questions = $util.emptyArray;
 
             LiveEvent.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19968,6 +20498,9 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(40).uint32(message.programs);
                 if (message.filtersMax != null && $Object.hasOwnProperty.call(message, "filtersMax") && message.filtersMax !== 0)
                     writer.uint32(48).uint32(message.filtersMax);
+                if (message.questions != null && message.questions.length)
+                    for (let i = 0; i < message.questions.length; ++i)
+                        $root.basekv.v1.ClientQuestion.encode(message.questions[i], writer.uint32(58).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20051,6 +20584,14 @@ export const basekv = $root.basekv = (() => {
                                 message.filtersMax = value;
                             else
                                 delete message.filtersMax;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.questions && message.questions.length))
+                                message.questions = [];
+                            message.questions.push($root.basekv.v1.ClientQuestion.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }

@@ -13,6 +13,7 @@ import {
 import { inParts } from './in-parts.ts'
 import { pageWithSome } from './pages.ts'
 import { DistCommand, DistQuery } from './service-kinds.ts'
+import { Incarnations } from './shared-topic.ts'
 import type { StateCaller } from './state-caller.ts'
 import { consistencyOf } from './consistency.ts'
 
@@ -37,6 +38,8 @@ function joined(
 }
 
 export class Routes {
+  /** For this caller's changes to shared subscriptions. */
+  readonly incarnations = new Incarnations()
   readonly #caller: StateCaller
 
   constructor(caller: StateCaller) {

@@ -41,15 +41,31 @@ export function membershipOf(client: string, membersFilter: string): Membership 
 }
 
 export const INCARNATIONS_PER_MS = 1_000
-let lastIncarnation = 0
 
 /** An incarnation above that of every earlier change, unless that change came from a clock that is ahead. */
 export const currentIncarnation = (): number => Date.now() * INCARNATIONS_PER_MS
 
+/** Orders one caller's changes to groups, also within a millisecond. */
+export class Incarnations {
+  #last = 0
+
+  next(): number {
+    return (this.#last = Math.max(this.#last + 1, currentIncarnation()))
+  }
+}
+
 /** A member's route, with an incarnation that supersedes all earlier changes. */
-export function memberRoute({ group, filter, client, ordered }: Membership): v1.Route.$Properties {
-  lastIncarnation = Math.max(lastIncarnation + 1, currentIncarnation())
-  return { group, filter, receiver: client, ordered, incarnation: lastIncarnation }
+export function memberRoute(
+  { group, filter, client, ordered }: Membership,
+  incarnations: Incarnations,
+): v1.Route.$Properties {
+  return { group, filter, receiver: client, ordered, incarnation: incarnations.next() }
+}
+
+/** The filter as the client gave it. A shared subscription is kept under the member's private filter. */
+export function subscribedFilter(client: string, filter: string): string {
+  const member = membershipOf(client, filter)
+  return member ? `$${member.ordered ? 'o' : ''}share/${member.group}/${member.filter}` : filter
 }
 
 /** The topic to which the message was published. */

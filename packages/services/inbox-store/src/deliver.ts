@@ -44,6 +44,8 @@ export function deliver(request: v1.DeliverRequest, keys: ClientKeys, state: Ran
     const messageId = message.messageId ?? queue.freeId((next % QUEUED_ID_MAX) + 1)
     if (messageId === null) return { result: LIMIT_REACHED }
     if (!dup) {
+      // A message expires only until its delivery begins [MQTT-3.3.2-5], [MQTT-4.3.3-7].
+      if ((state.level ?? 1) >= 4) message.expiresMs = 0
       queue.assignId(message, messageId)
       queue.replace(message)
     }

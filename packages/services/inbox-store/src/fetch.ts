@@ -15,7 +15,7 @@ export async function fetch(
   state: RangeReader,
 ): Promise<Fetched> {
   const { qos0, after, limit, nowMs, version } = request
-  const session = liveSession(keys, state, request)
+  const session = liveSession(keys, state, request.withExpired ? undefined : request)
   const emptyPage = { messages: [], isEnd: true, nowMs }
   if (session === null) return { result: v1.InboxResult.NO_SESSION, ...emptyPage }
   if (isStale(session, version)) return { result: v1.InboxResult.CONFLICT, ...emptyPage }

@@ -5,7 +5,7 @@ import type { RangeReader } from '@base-kv/range/internal'
 import type { Pair, RangeView } from '@base-kv/storage/internal'
 import { entityOf, nameOf, readEntityKey, stateLimits, tenantKey, textOfBytes, topicOf } from '@base-kv/topics/internal'
 import { ClientKeys } from './inbox-keys.ts'
-import { isStale, liveSession, type RequestTime, readSession, type State } from './session.ts'
+import { hasExpired, isStale, liveSession, type RequestTime, readSession, type State } from './session.ts'
 
 const SUBSCRIPTIONS_PAGE = 4_096
 const { itemsMax } = stateLimits
@@ -34,7 +34,7 @@ export async function getSession(
   keys: ClientKeys,
   state: RangeReader,
 ): Promise<v1.GetSessionReply.$Properties> {
-  const session = liveSession(keys, state, at)
+  const session = liveSession(keys, state, at.withExpired ? undefined : at)
   if (session === null) return { result: NO_SESSION }
   const start = keys.contentsOf(session.version.incarnation).subscriptions
   await using view = state.readView()
@@ -46,7 +46,8 @@ export async function getSession(
       subscriptions.push(Object.assign(v1.Subscription.decode(value), { filter }))
     }
   }
-  return { result: INBOX_DONE, session, subscriptions }
+  const found = { result: INBOX_DONE, session, subscriptions }
+  return hasExpired(session, at) ? { result: NO_SESSION, expired: found } : found
 }
 
 /** Enough for a client's will, its session record and one more pair. */

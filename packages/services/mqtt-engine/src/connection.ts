@@ -6,12 +6,15 @@ import type { Link } from './host.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError, violation } from './reasons.ts'
 import type { BatchGate } from './batch-gate.ts'
+import { ExchangeRecord } from './exchange-record.ts'
 import { Inbound } from './inbound.ts'
 import { Outbound, type OutboundDeps } from './outbound.ts'
 import { checkOwned, SessionLost } from './owned-session.ts'
 import { LocalReceipts, StoredReceipts } from './receipts.ts'
+import type { Backlog } from './send-buffer.ts'
 import type { AttachedSession } from './session-life.ts'
 import { StoredQueue } from './stored-queue.ts'
+import type { Throttle } from './throttle.ts'
 import { within } from './within.ts'
 
 /** How long QoS 0 messages wait for the ownership check, so that they keep flowing without a quorum. */
@@ -24,6 +27,7 @@ const REPLIES_MAX = 100_000
 export interface ConnectionDeps extends OutboundDeps {
   readonly inboxes: Inboxes
   readonly publishGate: BatchGate
+  readonly throttle: Throttle
 }
 
 export class Connection {
@@ -40,7 +44,8 @@ export class Connection {
   #hasWill = true
   #retainedSent: Promise<unknown> = Promise.resolve()
   #unsentReplies = 0
-  #abortChange = (): void => {}
+  /** A violation that followed early packets, which take effect first. */
+  #earlyViolation: Error | null = null
 
   constructor(link: Link, deps: ConnectionDeps) {
     const { broker } = deps
@@ -61,7 +66,6 @@ export class Connection {
       },
       malformed: (error) => this.#refuse(error),
       closed: (will) => {
-        this.#abortChange()
         this.#outbound?.close()
         this.#closed.resolve(this.#hasWill ? will : null)
       },
@@ -78,8 +82,14 @@ export class Connection {
 
   attach(session: AttachedSession): void {
     this.#session = session
-    const queue = session.isClean ? null : new StoredQueue(session.owned, this.#deps.inboxes)
-    this.#outbound = new Outbound(this.link, queue, this.#deps)
+    const [{ owned, isClean }, { inboxes, throttle }] = [session, this.#deps]
+    const stored = isClean
+      ? null
+      : {
+          queue: new StoredQueue(owned, { inboxes, throttle }),
+          record: new ExchangeRecord(owned, { inboxes, link: this.link }),
+        }
+    this.#outbound = new Outbound(this.link, stored, this.#deps)
   }
 
   /** The session as it was attached. Returned once, to the host, which restores the subscriptions. */
@@ -95,6 +105,7 @@ export class Connection {
     if (!session || !outbound || !early) return
     this.#early = null
     outbound.subscriptions.restored(session.subscriptions.map(({ filter }) => filter ?? ''))
+    outbound.resend(session.exchanges)
     outbound.resume()
     for (const packet of early) this.#dispatch(packet)
     this.#inbound.start({
@@ -102,18 +113,29 @@ export class Connection {
       verify: (isRequired) => this.#verify(isRequired),
       changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound),
       disconnect: async () => {
-        await outbound.sender?.finish()
+        await outbound.finish()
         this.link.close()
       },
     })
+    if (this.#earlyViolation) this.#refuse(this.#earlyViolation)
     await outbound.sender?.roundEnded()
   }
 
   /** Resolves when the connection has closed and its work is done, with the will to publish. */
   async ended(): Promise<Packet | null> {
     const will = await this.#closed.promise
-    await Promise.all([this.#inbound.idle(), this.#outbound?.sender?.finish()])
+    await Promise.all([this.#inbound.idle(), this.#outbound?.finish(), this.#outbound?.sender?.roundEnded()])
     return will
+  }
+
+  /** See `Outbound.unfinishedJobs`. */
+  get unfinishedJobs(): readonly LivePacket[] {
+    return this.#outbound?.unfinishedJobs ?? []
+  }
+
+  /** Messages that the client has not acknowledged, and those that wait in this broker to be sent. */
+  get backlog(): Backlog {
+    return this.#outbound?.backlog ?? { inFlight: 0, buffered: 0 }
   }
 
   /** Reads the queue again, and closes the connection if it has lost its session. Never rejects. */
@@ -181,7 +203,8 @@ export class Connection {
   /** Earlier messages are acknowledged first, or the client would retransmit them on every attempt. */
   #refuse(error: Error): void {
     this.link.pause()
-    void this.#inbound.idle().then(() => this.link.fail(error))
+    if (this.#early?.length) this.#earlyViolation = error
+    else void this.#inbound.idle().then(() => this.link.fail(error))
   }
 
   async #verify(isRequired: boolean): Promise<void> {
@@ -203,8 +226,6 @@ export class Connection {
     if (client.closed && client.clean) return
     outbound.pause()
     await new Promise<void>((resolve, reject) => {
-      this.#abortChange = resolve
-      if (client.closed) resolve()
       this.link.changeSubscriptions(packet, (error) => (error ? reject(error) : resolve()))
     })
     if (client.closed) return

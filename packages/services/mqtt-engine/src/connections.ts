@@ -1,6 +1,6 @@
 /**
  * The life cycle of a broker's connections, including takeover. Before a connection gets its CONNACK, its predecessor is
- * told to close, the predecessor's will is published, and the session version is raised. The last step fences the
+ * told to close and finishes its packets, the predecessor's will is published, and the session version is raised. The last step fences the
  * predecessor even if its broker is paused or partitioned.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,11 +8,13 @@ import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import type { Host, Link } from './host.ts'
+import type { JobHandover } from './job-handover.ts'
 import { hasSameOwner, SessionLost } from './owned-session.ts'
 import type { Client, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError } from './reasons.ts'
 import type { SessionLife } from './session-life.ts'
 import type { Sessions } from './sessions.ts'
+import { type TakeoverNotice, type TakeoverNotices, versionText } from './takeover-notices.ts'
 import type { OrphanedWills, Wills } from './wills.ts'
 import { within } from './within.ts'
 
@@ -29,22 +31,15 @@ export interface ConnectionsDeps extends ConnectionDeps {
   readonly sessions: Sessions
   readonly life: SessionLife
   readonly wills: Wills
+  readonly notices: TakeoverNotices
+  readonly jobs: JobHandover
   /** A failure may have left a will or an attached session behind. */
   requestScan(): void
   /** The client's session was attached or released. */
   changed(client: string): void
 }
 
-interface TakeoverNotice extends Packet {
-  readonly replaces?: string
-  /** The successor starts a new session, so a delayed will is due. */
-  readonly endsSession?: boolean
-}
-
 const takenOver = (): Error => reasonError(Reason.sessionTakenOver, 'another connection uses this client ID')
-const takeoverTopic = (broker: string): string => `$SYS/${broker}/takeover/clients`
-const versionText = (version?: v1.SessionVersion.$Properties | null): string =>
-  `${version?.incarnation} ${version?.mod}`
 
 export class Connections {
   /** Runs `Connection.recheck` for all. */
@@ -63,14 +58,6 @@ export class Connections {
     const { broker } = deps
     this.#broker = broker
     this.#deps = deps
-    broker.mq.on(takeoverTopic(broker.id), (notice: TakeoverNotice, done) => {
-      const connection = this.byId(String(notice.payload))
-      if (connection?.session && versionText(connection.session.owned.version) === notice.replaces) {
-        this.#notices.set(connection, notice)
-        connection.link.close(takenOver())
-      }
-      done()
-    })
     broker.mq.onGap?.(this.recheckAll)
     const renew = this.#sweep(async ({ session, link }) => {
       if (!session?.isClean) return
@@ -128,6 +115,15 @@ export class Connections {
     this.#deps.changed(id)
   }
 
+  /** Closes the connection that the notice replaces, if there is one. Resolves when it is cleaned up. */
+  async replaced(clientId: string, notice: TakeoverNotice): Promise<void> {
+    const { connection, cleanedUp } = this.#newest.get(clientId) ?? {}
+    if (!connection?.session || versionText(connection.session.owned.version) !== notice.replaces) return
+    this.#notices.set(connection, notice)
+    connection.link.close(takenOver())
+    await cleanedUp
+  }
+
   async close(): Promise<void> {
     clearInterval(this.#timer)
     const all = [...this.#newest.values()]
@@ -137,18 +133,26 @@ export class Connections {
   }
 
   async #takeOver(connection: Connection, will: Packet | null): Promise<void> {
-    const [broker, { sessions, life, wills }, { client, requestedSession }] = [
+    const [broker, { sessions, life, wills, notices, throttle }, { client, requestedSession }] = [
       this.#broker,
       this.#deps,
       connection.link,
     ]
     if (client.closed) return
     const asked = requestedSession ?? life.requestOf(client)
-    const [found, earlier] = await Promise.all([sessions.read(client.id), wills.find(client.id)])
-    const resumes = life.resumes(asked, found)
+    const read = () => throttle.run(() => Promise.all([sessions.read(client.id), wills.find(client.id)]))
+    let [found, earlier] = await read()
     const untilMs = performance.now() + HANDOVER_MS
-    if (found.session?.broker && found.session.broker !== broker.id)
-      await this.#notify(client.id, found.session, !resumes)
+    const { session: before } = found
+    if (
+      before?.broker &&
+      before.broker !== broker.id &&
+      (await notices.send(client.id, before, !life.resumes(asked, found)))
+    ) {
+      ;[found, earlier] = await read()
+      if (found.session && !hasSameOwner(before, found.session)) throw new SessionLost(client.id)
+    }
+    const resumes = life.resumes(asked, found)
     // Resuming the session in time cancels a delayed will [MQTT-3.1.3-9].
     const isDelayed = earlier !== null && life.remainingDelayMs(earlier.delaySeconds, found) > 0
     const isCancelled = isDelayed && resumes
@@ -157,12 +161,14 @@ export class Connections {
       const isWaiting = isDelayed && Boolean(found.session?.detachedMs)
       await this.#publishEarlierWill(client.id, earlier.broker, found, isWaiting ? 0 : untilMs)
     }
-    if (client.closed) return
-    connection.attach(await life.attach(client, asked, found))
-    if (isCancelled) this.#cancellers.add(connection)
-    await wills.cancelDelay(client.id)
-    if (will) await wills.put(client.id, will)
-    else if (isCancelled) await wills.discard({ client: client.id, broker: earlier.broker })
+    await throttle.run(async () => {
+      if (client.closed) return
+      connection.attach(await life.attach(client, asked, found))
+      if (isCancelled) this.#cancellers.add(connection)
+      await wills.cancelDelay(client.id)
+      if (will) await wills.put(client.id, will)
+      else if (earlier && isCancelled) await wills.discard({ client: client.id, broker: earlier.broker })
+    })
   }
 
   /** Leaves it to its owner until `untilMs`. */
@@ -185,23 +191,11 @@ export class Connections {
     await wills.claimAndPublish({ client, broker: owner }, broker)
   }
 
-  #notify(client: string, session: v1.Session.$Properties, endsSession: boolean): Promise<void> {
-    const broker = this.#broker
-    const notice: TakeoverNotice = {
-      topic: takeoverTopic(session.broker ?? ''),
-      payload: Buffer.from(client),
-      replaces: versionText(session.version),
-      endsSession,
-      brokerId: takeoverTopic(broker.id),
-      brokerCounter: broker.nextNumber(),
-    }
-    return within(HANDOVER_MS, new Promise((resolve) => void broker.mq.emit(notice, resolve)))
-  }
-
   async #cleanUp(connection: Connection, requestedWill: Packet | null): Promise<void> {
     const ended = await connection.ended()
-    const [{ life, wills, inboxes, requestScan }, { session, link }] = [this.#deps, connection]
+    const [{ life, wills, inboxes, requestScan, throttle }, { session, link }] = [this.#deps, connection]
     if (!session) return
+    const reassigned = this.#deps.jobs.reassign(link.client.id, connection.unfinishedJobs)
     // A failed attempt to resume must not leave an absent client without any will.
     const hasFailedToResume = this.#cancellers.has(connection) && !link.client.connackSent
     const will: LivePacket | null = hasFailedToResume ? requestedWill : ended
@@ -209,10 +203,11 @@ export class Connections {
     const { expirySeconds } = link.requestedSession ?? life.requestOf(link.client)
     const delayMs = notice?.endsSession ? 0 : Math.min(will?.properties?.delaySeconds ?? 0, expirySeconds) * 1_000
     if (!session.isClean) life.disconnected(session.owned, expirySeconds)
-    if (requestedWill) await wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan })
-    const release = (): Promise<void> => life.release(session.owned, expirySeconds)
-    if (session.isClean) await inboxes.delete(session.owned)
-    else if (!notice) await release()
+    if (requestedWill)
+      await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
+    const release = (): Promise<void> => throttle.run(() => life.release(session.owned, expirySeconds))
+    if (session.isClean) await Promise.all([throttle.run(() => inboxes.delete(session.owned)), reassigned])
+    else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
   }
 

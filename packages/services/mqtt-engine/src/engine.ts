@@ -2,10 +2,12 @@
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { BatchGate } from './batch-gate.ts'
 import { Connections } from './connections.ts'
+import { Departures } from './departures.ts'
 import { Dispatcher } from './dispatcher.ts'
 import { FailureDetector } from './failure-detector.ts'
 import { GroupPublisher } from './group-publisher.ts'
 import type { Host } from './host.ts'
+import { JobHandover } from './job-handover.ts'
 import { MemberStates } from './member-states.ts'
 import { OrphanScan } from './orphan-scan.ts'
 import type { Client, Done, Packet } from './packet.ts'
@@ -15,6 +17,8 @@ import { RetainedOrder } from './retained-order.ts'
 import { RetainedVersions } from './retained-versions.ts'
 import { SessionLife } from './session-life.ts'
 import type { Sessions } from './sessions.ts'
+import { TakeoverNotices } from './takeover-notices.ts'
+import { Throttle } from './throttle.ts'
 import { Wills } from './wills.ts'
 
 /** Topics whose retained version a broker remembers for its clean sessions. */
@@ -34,6 +38,7 @@ export interface EngineDeps {
 export class Engine {
   readonly connections: Connections
   readonly wills: Wills
+  readonly departures: Departures
   readonly #publisher: Publisher
   readonly #members: MemberStates
   readonly #scan: OrphanScan
@@ -43,36 +48,47 @@ export class Engine {
     const { state, sessions, retained } = deps
     const { tenant } = sessions.options
     const detector = new FailureDetector(broker)
-    const life = new SessionLife(broker.id, { state, sessions, detector })
+    const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
+    const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
+    const dispatcher = new Dispatcher(broker, { tenant, state })
+    const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members })
+    const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
+    const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
+    this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
+    const life = new SessionLife(broker.id, { state, sessions, detector, jobs })
     const wills = (this.wills = new Wills({ tenant, broker, detector }, state))
     const scan = async (): Promise<void> => {
       // Wills first: a dead broker's last heartbeat times their delay better than the detaching of their sessions.
       const published = wills.publishAbandoned(broker, connections.orphanedWills)
       await published.catch(() => {})
-      await Promise.all([published, life.releaseOrphans((client) => connections.byId(client) !== undefined)])
+      const isConnected = (client: string): boolean => connections.byId(client) !== undefined
+      await Promise.all([
+        published,
+        life.releaseOrphans(isConnected, deps.isSharing() ? this.departures.beginScan() : null),
+      ])
     }
     this.#scan = new OrphanScan({ broker, detector, scan, recovered: () => connections.recheckAll() })
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
+      throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),
       inboxes: state.inboxes,
       sessions,
       life,
       wills,
+      notices,
+      jobs,
       requestScan: () => this.#scan.request(),
       changed: (client) => this.#members.forget(client),
     }))
-    const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
-    const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
-    const dispatcher = new Dispatcher(broker, { tenant, state })
     this.#publisher = new Publisher(broker, {
       tenant,
       state,
       dispatcher,
       retained: new RetainedOrder(broker, { tenant, ...deps }),
-      groups: new GroupPublisher(broker, { tenant, state, dispatcher, members }),
+      groups,
       isSharing: () => deps.isSharing(),
     })
   }

@@ -4,7 +4,7 @@
  */
 import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { Packet, Subscription } from './packet.ts'
+import type { LivePacket, Packet, Subscription } from './packet.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
 
 export type Route = v1.Route.$Properties
@@ -67,6 +67,10 @@ export const queuedMessage = (packet: Packet): v1.QueuedMessage.$Properties => (
   expiresMs: packet.messageExpiry ?? 0,
 })
 
+/** The queue holds a message at the QoS of its delivery, so that a later change of the subscription cannot alter a resend. */
+const atQos = (packet: Packet, qos: number): LivePacket =>
+  qos === 2 ? { ...packet, isGranted: true } : qos === packet.qos ? packet : { ...packet, qos }
+
 /** Stores one copy for each client, in the order of the batch. */
 export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: readonly Enqueued[]): Promise<void> {
   let messages: v1.QueuedMessage.$Properties[] = []
@@ -95,9 +99,13 @@ export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: r
       if (known) known.push(route)
       else clients.set(route.receiver ?? '', [route])
     }
-    if (clients.size === 0) continue
-    const index = messages.push(queuedMessage(of.packet)) - 1
-    for (const [client, routes] of clients) copies.push({ of, index, client, routes })
+    const indexByQos: number[] = []
+    for (const [client, routes] of clients) {
+      // [MQTT-3.8.4-6], [MQTT-3.3.5-1]
+      const qos = of.packet.qos === 2 && routes.some((one) => one.qos === 2) ? 2 : 1
+      const index = (indexByQos[qos] ??= messages.push(queuedMessage(atQos(of.packet, qos))) - 1)
+      copies.push({ of, index, client, routes })
+    }
     if (copies.length >= COPIES_AT_ONCE) await flush()
   }
   await flush()

@@ -23,6 +23,7 @@ interface LastHeard {
   readonly atMs: number
   readonly hasStopped: boolean
   readonly detaches: boolean
+  readonly handsOver: boolean
 }
 
 export class FailureDetector {
@@ -41,7 +42,7 @@ export class FailureDetector {
     this.#wallMs = wallMs
     for (const event of ['birth', 'heartbeat', 'stopped']) {
       const listener: Listener = ({ payload, properties }: LivePacket, done) => {
-        this.#heard(String(payload), event === 'stopped', Boolean(properties?.detaches))
+        this.#heard(String(payload), event === 'stopped', properties)
         done()
       }
       broker.mq.on(`$SYS/+/${event}`, listener, () => {})
@@ -85,10 +86,25 @@ export class FailureDetector {
     return this.#others.get(name)?.detaches === false
   }
 
-  #heard(name: string, hasStopped: boolean, detaches: boolean): void {
+  /** Whether the broker is of a release after 0.4.0, and has not missed a heartbeat. */
+  handsOver(name: string): boolean {
+    return Boolean(this.#others.get(name)?.handsOver) && !this.isSuspect(name)
+  }
+
+  /** Whether this broker does the work that needs only one. Two can believe so during a failure. */
+  get isCoordinator(): boolean {
+    const precedes = (name: string): boolean => name < this.#broker.id && Boolean(this.#others.get(name)?.handsOver)
+    return this.isSteady && !this.liveBrokers.some(precedes)
+  }
+
+  #heard(
+    name: string,
+    hasStopped: boolean,
+    { detaches = false, handsOver = false }: LivePacket['properties'] = {},
+  ): void {
     const atMs = this.#wallMs()
     if (name !== this.#broker.id) {
-      this.#others.set(name, { atMs, hasStopped, detaches })
+      this.#others.set(name, { atMs, hasStopped, detaches, handsOver })
       return this.onHeard(name, hasStopped)
     }
     if (!this.#isWithin(GAP_HEARTBEATS, this.#lastMs)) this.#sinceMs = atMs

@@ -11,6 +11,7 @@ import {
   membersTopic,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import type { Departures } from './departures.ts'
 import type { Route } from './enqueue.ts'
 import { MESSAGE_BYTES_MAX } from './message-limits.ts'
 import type { Client } from './packet.ts'
@@ -46,6 +47,8 @@ export const packetBytesMaxOf = (member: Route): number => Number(optionsOf(memb
 export interface GroupMembersDeps {
   readonly tenant: string
   readonly state: BrokerState
+  /** Undefined while no engine runs. */
+  departures(): Departures | undefined
   isClosed(): boolean
   failed(error: unknown): void
   /** Removes filters from the client's stored session. @throws SessionLost, also without filters */
@@ -79,12 +82,17 @@ export class GroupMembers {
     // Nothing would remove it.
     if (client.clean && client.closed) return null
     const options = [client.clean ? this.#broker : '', ...(packetBytesMax < MESSAGE_BYTES_MAX ? [packetBytesMax] : [])]
-    const route = { ...memberRoute(member), qos, options: Buffer.from(options.join('\0')) }
+    const route = { ...memberRoute(member, state.routes.incarnations), qos, options: Buffer.from(options.join('\0')) }
     if (client.clean) {
       const routes = this.#cleanRoutes.get(client) ?? new Map<string, Route>()
       this.#cleanRoutes.set(client, routes.set(privateFilter(member), route))
     }
-    const [result] = (await state.routes.add({ tenant, routes: [route] })).results ?? []
+    const add = async () => (await state.routes.add({ tenant, routes: [route] })).results?.[0]
+    let result = await add()
+    if (result === v1.RouteResult.ROUTE_GROUP_FULL) {
+      await this.#deps.departures()?.makeRoom(member)
+      result = await add()
+    }
     if (result === v1.RouteResult.ROUTE_GROUP_FULL) return null
     // The client has just joined through a broker whose clock is ahead, and must retry.
     if (result !== v1.RouteResult.ROUTE_DONE)
@@ -94,7 +102,8 @@ export class GroupMembers {
 
   /** Afterwards the client should listen to its private topics for another `DRAIN_MS`. */
   async leave(client: Client, members: readonly Membership[]): Promise<void> {
-    const [routes, filters] = [members.map(memberRoute), members.map(privateFilter)]
+    const routes = members.map((one) => memberRoute(one, this.#deps.state.routes.incarnations))
+    const filters = members.map(privateFilter)
     if (!client.clean) await this.#deps.unsubscribe(client, [])
     // Before the subscriptions: a route that outlived its subscription would keep taking QoS 0 messages.
     await this.#remove(routes)
@@ -119,6 +128,7 @@ export class GroupMembers {
   /** Removes a clean client from its groups. Never rejects. */
   async disconnected(client: Client): Promise<void> {
     const routes = this.#cleanRoutes.get(client)
+    for (const route of routes?.values() ?? []) if (route.qos) this.#deps.departures()?.catchLateJobs(route)
     if (routes) await this.#untilDone(() => this.#remove([...routes.values()]))
   }
 

@@ -127,6 +127,7 @@ export class GroupPublisher {
     })
     const { forwarded, expirySeconds } = properties ?? {}
     if (forwarded ?? expirySeconds) packet.properties = { forwarded, expirySeconds }
+    if (qos > 0 && brokerOf(member)) packet.properties = { ...packet.properties, membership: member.incarnation ?? 0 }
     if (messageExpiry) packet.messageExpiry = messageExpiry
     const isQueued = qos > 0 && brokerOf(member) === ''
     return {

@@ -7,6 +7,7 @@ export type Listener = (packet: Packet, done: () => void) => void
 export interface Emitter {
   emit(packet: Packet, done: Done): unknown
   on(topic: string, listener: Listener, done?: Done): unknown
+  removeListener(topic: string, listener: Listener): unknown
   /** Reports that live messages may have been missed. */
   onGap?(run: () => void): unknown
 }
@@ -67,7 +68,7 @@ export interface Link {
   readonly requestedSession: SessionRequest | null
   /** By filter. */
   readonly subscriptions: Readonly<Record<string, Omit<Subscription, 'topic'> | undefined>>
-  /** The client's Receive Maximum. */
+  /** The client's Receive Maximum, or the host's limit for an MQTT 3 client. */
   readonly receiveMax: number
   /** Whether the socket has asked to wait. */
   readonly isFull: boolean
@@ -76,7 +77,7 @@ export interface Link {
   intercept(handlers: LinkHandlers): void
   /** Does nothing on a closed connection. @param done called when the socket can take more */
   write(packet: LinkPacket, done?: () => void): void
-  /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It need not call back if the connection closes. */
+  /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It must store the change and call back on a closed connection too. */
   changeSubscriptions(packet: Packet, done: Done): void
   refreshKeepAlive(): void
   /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */

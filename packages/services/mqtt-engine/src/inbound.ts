@@ -68,7 +68,7 @@ export class Inbound {
     this.#schedule()
   }
 
-  /** Messages that arrived before the connection closed are still published. */
+  /** Requests that arrived before the connection closed still take effect. */
   async idle(): Promise<void> {
     await this.#running
   }
@@ -96,6 +96,8 @@ export class Inbound {
         if (!this.#isFull) this.#link.resume()
       }
     } catch (thrown) {
+      // No later request may overtake the one that failed.
+      this.#session = null
       this.#waiting.length = 0
       this.#link.fail(thrown)
     }

@@ -1,5 +1,13 @@
 /** Sends messages to one client: from its queue if it has one and the QoS is above 0, otherwise directly. */
-import { publishedTopic, QUEUED_ID_MAX, recordToken, type SeenTokens } from '@base-kv/broker-state/internal'
+import {
+  isMembersTopic,
+  publishedTopic,
+  QUEUED_ID_MAX,
+  recordToken,
+  type SeenTokens,
+} from '@base-kv/broker-state/internal'
+import { checkAcknowledgement } from './acknowledgements.ts'
+import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
 import { bufferedBytes } from './message-limits.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
@@ -8,7 +16,7 @@ import { Reason, reasonError } from './reasons.ts'
 import type { RetainedMessages } from './retained-messages.ts'
 import { RetainedSender } from './retained-sender.ts'
 import { RetainedVersions } from './retained-versions.ts'
-import { SendBuffer } from './send-buffer.ts'
+import { type Backlog, SendBuffer } from './send-buffer.ts'
 import type { StoredQueue } from './stored-queue.ts'
 import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
@@ -26,7 +34,15 @@ export interface OutboundDeps {
   readonly liveVersions: RetainedVersions
 }
 
+/** Where a persistent session keeps its deliveries. */
+export interface StoredDeliveries {
+  readonly queue: StoredQueue
+  readonly record: ExchangeRecord
+}
+
 export class Outbound {
+  /** After the close: the messages of shared subscriptions that a clean session has not finished. */
+  unfinishedJobs: LivePacket[] = []
   readonly subscriptions: SubscriptionIndex
   /** Null for a clean session. */
   readonly sender: QueueSender | null
@@ -34,31 +50,44 @@ export class Outbound {
   readonly #deps: OutboundDeps
   readonly #link: Link
   readonly #buffer: SendBuffer
+  readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
   readonly #seen = new Map<string, SeenTokens>()
   /** Live messages that wait while delivery is paused, as it is until CONNACK. */
-  #held: { readonly deliveries: (() => void)[]; bytes: number } | null = { deliveries: [], bytes: 0 }
+  #held: { readonly deliveries: (readonly [LivePacket, atQos0: boolean])[]; bytes: number } | null = {
+    deliveries: [],
+    bytes: 0,
+  }
 
-  constructor(link: Link, queue: StoredQueue | null, deps: OutboundDeps) {
+  constructor(link: Link, stored: StoredDeliveries | null, deps: OutboundDeps) {
     const { broker } = deps
     this.#deps = deps
     this.#link = link
     this.subscriptions = new SubscriptionIndex(link)
-    this.#versions = queue ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
+    const record = (this.#record = stored?.record ?? null)
+    this.#versions = stored ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
     const isTaken = (id: number): boolean => this.sender?.isInFlight(id) ?? false
     const expired = (id: number): void => this.sender?.discard(id)
-    const buffer = (this.#buffer = new SendBuffer(queue ? QUEUED_ID_MAX + 1 : 1, { link, isTaken, expired }))
+    const grantedQos = (packet: Packet): number | undefined => this.subscriptions.find(packet)?.qos
+    const buffer = (this.#buffer = new SendBuffer(stored ? QUEUED_ID_MAX + 1 : 1, {
+      link,
+      record,
+      isTaken,
+      expired,
+      grantedQos,
+    }))
     this.sender =
-      queue &&
+      stored &&
       new QueueSender({
         broker,
         link,
-        queue,
-        prepare: (packet) => this.#prepareQueued(packet),
+        ...stored,
+        grantedQos,
+        prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
         send: (packet) => buffer.add(packet),
         receiveMax: () => link.receiveMax - buffer.unqueuedInFlight,
-        sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet)),
+        sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet, false)),
       })
     this.retained = new RetainedSender({
       broker,
@@ -66,8 +95,30 @@ export class Outbound {
       messages: deps.retained,
       room: () => buffer.room(),
       hasBacklog: () => this.sender?.hasBacklog ?? false,
+      isSubscribed: (topic) => Boolean(this.subscriptions.find({ topic })),
       send: (packet, version) => this.#sendRetained(packet, version),
     })
+  }
+
+  get backlog(): Backlog {
+    const { inFlight, buffered } = this.#buffer.backlog
+    return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) }
+  }
+
+  /** Continues the exchanges that an earlier connection has recorded. */
+  resend(exchanges: readonly LinkPacket[]): void {
+    for (const one of exchanges) {
+      const { cmd, messageId = 0, qos = 0, topic = '', properties } = one
+      const packet = cmd === 'publish' ? this.#authorize(one, qos, null) : null
+      if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: true })
+      else if (qos !== 1) this.#buffer.addRecorded({ cmd: 'pubrel', messageId })
+      if (packet && properties?.retainedVersion) this.retained.noteResent(topic, properties.retainedVersion)
+    }
+  }
+
+  /** Stops sending from the queue, and stores the remaining acknowledgements. Never rejects. */
+  async finish(): Promise<void> {
+    await Promise.all([this.sender?.finish(), this.#record?.save()])
   }
 
   /** Holds back everything except retained messages. */
@@ -79,13 +130,14 @@ export class Outbound {
   resume(): void {
     const held = this.#held?.deliveries ?? []
     this.#held = null
-    for (const deliver of held) deliver()
+    for (const [packet, atQos0] of held) this.#deliver(packet, atQos0, true)
     this.sender?.resume()
   }
 
   close(): void {
+    const held = (this.#held?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
     this.#held = null
-    this.#buffer.close()
+    this.unfinishedJobs = [...this.#buffer.close(), ...held, ...this.unfinishedJobs]
   }
 
   /** Takes a message from the emitter, and leaves it unchanged for other clients. */
@@ -107,10 +159,10 @@ export class Outbound {
     // Retained messages have no origin.
     const held = packet.brokerId || !this.#link.client.connackSent ? this.#held : null
     if (!held) this.#deliver(packet, atQos0)
-    else if (this.#isFull) this.#refuse(qosOf(packet, this.subscriptions.find(packet), atQos0))
+    else if (this.#isFull) this.#refuse(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))
     else {
       held.bytes += bufferedBytes(packet)
-      held.deliveries.push(() => this.#deliver(packet, atQos0))
+      held.deliveries.push([packet, atQos0])
     }
     if (done) this.#buffer.afterDrain(done)
   }
@@ -120,8 +172,17 @@ export class Outbound {
     const { cmd, messageId = 0, reasonCode = 0 } = packet
     // A PUBREC that refuses the message ends its delivery [MQTT-4.4.0-2].
     const isFinal = cmd !== 'pubrec' || reasonCode >= Reason.unspecified
-    const isQueued = this.sender?.acknowledge(packet, isFinal)
+    // It answers an earlier connection. Releasing a message that is about to be resent would deliver it twice.
+    if (this.#buffer.isUnwritten(messageId)) return null
+    const sent = this.sender?.exchangeOf(messageId) ?? this.#buffer.exchangeOf(messageId)
+    const error = sent && checkAcknowledgement(sent, packet)
+    if (error) {
+      this.#link.fail(error)
+      return null
+    }
+    const isQueued = this.sender?.acknowledge(messageId, isFinal)
     if (isFinal) this.#buffer.completed(messageId)
+    else this.#buffer.received(messageId)
     if (isQueued) return null
     if (isFinal) {
       this.sender?.roomGrew()
@@ -129,7 +190,7 @@ export class Outbound {
     } else if (!this.sender) {
       return { cmd: 'pubrel', messageId }
     } else if (messageId > QUEUED_ID_MAX || !this.sender.isBehind) {
-      // Releasing a message that is about to be resent would deliver it twice.
+      // Otherwise it may belong to a queued message that is not yet read.
       this.sender.releaseUnqueued(messageId)
     }
     return null
@@ -139,10 +200,11 @@ export class Outbound {
     return this.#buffer.bytes + (this.#held?.bytes ?? 0) > UNSENT_BYTES_MAX
   }
 
-  #deliver(packet: LivePacket, atQos0: boolean): void {
+  #deliver(packet: LivePacket, atQos0: boolean, isHeld = false): void {
     const { brokerId, brokerCounter = 0 } = packet
     const { client } = this.#link
     const found = this.subscriptions.find(packet)
+    if (client.closed && this.#isJob(packet) && isHeld) this.unfinishedJobs.push(packet)
     if (client.closed || found === null) return
     const qos = qosOf(packet, found, atQos0)
     if (brokerId) {
@@ -151,19 +213,26 @@ export class Outbound {
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
       if (qos > 0 && this.sender) {
-        if (packet.properties?.overflowed?.includes(client.id)) this.sender.addOverflow(packet)
+        if (hasOverflowed(packet, client.id)) this.sender.addOverflow(packet)
         return this.sender.wake()
       }
       if (this.#isRetransmission(packet)) return
     }
-    if (this.#isFull) return this.#refuse(qos)
+    if (this.#isFull) return this.#refuse(packet, qos)
     this.#noteSent(packet)
-    this.#send(this.#authorize(packet, qos, found))
+    const job = this.#isJob(packet) ? { ...packet } : null
+    const sent = this.#authorize(packet, qos, found)
+    this.#send(sent && job ? { ...sent, job } : sent)
+  }
+
+  #isJob({ qos, topic = '' }: Packet): boolean {
+    return !this.sender && Boolean(qos) && isMembersTopic(topic)
   }
 
   /** Drops a live message. A clean session that loses one above QoS 0 is ended, so that the client knows. */
-  #refuse(qos: number): void {
+  #refuse(packet: LivePacket, qos: number): void {
     if (qos === 0 || this.sender) return
+    if (this.#isJob(packet)) this.unfinishedJobs.push(packet)
     const message = `the client is too slow: over ${UNSENT_BYTES_MAX} bytes of messages are waiting for it`
     this.#link.fail(reasonError(Reason.quotaExceeded, message))
   }
@@ -175,6 +244,8 @@ export class Outbound {
   #sendRetained(packet: LinkPacket, retainedVersion: number): void {
     const found = this.subscriptions.find(packet)
     this.#versions.record({ ...packet, properties: { retainedVersion } })
+    // For the record, so that a resend can be checked against the current version.
+    if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
     this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
   }
 
@@ -188,13 +259,16 @@ export class Outbound {
     return !recordToken(seen, id)
   }
 
-  #prepareQueued(packet: Packet): Packet | null {
+  #prepareQueued(packet: LivePacket, isResent: boolean): Packet | null {
     const found = this.subscriptions.find(packet)
-    if (found === null || (!found && this.subscriptions.isRevoked(packet.topic ?? ''))) return null
+    if ((found === null && !isResent) || (!found && this.subscriptions.isRevoked(packet.topic ?? ''))) return null
     if (found) this.#noteSent(packet)
     // [MQTT-3.3.1-9]
     packet.retain = Boolean(packet.retain && found?.rap)
-    return this.#authorize(packet, Math.min(packet.qos ?? 1, found?.qos ?? 2), found)
+    const { qos = 1, isGranted } = packet
+    // A resend keeps its QoS, whatever has happened to the subscription [MQTT-4.4.0-1], [MQTT-3.10.4-3].
+    const keepsQos = isResent && (qos === 1 || isGranted)
+    return this.#authorize(packet, keepsQos ? qos : Math.min(qos, found?.qos ?? 2), found)
   }
 
   /** @returns the packet to send, or null if the client may not or cannot receive it */
@@ -209,9 +283,20 @@ export class Outbound {
     return null
   }
 
-  #send(packet: Packet | null): void {
+  #send(packet: LinkPacket | null): void {
     if (packet) this.#buffer.addUnqueued(packet)
   }
+}
+
+/** Each of a message's subscribers looks itself up, so a search of the list would take quadratic time. */
+const overflowedSets = new WeakMap<readonly string[], ReadonlySet<string>>()
+
+function hasOverflowed({ properties }: LivePacket, client: string): boolean {
+  const clients = properties?.overflowed
+  if (!clients?.length) return false
+  const set = overflowedSets.get(clients) ?? new Set(clients)
+  overflowedSets.set(clients, set)
+  return set.has(client)
 }
 
 const qosOf = ({ qos = 0 }: Packet, found: Match | null | undefined, atQos0: boolean): number =>

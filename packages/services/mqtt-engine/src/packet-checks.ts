@@ -12,7 +12,7 @@ import { Reason, reasonOf, violation, withReason } from './reasons.ts'
 /** The variable header of MQTT 3.1, and five fields of the greatest length. */
 export const CONNECT_BYTES_MAX = 12 + 5 * (2 + 65_535)
 
-const MQTT_3_1 = 3
+export const MQTT_3_1 = 3
 const MQTT_3_1_1 = 4
 const MQTT_5 = 5
 /** Set in the protocol level by bridges, which mqtt-packet supports. */

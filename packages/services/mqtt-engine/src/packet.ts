@@ -41,7 +41,13 @@ export interface LivePacket extends Packet {
     readonly overflowed?: readonly string[]
     /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
     readonly detaches?: boolean
+    /** In a heartbeat: the broker answers takeover notices, and reassigns the jobs of expired sessions. */
+    readonly handsOver?: boolean
+    /** In the copy for a clean group member: the incarnation of its route. */
+    readonly membership?: number
   }
+  /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.4.0 queue at the publisher's QoS. */
+  isGranted?: boolean
 }
 
 /** A packet between the engine and a link. */
@@ -52,6 +58,8 @@ export interface LinkPacket extends LivePacket {
   readonly refusal?: Error | undefined
   /** Subscription Identifiers for the client. */
   subscriptionIds?: readonly number[]
+  /** For a clean group member: the message on its private topic, which another member gets if this one leaves. */
+  job?: LivePacket
 }
 
 export interface Client {

@@ -2,15 +2,14 @@
  * Sends a persistent session its QoS 1 and 2 messages in queue order. A live message only signals that the queue has
  * grown, so it cannot overtake the backlog, and missing it loses nothing.
  */
-import { KvError } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
-import type { Packet } from './packet.ts'
+import type { LivePacket, Packet } from './packet.ts'
 import { fromBytes } from './packet-bytes.ts'
 import { bufferedBytes } from './message-limits.ts'
-import { violation } from './reasons.ts'
 import type { QueueEntry, StoredQueue } from './stored-queue.ts'
-import { retryUnlessRejected } from './retry.ts'
+import { retryWhileOpen } from './retry.ts'
 
 /** Sent and not yet acknowledged. */
 const WINDOW_MESSAGES = 1_000
@@ -26,8 +25,11 @@ export interface QueueSenderDeps {
   readonly broker: Host
   readonly link: Link
   readonly queue: StoredQueue
-  /** @returns the packet to send, or null to discard the message */
-  prepare(packet: Packet): Packet | null
+  readonly record: ExchangeRecord
+  /** The highest QoS of the subscriptions that match the message now, if any does. */
+  grantedQos(packet: Packet): number | undefined
+  /** @param isResent it may have been sent before @returns the packet to send, or null to discard the message */
+  prepare(packet: Packet, isResent: boolean): Packet | null
   send(packet: Packet): void
   sendUnqueued(packet: Packet): void
   /** What the Receive Maximum leaves for queued messages. The others stay in the queue, where they can expire. */
@@ -38,6 +40,20 @@ interface InFlight extends QueueEntry {
   readonly bytes: number
   packet: Packet
 }
+
+interface Fetched extends QueueEntry {
+  readonly bytes: number
+  readonly isResent: boolean
+  readonly stored: LivePacket
+}
+
+const fetchedOf = ({ sequence, messageId, packet, dup }: v1.Delivery.$Properties): Fetched => ({
+  sequence: sequence ?? 0,
+  messageId: messageId ?? 0,
+  bytes: packet?.length ?? 0,
+  isResent: Boolean(dup),
+  stored: fromBytes(packet ?? new Uint8Array(0)),
+})
 
 export class QueueSender {
   readonly #deps: QueueSenderDeps
@@ -57,6 +73,11 @@ export class QueueSender {
   #ackTimer: NodeJS.Timeout | undefined
   #round: Promise<void> | null = null
   #hasFailed = false
+  /**
+   * Whether to read beyond the limit of an MQTT 3 client, which is too small to be worth a write per round. The send buffer
+   * holds the rest. The store takes them for sent, so this stops at messages whose QoS or expiry that would freeze.
+   */
+  #readsAhead = false
 
   constructor(deps: QueueSenderDeps) {
     this.#deps = deps
@@ -109,17 +130,20 @@ export class QueueSender {
     else this.#overflow.set(packet.brokerId, [packet])
   }
 
+  /** The last packet that was sent of the queued message with this identifier. */
+  exchangeOf(messageId: number): Packet | undefined {
+    return this.#inFlight.get(messageId)?.packet
+  }
+
   /**
    * Handles PUBACK, PUBREC or PUBCOMP.
    * @param isFinal the delivery has ended
    * @returns false if no queued message has that identifier
    */
-  acknowledge({ cmd, messageId = 0 }: Packet, isFinal: boolean): boolean {
+  acknowledge(messageId: number, isFinal: boolean): boolean {
     const one = this.#inFlight.get(messageId)
     if (!one) return false
-    const due = one.packet.cmd === 'pubrel' ? ['pubrec', 'pubcomp'] : [one.packet.qos === 2 ? 'pubrec' : 'puback']
-    if (!due.includes(cmd ?? '')) this.#deps.link.fail(violation(`unexpected ${cmd}`))
-    else if (!isFinal) this.#release.set(messageId, one)
+    if (!isFinal) this.#release.set(messageId, one)
     else {
       this.discard(messageId)
       this.#deps.broker.acknowledged?.(one.packet, this.#deps.link.client)
@@ -131,7 +155,8 @@ export class QueueSender {
   /** Removes a message in flight from the queue. */
   discard(messageId: number): void {
     const one = this.#inFlight.get(messageId)
-    if (!one) return
+    // It has occupied the Receive Maximum too.
+    if (!one) return this.roomGrew()
     this.#inFlight.delete(messageId)
     this.#inFlightBytes -= one.bytes
     this.#release.delete(messageId)
@@ -149,14 +174,17 @@ export class QueueSender {
     this.pause()
     clearTimeout(this.#ackTimer)
     const remove = this.#remove.splice(0)
-    if (remove.length === 0) return
+    const release = [...this.#release.values()].flatMap((one) => one ?? [])
+    this.#release.clear()
+    if (remove.length + release.length === 0) return
     // If this fails, the messages are redelivered.
-    await this.#deps.queue.advance({ remove, release: [], from: 0, limit: 0 }).catch(() => {})
+    await this.#deps.queue.advance({ remove, release, from: 0, limit: 0 }).catch(() => {})
   }
 
   get #room(): number {
     if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size)
+    const window = this.#readsAhead ? WINDOW_MESSAGES : Math.min(WINDOW_MESSAGES, this.#deps.receiveMax())
+    return Math.max(0, window - this.#inFlight.size)
   }
 
   #schedule(): void {
@@ -185,7 +213,7 @@ export class QueueSender {
   }
 
   async #advance(): Promise<void> {
-    const { link, queue } = this.#deps
+    const { link, queue, record } = this.#deps
     const releases = [...this.#release]
     const release = releases.flatMap(([, one]) => one ?? [])
     const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#room }
@@ -195,11 +223,12 @@ export class QueueSender {
     this.#ackTimer = undefined
     this.#areAcksDue = false
     if (round.limit > 0) this.#mayHaveMore = false
-    // Wait out an outage: disconnecting would publish the client's will.
-    const { deliveries, next, isEnd } = await retryUnlessRejected(
-      () => queue.advance(round),
-      (thrown) => thrown instanceof KvError && !link.client.closed,
-    )
+    const recorded = release.length < releases.length ? record.save() : null
+    const { deliveries, next, isEnd } = await retryWhileOpen(link.client, () => queue.advance(round))
+    if (recorded) await recorded
+    const fetched = (deliveries ?? []).map(fetchedOf)
+    // A subscription can change during the write too.
+    while (!link.client.closed && fetched.some(this.#isAboveGrant)) await this.#lowerQos(fetched)
     if (link.client.closed) return
     for (const [messageId, one] of releases) {
       const pubrel = { cmd: 'pubrel', messageId }
@@ -209,30 +238,43 @@ export class QueueSender {
     if (round.limit === 0) return
     this.#next = next ?? 0
     this.#hasReadAll = Boolean(isEnd)
-    for (const delivery of deliveries ?? []) this.#send(delivery)
+    if (fetched.length > 0 && !link.requestedSession)
+      this.#readsAhead = fetched.every(({ stored }) => stored.qos === 1 && !stored.messageExpiry)
+    for (const one of fetched) this.#send(one)
     if (isEnd) for (const last of overflowed) this.#sendOverflowUpTo(last)
     else this.#mayHaveMore = true
   }
 
-  #send(delivery: v1.Delivery.$Properties): void {
-    const [sequence, messageId, bytes] = [
-      delivery.sequence ?? 0,
-      delivery.messageId ?? 0,
-      delivery.packet ?? new Uint8Array(0),
-    ]
+  readonly #isAboveGrant = ({ stored, isResent }: Fetched): boolean =>
+    !isResent && stored.qos === 2 && this.#deps.grantedQos(stored) === 1
+
+  /** Stores the lower QoS before the exchange begins, because a resend must have the same [MQTT-4.4.0-1]. */
+  async #lowerQos(fetched: readonly Fetched[]): Promise<void> {
+    const { link, queue } = this.#deps
+    const lower = ({ messageId, stored }: Fetched): Promise<void> => {
+      stored.qos = 1
+      return retryWhileOpen(link.client, () => queue.replace(messageId, stored))
+    }
+    await Promise.all(fetched.filter(this.#isAboveGrant).map(lower))
+  }
+
+  #send({ sequence, messageId, bytes, isResent, stored }: Fetched): void {
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
-    const stored = fromBytes<Packet>(bytes)
     this.#sendOverflowUpTo(stored)
-    const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored)
+    const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
     if (packet) {
       packet.messageId = messageId
-      packet.dup = packet !== stored && Boolean(delivery.dup)
+      packet.dup = packet !== stored && isResent && packet.qos !== 0
       this.#deps.send(packet)
     }
-    if (!packet || packet.qos === 0) return void this.#remove.push({ sequence, messageId })
-    this.#inFlight.set(messageId, { sequence, messageId, bytes: bytes.length, packet })
-    this.#inFlightBytes += bytes.length
+    // The client may hold the identifier of a message that it can no longer be sent.
+    const mustRelease = !packet && isResent && stored.qos === 2
+    if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId })
+    const one = { sequence, messageId, bytes, packet: packet ?? stored }
+    this.#inFlight.set(messageId, one)
+    this.#inFlightBytes += bytes
+    if (mustRelease) this.#release.set(messageId, one)
   }
 
   #sendOverflowUpTo({ brokerId, brokerCounter = 0 }: Packet): void {

@@ -23,6 +23,7 @@ export interface RetainedSenderDeps {
   /** Resolves when the client can take another page, or has disconnected. */
   room(): Promise<void>
   hasBacklog(): boolean
+  isSubscribed(topic: string): boolean
   send(packet: LinkPacket, version: number): void
 }
 
@@ -30,6 +31,8 @@ interface Job {
   readonly filter: string
   /** The filters of the SUBSCRIBE packet. Null in a refresh. */
   readonly request: FilterList | null
+  /** In a refresh: the client has this version. */
+  readonly knownVersion: number | undefined
   readonly isNeeded: () => boolean
   readonly done: () => void
 }
@@ -43,7 +46,8 @@ export class RetainedSender {
   readonly #waiting = new Map<string, Job>()
   #running = 0
   readonly #reads = new Set<SentMeanwhile>()
-  readonly #outdated = new Set<string>()
+  /** Topics to refresh, each with `Job.knownVersion`. */
+  readonly #outdated = new Map<string, number | undefined>()
   #refreshTimer: NodeJS.Timeout | undefined
 
   constructor(deps: RetainedSenderDeps) {
@@ -68,23 +72,32 @@ export class RetainedSender {
     if (version === undefined) return
     for (const sent of this.#reads) sent.set(topic, version)
     if (!isLate) return void this.#outdated.delete(topic)
-    this.#outdated.add(topic)
+    this.#outdate(topic)
+  }
+
+  /** Call it for a retained message of an earlier connection, which a newer one may have followed there. */
+  noteResent(topic: string, version: number): void {
+    this.#outdate(topic, version)
+  }
+
+  #outdate(topic: string, knownVersion?: number): void {
+    this.#outdated.set(topic, knownVersion)
     this.#refreshTimer ??= setTimeout(() => this.#refresh(), REFRESH_DELAY_MS).unref()
   }
 
   #refresh(): void {
-    const { link, hasBacklog } = this.#deps
+    const { link, hasBacklog, isSubscribed } = this.#deps
     if (!link.client.closed && hasBacklog()) return void this.#refreshTimer?.refresh()
     this.#refreshTimer = undefined
-    for (const topic of this.#outdated) void this.#add(topic, null, () => true)
+    for (const [topic, version] of this.#outdated) void this.#add(topic, null, () => isSubscribed(topic), version)
     this.#outdated.clear()
   }
 
-  #add(filter: string, request: FilterList | null, isNeeded: () => boolean): Promise<void> {
+  #add(filter: string, request: FilterList | null, isNeeded: () => boolean, knownVersion?: number): Promise<void> {
     const { promise, resolve } = withResolvers()
     const key = `${request ? 'subscribe' : 'refresh'} ${filter}`
     this.#waiting.get(key)?.done()
-    this.#waiting.set(key, { filter, request, isNeeded, done: resolve })
+    this.#waiting.set(key, { filter, request, knownVersion, isNeeded, done: resolve })
     this.#startJobs()
     return promise
   }
@@ -135,13 +148,18 @@ export class RetainedSender {
     }
   }
 
-  #send({ filter, request }: Job, messages: readonly v1.RetainedMessage.$Properties[], sent: SentMeanwhile): void {
+  #send(
+    { filter, request, knownVersion }: Job,
+    messages: readonly v1.RetainedMessage.$Properties[],
+    sent: SentMeanwhile,
+  ): void {
     const { link, send } = this.#deps
     // No Local [MQTT-3.8.3-3]. An MQTT 3 bridge has it too, but only for live messages.
     const excludesOwn = request && link.requestedSession && link.subscriptions[filter]?.nl
     try {
       for (const { topic, packet, version } of messages) {
         if (!packet || (request && request.firstMatch(topic ?? '') !== filter)) continue
+        if (version === knownVersion) continue
         // The page may be older than a message that was sent while it was read. Version 0 is unknown.
         const other = sent.get(topic ?? '')
         if (other === 0 || (other !== undefined && other >= (version ?? 0))) continue

@@ -1,6 +1,7 @@
 /** Retries calls to the cluster whose outcome the caller must know before it can continue. */
-import { retry, sleep } from '@base-kv/base/internal'
+import { KvError, retry, sleep } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
+import type { Client } from './packet.ts'
 
 const RETRY_MS = 1_000
 
@@ -22,3 +23,7 @@ export const retryUnlessRejected = <Result>(
     shouldRetry: (thrown) => shouldRetry(thrown) && !isPermanent(thrown),
     pause: () => sleep(realDeps.timers, RETRY_MS),
   })
+
+/** Waits out an outage, because disconnecting would publish the client's will. */
+export const retryWhileOpen = <Result>(client: Client, call: () => Promise<Result>): Promise<Result> =>
+  retryUnlessRejected(call, (thrown) => thrown instanceof KvError && !client.closed)

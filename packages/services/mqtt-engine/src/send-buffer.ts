@@ -1,32 +1,60 @@
-/** Writes one client's messages in order, as its socket, its Receive Maximum and the packet identifiers have room. */
+/**
+ * Writes one client's messages in order, as its socket, its Receive Maximum and the packet identifiers have room. It also
+ * keeps the exchanges of the messages that are not from the session's queue.
+ */
 import { randomInt } from 'node:crypto'
 import { SlidingList } from '@base-kv/base/internal'
+import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from './host.ts'
-import type { Packet } from './packet.ts'
+import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { bufferedBytes } from './message-limits.ts'
 import { UnreleasedTopics } from './unreleased-topics.ts'
 
 const ID_MAX = 65_535
 /** Unacknowledged retained messages at which no further page is read. */
 const RETAINED_WINDOW = 1_000
+/** Exchanges that are recorded beyond the Receive Maximum, so that a small one does not cost a write per message. */
+const RECORDED_AHEAD = 100
 
 export interface SendBufferDeps {
   readonly link: Link
+  /** Null for a clean session. */
+  readonly record: ExchangeRecord | null
   /** Whether a message from the session's queue has this identifier. */
   isTaken(messageId: number): boolean
-  /** A message from the session's queue has expired while it waited here. */
+  /** The highest QoS of the subscriptions that match the message now, if any does. */
+  grantedQos(packet: Packet): number | undefined
+  /** A message with an identifier has expired while it waited here. */
   expired(messageId: number): void
 }
 
-const isExpired = ({ messageExpiry }: Packet): boolean => Boolean(messageExpiry && messageExpiry <= Date.now())
+export interface Backlog {
+  readonly inFlight: number
+  readonly buffered: number
+}
+
+/** The delivery of a message that is not from the queue. */
+interface Exchange {
+  /** The last packet that was sent. */
+  cmd: string
+  readonly qos: number
+  readonly retain: boolean
+  /** Only at QoS 1. A QoS 2 message that was sent must not go to another member [MQTT-4.8.2-5]. */
+  readonly job: LivePacket | undefined
+}
+
+export const isExpired = ({ messageExpiry }: Packet): boolean => Boolean(messageExpiry && messageExpiry <= Date.now())
 
 export class SendBuffer {
   readonly #deps: SendBufferDeps
-  readonly #waiting = new SlidingList<Packet>()
+  readonly #waiting = new SlidingList<LinkPacket>()
+  /** The identifiers of the waiting packets that have one. */
+  readonly #unwritten = new Set<number>()
   #bytes = 0
   #isSocketFull = false
-  /** The identifiers assigned here that await an acknowledgement; true for a retained message. */
-  readonly #inFlight = new Map<number, boolean>()
+  #isRecording = false
+  /** By the identifiers that are assigned here. */
+  readonly #exchanges = new Map<number, Exchange>()
   #retainedInFlight = 0
   /** The identifiers that count against a Receive Maximum, queued ones included. */
   readonly #receiving = new Set<number>()
@@ -43,33 +71,60 @@ export class SendBuffer {
     this.#lastId = randomInt(firstId, ID_MAX)
   }
 
-  /** Size of the messages that are not yet written. The callers bound it. */
+  /** Size of the messages that are not yet written, and of unacknowledged jobs. The callers bound it. */
   get bytes(): number {
     return this.#bytes
   }
 
+  get backlog(): Backlog {
+    return { inFlight: this.#receiving.size, buffered: this.#waiting.length }
+  }
+
   /** The number of unacknowledged messages that are not from the queue. */
   get unqueuedInFlight(): number {
-    return this.#inFlight.size
+    return this.#exchanges.size
+  }
+
+  /** Whether the packet with this identifier has yet to be sent on this connection. */
+  isUnwritten(messageId: number): boolean {
+    return this.#unwritten.has(messageId)
+  }
+
+  exchangeOf(messageId: number): Pick<Packet, 'cmd' | 'qos'> | undefined {
+    return this.#exchanges.get(messageId)
   }
 
   /** Adds a message that gets its identifier here. */
-  addUnqueued(packet: Packet): void {
+  addUnqueued(packet: LinkPacket): void {
     packet.messageId = 0
     this.add(packet)
   }
 
-  add(packet: Packet): void {
+  /** Adds the PUBLISH or PUBREL of an exchange that an earlier connection has recorded. */
+  addRecorded(packet: LinkPacket): void {
+    this.#begin(packet)
+    this.add(packet)
+  }
+
+  add(packet: LinkPacket): void {
     if (this.#deps.link.client.closed) return
     if (this.#waiting.length === 0 && this.#tryWrite(packet)) return
     this.#waiting.push(packet)
     this.#bytes += bufferedBytes(packet)
+    if (packet.messageId) this.#unwritten.add(packet.messageId)
+  }
+
+  /** Call it when PUBREC has arrived for a message that is not from the queue. */
+  received(messageId: number): void {
+    const exchange = this.#exchanges.get(messageId)
+    if (!exchange) return
+    exchange.cmd = 'pubrel'
+    this.#deps.record?.set({ cmd: 'pubrel', messageId })
   }
 
   /** Call it when the delivery of any message has ended. */
   completed(messageId: number): void {
-    if (this.#inFlight.get(messageId)) this.#retainedInFlight--
-    this.#inFlight.delete(messageId)
+    this.#end(messageId)
     this.#receiving.delete(messageId)
     this.#unreleased.completed(messageId)
     this.#flush()
@@ -86,11 +141,13 @@ export class SendBuffer {
     if (!this.#hasRoom) await new Promise<void>((resolve) => this.#whenRoom.push(resolve))
   }
 
-  /** Call it when the connection has closed. */
-  close(): void {
+  /** Call it when the connection has closed. @returns the jobs that another member can take, oldest first */
+  close(): LivePacket[] {
+    const jobs = [...this.#exchanges.values(), ...this.#waiting.slice(0)].flatMap(({ job }) => job ?? [])
     this.#waiting.clear()
     this.#bytes = 0
     this.#drained()
+    return jobs
   }
 
   #drained(): void {
@@ -104,29 +161,42 @@ export class SendBuffer {
   }
 
   #flush(): void {
-    for (let first; (first = this.#waiting.at(0)) && (this.#dropsQueued(first) || this.#tryWrite(first));) {
+    for (
+      let first;
+      (first = this.#waiting.at(0)) && (this.#dropsExpired(first) || this.#tryWrite(this.#lowered(first)));
+    ) {
       // A failed write closes the connection, which empties the list.
       if (this.#waiting.shift()) this.#bytes -= bufferedBytes(first)
+      this.#unwritten.delete(first.messageId ?? 0)
     }
     if (this.#whenRoom.length > 0 && this.#hasRoom) for (const resolve of this.#whenRoom.splice(0)) resolve()
   }
 
-  /** The store has checked the expiry only up to the time of the read. A delivery that has begun is completed. */
-  #dropsQueued(packet: Packet): boolean {
+  /** The client may have lowered its subscription while a clean session's message waited [MQTT-3.8.4-6]. */
+  #lowered(packet: LinkPacket): LinkPacket {
+    if (packet.qos && !this.#deps.record)
+      packet.qos = Math.min(packet.qos, this.#deps.grantedQos(packet.job ?? packet) ?? 2)
+    return packet
+  }
+
+  /** For a message that has waited with its identifier. A delivery that has begun is completed [MQTT-4.3.3-7]. */
+  #dropsExpired(packet: Packet): boolean {
     if (!packet.messageId || !packet.qos || packet.dup || !isExpired(packet)) return false
+    this.#end(packet.messageId)
     this.#deps.expired(packet.messageId)
     return true
   }
 
   /** @returns false if the message must wait */
-  #tryWrite(packet: Packet): boolean {
+  #tryWrite(packet: LinkPacket): boolean {
     const { link } = this.#deps
     if (packet.messageId === 0 && isExpired(packet)) return true
     if (this.#isSocketFull || this.#unreleased.wouldOvertake(packet)) return false
-    const isCounted = Boolean(packet.qos) && link.receiveMax < ID_MAX
-    if (isCounted && this.#receiving.size >= link.receiveMax) return false
-    if (packet.qos && packet.messageId === 0 && !this.#identify(packet)) return false
-    if (isCounted) this.#receiving.add(packet.messageId ?? 0)
+    if (packet.qos) {
+      // [MQTT-3.3.4-9]
+      if (this.#receiving.size >= link.receiveMax || !this.#mayBegin(packet)) return false
+      this.#receiving.add(packet.messageId ?? 0)
+    }
     this.#unreleased.sent(packet)
     let fillsSocket = false
     link.write(packet, () => fillsSocket && this.#drained())
@@ -134,16 +204,60 @@ export class SendBuffer {
     return true
   }
 
-  #identify(packet: Packet): boolean {
+  /** Whether the message has its identifier, and a persistent session has stored that. Otherwise it starts to do so. */
+  #mayBegin(packet: LinkPacket): boolean {
+    const { record } = this.#deps
+    if (packet.messageId) return !(this.#isRecording && this.#exchanges.has(packet.messageId))
+    if (!record) return this.#identify(packet)
+    if (!this.#isRecording && record.hasRoom) void this.#recordWaiting(record)
+    return false
+  }
+
+  async #recordWaiting(record: ExchangeRecord): Promise<void> {
+    this.#isRecording = true
+    // Lets the rest of a page join.
+    await Promise.resolve()
+    let count = 0
+    for (let at = 0, packet; (packet = this.#waiting.at(at)); at++) {
+      if (!packet.qos || packet.messageId) continue
+      // A recorded message no longer expires once the client has left.
+      const room = this.#deps.link.receiveMax + (packet.messageExpiry ? 0 : RECORDED_AHEAD) - this.#exchanges.size
+      if (room <= 0 || !record.fits(packet) || !this.#identify(packet)) break
+      this.#unwritten.add(packet.messageId ?? 0)
+      count++
+    }
+    if (count > 0) await record.save()
+    this.#isRecording = false
+    if (count > 0) this.#flush()
+  }
+
+  #identify(packet: LinkPacket): boolean {
     const count = ID_MAX - this.#firstId + 1
-    for (let left = this.#inFlight.size < count ? count : 0; left > 0; left--) {
+    for (let left = this.#exchanges.size < count ? count : 0; left > 0; left--) {
       const id = (this.#lastId = this.#lastId === ID_MAX ? this.#firstId : this.#lastId + 1)
-      if (this.#inFlight.has(id) || this.#deps.isTaken(id)) continue
+      if (this.#exchanges.has(id) || this.#deps.isTaken(id)) continue
       packet.messageId = id
-      this.#inFlight.set(id, Boolean(packet.retain))
-      if (packet.retain) this.#retainedInFlight++
+      this.#begin(packet)
       return true
     }
     return false
+  }
+
+  #begin(packet: LinkPacket): void {
+    const { cmd = '', messageId = 0, qos = 0, retain = false } = packet
+    const job = qos === 1 ? packet.job : undefined
+    this.#exchanges.set(messageId, { cmd, qos, retain, job })
+    if (retain) this.#retainedInFlight++
+    if (job) this.#bytes += bufferedBytes(job)
+    this.#deps.record?.set(packet)
+  }
+
+  #end(messageId: number): void {
+    const exchange = this.#exchanges.get(messageId)
+    if (!exchange) return
+    this.#exchanges.delete(messageId)
+    if (exchange.retain) this.#retainedInFlight--
+    if (exchange.job) this.#bytes -= bufferedBytes(exchange.job)
+    this.#deps.record?.delete(messageId)
   }
 }

@@ -4,10 +4,13 @@
  */
 import { allPages, type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import type { DeparturesScan } from './departures.ts'
+import { readExchanges } from './exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import type { SessionRequest } from './host.ts'
+import type { JobHandover } from './job-handover.ts'
 import type { OwnedSession } from './owned-session.ts'
-import type { Client } from './packet.ts'
+import type { Client, LinkPacket } from './packet.ts'
 import type { Sessions } from './sessions.ts'
 
 type Session = v1.Session.$Properties
@@ -28,12 +31,15 @@ export interface AttachedSession {
   /** Session Present in CONNACK. */
   readonly wasPresent: boolean
   readonly subscriptions: readonly v1.Subscription.$Properties[]
+  /** See exchange-record.ts. */
+  readonly exchanges: readonly LinkPacket[]
 }
 
 export interface SessionLifeDeps {
   readonly state: BrokerState
   readonly sessions: Sessions
   readonly detector: FailureDetector
+  readonly jobs: JobHandover
 }
 
 interface Disconnection {
@@ -79,8 +85,9 @@ export class SessionLife {
     const resumes = this.resumes(asked, found)
     const isClean = !resumes && asked.expirySeconds === 0
     if (found.session && !resumes && !(isClean && isCleanSession(found.session))) {
-      await sessions.delete(client, found, () => !to.closed)
+      await this.#end(client, found, () => !to.closed)
     }
+    if (found.expired) await this.#deps.jobs.afterExpiry(client, found.expired)
     const { session } = await state.inboxes.attach({
       ...options,
       client,
@@ -92,12 +99,12 @@ export class SessionLife {
     })
     const wasPresent = Boolean(session?.version?.mod)
     const owned = { tenant: options.tenant, client, version: session?.version ?? null }
-    if (!wasPresent) return { owned, isClean, wasPresent, subscriptions: [] }
+    if (!wasPresent) return { owned, isClean, wasPresent, subscriptions: [], exchanges: [] }
     const subscriptions =
       (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
     // Repairs a subscription whose broker crashed between its two writes.
     sessions.addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
-    return { owned, isClean, wasPresent, subscriptions }
+    return { owned, isClean, wasPresent, subscriptions, exchanges: await readExchanges(owned, state.inboxes) }
   }
 
   /** Call it before `release`. If that fails, `releaseOrphans` needs the time and the interval, which DISCONNECT may set. */
@@ -113,16 +120,17 @@ export class SessionLife {
       await state.inboxes.detach({ ...owned, expirySeconds: storedExpiry(expirySeconds) })
     } else {
       const found = await sessions.read(client)
-      if (isSameVersion(found.session?.version, version)) await sessions.delete(client, found, () => false)
+      if (isSameVersion(found.session?.version, version)) await this.#end(client, found, () => false)
     }
     if (this.#disconnectionOf(client, version)) this.#disconnections.delete(client)
   }
 
   /**
    * Releases the attached sessions of dead brokers, and those of this broker that have no connection.
+   * @param departures also gets each session
    * @throws the first failure; the next scan finds that session again
    */
-  async releaseOrphans(isConnected: (client: string) => boolean): Promise<void> {
+  async releaseOrphans(isConnected: (client: string) => boolean, departures: DeparturesScan | null): Promise<void> {
     const { state, sessions, detector } = this.#deps
     const { tenant } = sessions.options
     const failures: unknown[] = []
@@ -143,12 +151,24 @@ export class SessionLife {
       await this.release({ tenant, client, version: session.version ?? null }, Math.max(1, expiry - deadSeconds))
     }
     for await (const page of allPages((from) => state.inboxes.listSessions({ tenant, from }, failed))) {
-      await Promise.all((page.sessions ?? []).map((one) => release(one).catch(failed)))
+      await Promise.all(
+        (page.sessions ?? []).map((one) =>
+          release(one)
+            .then(() => departures?.visit(one))
+            .catch(failed),
+        ),
+      )
     }
+    await departures?.finish().catch(failed)
     if (failures.length > 0) throw failures[0]
     // Those that remain were taken over.
     for (const [client, one] of settled)
       if (this.#disconnections.get(client) === one) this.#disconnections.delete(client)
+  }
+
+  async #end(client: string, found: Found, shouldRetry: () => boolean): Promise<void> {
+    await this.#deps.jobs.beforeDelete(client, found)
+    await this.#deps.sessions.delete(client, found, shouldRetry)
   }
 
   #disconnectionOf(client: string, version: Session['version']): Disconnection | undefined {

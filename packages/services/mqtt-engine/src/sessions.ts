@@ -33,13 +33,13 @@ export class Sessions {
   }
 
   read(client: string): Promise<v1.GetSessionReply.$Properties> {
-    return this.#state.inboxes.getSession({ tenant: this.options.tenant, client })
+    return this.#state.inboxes.getSession({ tenant: this.options.tenant, client, withExpired: true })
   }
 
   /** @throws SessionLost if another connection has taken the session since `found` was read */
   async delete(client: string, found: v1.GetSessionReply.$Properties, shouldRetry: () => boolean): Promise<void> {
     const { tenant } = this.options
-    const routes = routesOfSession(client, found)
+    const routes = routesOfSession(client, found, this.#state.routes.incarnations)
     const remove = (session?: v1.Session.$Properties | null): Promise<v1.SessionReply.$Properties> =>
       this.#state.inboxes.delete({ tenant, client, version: session?.version ?? null })
     const first = await remove(found.session)

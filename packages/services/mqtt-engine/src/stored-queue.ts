@@ -2,7 +2,9 @@
 import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { checkOwned, type OwnedSession } from './owned-session.ts'
+import type { Packet } from './packet.ts'
 import { toBytes } from './packet-bytes.ts'
+import type { Throttle } from './throttle.ts'
 
 export interface QueueEntry {
   readonly sequence: number
@@ -24,15 +26,21 @@ const LEVEL_1_MS = 10_000
 export class StoredQueue {
   readonly #owned: OwnedSession
   readonly #inboxes: Inboxes
+  readonly #throttle: Throttle
   #level1UntilMs = 0
 
-  constructor(owned: OwnedSession, inboxes: Inboxes) {
+  constructor(owned: OwnedSession, { inboxes, throttle }: { readonly inboxes: Inboxes; readonly throttle: Throttle }) {
     this.#owned = owned
     this.#inboxes = inboxes
+    this.#throttle = throttle
   }
 
   /** Safe to repeat after a failure. @throws SessionLost */
-  async advance(round: Round): Promise<v1.DeliverReply.$Properties> {
+  advance(round: Round): Promise<v1.DeliverReply.$Properties> {
+    return this.#throttle.run(() => this.#advance(round))
+  }
+
+  async #advance(round: Round): Promise<v1.DeliverReply.$Properties> {
     if (performance.now() >= this.#level1UntilMs) {
       const [remove, release] = [round.remove.map((one) => one.sequence), round.release.map((one) => one.sequence)]
       try {
@@ -44,6 +52,11 @@ export class StoredQueue {
       }
     }
     return this.#advanceAtLevel1(round)
+  }
+
+  /** Replaces the packet of a message that has its identifier. @throws SessionLost */
+  async replace(messageId: number, packet: Packet): Promise<void> {
+    this.#check(await this.#inboxes.update({ ...this.#owned, messageId, packet: toBytes(packet) }))
   }
 
   async #advanceAtLevel1({ remove, release, from, limit }: Round): Promise<v1.DeliverReply.$Properties> {

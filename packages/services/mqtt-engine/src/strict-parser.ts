@@ -1,8 +1,19 @@
 /** Adds the checks of packet-checks.ts and properties.ts to a parser of mqtt-packet, through its private members. */
 import type { EventEmitter } from 'node:events'
 import type { Packet as ParsedPacket } from 'mqtt-packet'
-import { checkHeader, checkPacket, checkProtocolLevel, checkString, isSuspectString } from './packet-checks.ts'
+import {
+  checkHeader,
+  checkPacket,
+  checkProtocolLevel,
+  checkString,
+  isSuspectString,
+  MQTT_3_1,
+} from './packet-checks.ts'
 import { readProperties, type ReadProperties } from './properties.ts'
+
+const DUP = 0x08
+/** PUBREL, SUBSCRIBE and UNSUBSCRIBE with DUP, which MQTT 3.1 sets when it repeats them. Later versions forbid it [MQTT-2.2.2-1]. */
+const REPEATED_IN_MQTT_3_1 = [0x6a, 0x8a, 0xaa]
 
 export interface PrivateParser extends EventEmitter {
   /** The packet being parsed. Its length is -1 until the fixed header is complete. */
@@ -15,6 +26,7 @@ export interface PrivateParser extends EventEmitter {
   /** The offset of the next field in `_list`. */
   _pos: number
   parse(bytes: Buffer): number
+  _parseHeader(): boolean
   /** Called after the fixed header, and again for each chunk. @returns false while the packet is incomplete */
   _parsePayload(): boolean
   _parseString(): string | null
@@ -23,7 +35,7 @@ export interface PrivateParser extends EventEmitter {
 }
 
 export const PARSER_MEMBERS = {
-  function: ['parse', '_parsePayload', '_parseString', '_parseProperties', '_emitError'],
+  function: ['parse', '_parseHeader', '_parsePayload', '_parseString', '_parseProperties', '_emitError'],
   object: ['packet', 'settings', 'error', '_list'],
 }
 
@@ -33,11 +45,18 @@ export const PARSER_MEMBERS = {
  * @param levelMax the highest protocol level to accept
  */
 export function makeStrict(parser: PrivateParser, levelMax: number): void {
-  const { parse, _parsePayload: parsePayload, _parseString: parseString } = parser
+  const { parse, _parseHeader: parseHeader, _parsePayload: parsePayload, _parseString: parseString } = parser
   let badString: Error | null = null
 
   // After an error, mqtt-packet would take the next chunk for the start of a packet.
   parser.parse = (bytes) => (parser.error ? 0 : parse.call(parser, bytes))
+
+  parser._parseHeader = () => {
+    // A view, so the flag is cleared before mqtt-packet refuses it.
+    const first = parser.settings.protocolVersion === MQTT_3_1 ? parser._list.slice(0, 1) : null
+    if (first && REPEATED_IN_MQTT_3_1.includes(first.readUInt8())) first.writeUInt8(first.readUInt8() & ~DUP)
+    return parseHeader.call(parser)
+  }
 
   parser._parseString = () => {
     const start = parser._pos + 2

@@ -53,7 +53,10 @@ class SimSocket extends Duplex {
     const chunks = this.#inFlight.splice(0)
     if (this.peer.destroyed) return
     this.peer.push(Buffer.concat(chunks.filter((chunk) => chunk !== null)))
-    if (chunks.at(-1) === null) this.peer.push(null)
+    if (chunks.at(-1) !== null) return
+    this.peer.push(null)
+    // As net.Socket does, so that a paused stream ends too.
+    this.peer.read(0)
   }
 }
 

@@ -6,8 +6,8 @@ import {
   type BrokerState,
   isCleanSession,
   openBrokerState,
-  membershipOf,
   routesOfSession,
+  subscribedFilter,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { showText } from '@base-kv/client/internal'
@@ -51,6 +51,11 @@ export async function inboxList(flags: BrokerFlags): Promise<void> {
 async function findSession({ inboxes }: BrokerState, tenant: string, client: string) {
   const { session, subscriptions } = await inboxes.getSession({ tenant, client })
   if (session && !isCleanSession(session)) return { session, subscriptions: subscriptions ?? [] }
+  if (session) {
+    throw new KvError('NotFound', `client "${client}" has a clean session, which stores nothing`, {
+      hint: 'use `base-kv mqtt client show` or `base-kv mqtt client disconnect`',
+    })
+  }
   throw new KvError('NotFound', `client "${client}" has no session`, {
     hint: 'list sessions with `base-kv mqtt session list`',
   })
@@ -61,7 +66,7 @@ export async function inboxDel(client: string, flags: BrokerFlags): Promise<void
   const format = parseFormat(flags.output)
   const { subscriptions, queued } = await withState(flags, async (state) => {
     const found = await findSession(state, tenant, client)
-    const routes = routesOfSession(client, found)
+    const routes = routesOfSession(client, found, state.routes.incarnations)
     const { result } = await state.inboxes.delete({ tenant, client, version: found.session.version ?? null })
     if (result === v1.InboxResult.CONFLICT) {
       throw new KvError('TryLater', `client "${client}" has just reconnected; its session was not deleted`)
@@ -80,17 +85,11 @@ export async function inboxDel(client: string, flags: BrokerFlags): Promise<void
   })
 }
 
-/** A shared subscription is stored under the member's private filter. */
-function asSubscribed(client: string, filter: string): string {
-  const member = membershipOf(client, filter)
-  return member ? `$${member.ordered ? 'o' : ''}share/${member.group}/${member.filter}` : filter
-}
-
 export async function inboxShow(client: string, flags: BrokerFlags): Promise<void> {
   const reply = await withState(flags, (state) => findSession(state, flags.tenant, client))
   const session = sessionJson(client, reply.session)
   const filters = reply.subscriptions.map(({ filter, qos }) => ({
-    filter: asSubscribed(client, filter ?? ''),
+    filter: subscribedFilter(client, filter ?? ''),
     qos: qos ?? 0,
   }))
   const { lastSeen, queued, dropped } = session

@@ -52,6 +52,7 @@ export class ClientLink implements Link, ServerClient {
   connackSent = false
   requestedWill: LivePacket | null = null
   requestedSession: SessionRequest | null = null
+  readonly openedMs = Date.now()
   receiveMax = Infinity
   packetBytesMax = Infinity
   /** Without a prototype, because the keys come from the client. */
@@ -65,23 +66,26 @@ export class ClientLink implements Link, ServerClient {
   #keepAliveTimer: NodeJS.Timeout | undefined
   /** The client's topic aliases. */
   readonly #topics: (string | undefined)[] = []
+  #isReading = false
+  /** Packets have followed CONNECT, and wait for the end of the handshake. */
+  #hasEarlyPackets = false
+  #deferredClose: (() => void) | null = null
 
   constructor(stream: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
     this.stream = stream
     this.#options = options
     this.#deps = deps
     this.#socket = new ClientSocket(stream, options.drainTimeoutMs, (error) => this.fail(error))
-    const reader = (this.#reader = new PacketReader({
+    this.#reader = new PacketReader({
       packet: (packet) => this.closed || this.#receive(packet),
       malformed: (error, version) => this.#malformed(error, version),
       skipsOversized: (isDuplicate) => this.#handlers !== null && deps.skipsOversized(this, isDuplicate),
-    }))
-    stream.on('data', (chunk: Buffer) => {
-      if (!this.closed) reader.read(chunk)
-      // A client cannot ping in the middle of a long message, and would retransmit it after every timeout.
-      if (reader.isWithinPublish) this.refreshKeepAlive()
     })
-    stream.on('error', (error) => this.fail(error))
+    stream.on('data', this.#read)
+    stream.on('error', (error) => {
+      if (!this.closed) deps.failed(this, error)
+      this.close()
+    })
     stream.on('end', () => this.close()).on('close', () => this.close())
   }
 
@@ -97,7 +101,7 @@ export class ClientLink implements Link, ServerClient {
     this.user = username || undefined
     this.clean = clean
     this.#encoder = new PacketEncoder(protocolVersion, properties)
-    this.receiveMax = properties.receiveMax ?? Infinity
+    this.receiveMax = protocolVersion === MQTT_5 ? (properties.receiveMax ?? Infinity) : this.#options.inFlightMax
     this.packetBytesMax = properties.packetBytesMax ?? Infinity
     this.requestedWill = (will as LivePacket | undefined) ?? null
     if (protocolVersion !== MQTT_5) return
@@ -153,7 +157,31 @@ export class ClientLink implements Link, ServerClient {
     this.stream.resume()
   }
 
+  /** Call it when the engine has taken the packets that followed CONNECT. */
+  handshakeEnded(): void {
+    this.#hasEarlyPackets = false
+    this.#deferredClose?.()
+  }
+
+  /**
+   * If the client has hung up or connected again, the packets that have arrived still take effect. For those that followed
+   * CONNECT, the handshake must end first, so the connection counts as open until then.
+   */
   close(reason?: Error): void {
+    if (reason && reasonOf(reason) !== Reason.sessionTakenOver) return this.#closeNow(reason)
+    this.#readBuffered()
+    if (this.#hasEarlyPackets) this.#deferredClose ??= () => this.close(reason)
+    else this.#closeNow(reason)
+  }
+
+  fail(thrown: unknown): void {
+    if (this.closed) return
+    const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+    this.#deps.failed(this, error)
+    this.#closeNow(error)
+  }
+
+  #closeNow(reason: Error | undefined): void {
     if (this.closed) return
     // A server sends no DISCONNECT before it has accepted the connection [MQTT-3.14.0-1].
     if (reason && this.version === MQTT_5 && this.connackSent) {
@@ -167,11 +195,20 @@ export class ClientLink implements Link, ServerClient {
     this.#deps.closed(this)
   }
 
-  fail(thrown: unknown): void {
-    if (this.closed) return
-    const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-    this.#deps.failed(this, error)
-    this.close(error)
+  readonly #read = (chunk: Buffer): void => {
+    this.#isReading = true
+    if (!this.closed) this.#reader.read(chunk)
+    this.#isReading = false
+    // A client cannot ping in the middle of a long message, and would retransmit it after every timeout.
+    if (this.#reader.isWithinPublish) this.refreshKeepAlive()
+  }
+
+  /** Parses what a paused stream holds. After an error, `read` still returns it but emits no `data`. */
+  #readBuffered(): void {
+    if (this.closed || this.#isReading || !this.#handlers) return
+    this.stream.off('data', this.#read)
+    for (let chunk: Buffer | null; (chunk = this.stream.read() as Buffer | null);) this.#read(chunk)
+    this.stream.on('data', this.#read)
   }
 
   #write(bytes: Buffer | null, done: (() => void) | undefined): void {
@@ -194,8 +231,9 @@ export class ClientLink implements Link, ServerClient {
         : packet.cmd === 'disconnect'
           ? this.#changeExpiry(packet)
           : null
-    if (error) this.#reader.fail(error)
-    else this.#handlers?.packet(packet as LinkPacket)
+    if (error) return this.#reader.fail(error)
+    this.#hasEarlyPackets ||= !this.connackSent
+    this.#handlers?.packet(packet as LinkPacket)
   }
 
   #resolveTopic(packet: mqtt.IPublishPacket): Error | null {

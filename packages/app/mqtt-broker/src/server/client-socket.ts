@@ -5,6 +5,16 @@ import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 /** How long a closed connection is still read. Closing a socket with unread bytes would discard the last packets sent. */
 const LINGER_MS = 1_000
 
+/**
+ * A write fails once the client has closed its socket. Node.js would then destroy the stream, and with it the packets that
+ * have arrived and are not yet read. The reading side reports the end after those.
+ */
+export function ignoreWriteErrors(stream: Duplex): void {
+  const { _write: write, _writev: writev } = stream
+  stream._write = (chunk, encoding, done) => write.call(stream, chunk, encoding, () => done())
+  if (writev) stream._writev = (chunks, done) => writev.call(stream, chunks, () => done())
+}
+
 export class ClientSocket {
   readonly #stream: Duplex
   readonly #drainTimeoutMs: number
@@ -17,6 +27,7 @@ export class ClientSocket {
     this.#stream = stream
     this.#drainTimeoutMs = drainTimeoutMs
     this.#onTimeout = onTimeout
+    ignoreWriteErrors(stream)
     stream.on('drain', () => this.#drained())
   }
 

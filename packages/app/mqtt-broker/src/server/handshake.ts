@@ -102,7 +102,9 @@ export class Handshake {
     link.startKeepAlive(keepAlive)
     this.#deps.accepted(link)
     link.resume()
-    await connection.start()
+    const started = connection.start()
+    link.handshakeEnded()
+    await started
   }
 
   #authorizeWill(link: ClientLink): void {

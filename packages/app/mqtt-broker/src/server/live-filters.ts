@@ -1,10 +1,6 @@
 /** Listens on the emitter once for each filter of the connected clients. */
 import type { Connection, Emitter, Listener } from '@base-kv/mqtt-engine/internal'
 
-export interface LiveEmitter extends Emitter {
-  removeListener(topic: string, listener: Listener): unknown
-}
-
 interface Entry {
   readonly connections: Set<Connection>
   readonly listener: Listener
@@ -12,10 +8,10 @@ interface Entry {
 }
 
 export class LiveFilters {
-  readonly #emitter: LiveEmitter
+  readonly #emitter: Emitter
   readonly #entries = new Map<string, Entry>()
 
-  constructor(emitter: LiveEmitter) {
+  constructor(emitter: Emitter) {
     this.#emitter = emitter
   }
 

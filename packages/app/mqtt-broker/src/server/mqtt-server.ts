@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream'
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import {
   type Client,
+  type Emitter,
   Engine,
   GroupMembers,
   type Host,
@@ -17,10 +18,11 @@ import {
 import type mqtt from 'mqtt-packet'
 import { ClientLink, type ClientLinkDeps } from './client-link.ts'
 import { Handshake } from './handshake.ts'
-import { type LiveEmitter, LiveFilters } from './live-filters.ts'
+import { LiveFilters } from './live-filters.ts'
 import { MQTT_5 } from './packet-encoder.ts'
 import { isReserved } from './reserved-topics.ts'
 import {
+  type ConnectedClient,
   INCOMING_MAX,
   type Permissions,
   type ServerEvents,
@@ -35,7 +37,7 @@ const OVERSIZED_CLIENTS_MAX = 10_000
 
 export interface ServerDeps {
   readonly state: BrokerState
-  readonly emitter: LiveEmitter
+  readonly emitter: Emitter
   readonly permissions: Permissions
   readonly events: ServerEvents
 }
@@ -105,6 +107,15 @@ export class MqttServer {
   /** The number of accepted connections. */
   get clients(): number {
     return this.#clients
+  }
+
+  /** @returns null unless the client is connected to this broker */
+  find(clientId: string): ConnectedClient | null {
+    const connection = this.#engine.connections.byId(clientId)
+    const link = connection?.link as ClientLink | undefined
+    if (!connection || !link?.connackSent || link.closed) return null
+    const subscriptions = this.#subscriptions.get(link)?.list() ?? []
+    return { client: link, connectedMs: link.openedMs, subscriptions, ...connection.backlog }
   }
 
   /** Announces the broker to the others. Clients may connect when it resolves. */
@@ -177,6 +188,7 @@ export class MqttServer {
     return new GroupMembers(id, {
       tenant,
       state,
+      departures: () => this.#engine.departures,
       isClosed: () => this.#isClosed,
       failed: (error) => events.callFailed(error as Error),
       unsubscribe: async (client, filters) => {

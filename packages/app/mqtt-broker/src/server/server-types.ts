@@ -12,6 +12,8 @@ export interface ServerOptions extends SessionOptions {
   readonly heartbeatMs: number
   readonly drainTimeoutMs: number
   readonly sharedSubscriptions: boolean
+  /** Stands in for the Receive Maximum of an MQTT 3 client. */
+  readonly inFlightMax: number
   /** The longest Keep Alive of an MQTT 5 client; 0: no limit. */
   readonly keepAliveMaxSeconds: number
   /** Close an MQTT 3 connection over a refused request, instead of answering it. */
@@ -28,6 +30,22 @@ export interface ServerClient extends Client {
   readonly stream: Duplex
   /** @param reason for an MQTT 5 client */
   close(reason?: Error): void
+}
+
+export interface ListedSubscription {
+  readonly filter: string
+  readonly qos: number
+}
+
+/** An accepted connection, as an operator sees it. */
+export interface ConnectedClient {
+  readonly client: ServerClient
+  readonly connectedMs: number
+  readonly subscriptions: readonly ListedSubscription[]
+  /** Messages that were sent and are not yet acknowledged. */
+  readonly inFlight: number
+  /** Messages that wait in this broker's memory. */
+  readonly buffered: number
 }
 
 export interface Permissions {

@@ -2,7 +2,7 @@
  * One client's SUBSCRIBE and UNSUBSCRIBE. A new subscription listens for live messages first, then joins its group if it
  * is shared, and is stored last. A publisher that finds it can therefore always reach it.
  */
-import { isMembersTopic, type Membership, membershipOf } from '@base-kv/broker-state/internal'
+import { isMembersTopic, type Membership, membershipOf, subscribedFilter } from '@base-kv/broker-state/internal'
 import {
   type Connection,
   DRAIN_MS,
@@ -28,7 +28,13 @@ import type mqtt from 'mqtt-packet'
 import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import type { LiveFilters } from './live-filters.ts'
 import { MQTT_5, type Reply } from './packet-encoder.ts'
-import { type Permissions, type ServerEvents, type ServerOptions, TOPIC_LEVELS_MAX } from './server-types.ts'
+import {
+  type ListedSubscription,
+  type Permissions,
+  type ServerEvents,
+  type ServerOptions,
+  TOPIC_LEVELS_MAX,
+} from './server-types.ts'
 
 const SUBSCRIPTION_REFUSED = 0x80
 const [RETAINED_ALWAYS, RETAINED_IF_NEW] = [0, 1]
@@ -150,6 +156,14 @@ export class Subscriptions {
     for (const filter of filters) this.#stopListening(filter)
     if (this.#link.clean) this.#announceRemoval(filters)
     await this.#deps.groups?.disconnected(this.#link)
+  }
+
+  /** As the client gave them. */
+  list(): ListedSubscription[] {
+    return Object.keys(this.#link.subscriptions).flatMap((filter) => {
+      const one = this.#current(filter)
+      return one ? { filter: subscribedFilter(this.#link.id, filter), qos: one.qos } : []
+    })
   }
 
   get #owned(): OwnedSession {

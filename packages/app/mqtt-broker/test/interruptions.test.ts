@@ -1,0 +1,117 @@
+import { describe, expect } from '@jest/globals'
+import { sleep, test } from '@base-kv/sim/stores'
+import { messages, outcome, send, settle } from '../../../services/mqtt-engine/test/exchanges.ts'
+import { raw } from '../../../services/mqtt-engine/test/raw-packets.ts'
+import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
+import { interruptionsSuite } from '../../../services/mqtt-engine/test/suites/interruptions.ts'
+import { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
+import { lasting, startCluster } from './failing-brokers.ts'
+import { publish, startHost, subscribe } from './servers.ts'
+
+interruptionsSuite(startHost)
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => `${at}`)
+
+describe('packets that follow CONNECT', () => {
+  const will = { topic: 'a/b', payload: 'will', qos: 1 }
+  const endings: Record<string, (client: TestClient) => unknown> = {
+    DISCONNECT: (client) => client.send({ cmd: 'disconnect' }),
+    'the end of the stream': () => {},
+    'a malformed packet': (client) => client.socket.write(raw(0xf0)),
+    'a reset': async (client) => {
+      await sleep(1)
+      client.send(publish('3'))
+      await sleep(1)
+      client.far.destroy(new Error('read ECONNRESET'))
+    },
+  }
+
+  test.each([
+    ['DISCONNECT', ['1', '2']],
+    ['the end of the stream', ['1', '2', 'will']],
+    ['a malformed packet', ['1', '2', 'will']],
+    ['a reset', ['1', '2', '3', 'will']],
+  ])('take effect although %s comes before CONNACK', async (ending, expected) => {
+    const one = await (await startCluster()).broker()
+    const reader = await (await one.connect('reader')).subscribe('a/b', 1)
+    one.permissions.authenticate = () => sleep(50)
+    const client = one.open()
+    client.send({ cmd: 'connect', clientId: 'script', will }, publish('1'), publish('2'))
+    await endings[ending]!(client)
+    client.socket.end()
+    await settle()
+    expect([reader.payloads, one.server.clients]).toEqual([expected, 1])
+  })
+
+  test('are read to the end although every write fails', async () => {
+    const one = await (await startCluster()).broker()
+    const reader = await (await one.connect('reader')).subscribe('a/b', 1)
+    const [near, far] = socketPair()
+    far._write = (_chunk, _encoding, done) => done(new Error('write EPIPE'))
+    one.server.handle(far)
+    const client = await send(new TestClient(near), { cmd: 'connect', clientId: 'script' }, publish('1'))
+    await send(client, publish('2'))
+    expect(reader.payloads).toEqual(['1', '2'])
+  })
+
+  test('have no effect if the client is refused', async () => {
+    const one = await (await startCluster()).broker()
+    const reader = await (await one.connect('reader')).subscribe('a/b', 1)
+    one.permissions.authenticate = () => sleep(50).then(() => Promise.reject(new Error('wrong password')))
+    const client = one.open()
+    client.send({ cmd: 'connect', clientId: 'script', will }, publish('1'))
+    client.socket.destroy()
+    await settle()
+    expect([reader.payloads, one.server.clients]).toEqual([[], 1])
+  })
+})
+
+describe.each([true, false])('an MQTT 3 client (clean: %s)', (clean) => {
+  test.each([
+    [1, {}, 20],
+    [2, {}, 20],
+    [2, { inFlightMax: 3 }, 3],
+  ])('has a bounded number of QoS %i messages in flight, with %j', async (qos, options, inFlight) => {
+    const one = await (await startCluster()).broker(options)
+    const client = await (await one.connect('c', { clean }, ['publish'])).subscribe('a/b', qos)
+    await send(await one.connect('p'), ...numbers(60).map((payload) => publish(payload, qos)))
+    expect([client.payloads.length, one.server.find('c')?.inFlight]).toEqual([inFlight, inFlight])
+    client.ignores = []
+    client.send(...client.all('publish').map(({ messageId }) => ({ cmd: qos === 2 ? 'pubrec' : 'puback', messageId })))
+    expect(await client.payloadsUpTo('59')).toEqual(numbers(60))
+  })
+
+  test('gets the messages that have waited at the QoS of its new subscription', async () => {
+    const one = await (await startCluster()).broker({ inFlightMax: 1 })
+    const client = await (await one.connect('c', { clean }, ['publish'])).subscribe('a/b', 2)
+    await send(await one.connect('p'), publish('1', 2), publish('2', 2))
+    await client.subscribe('a/b', 1)
+    await send(client, { cmd: 'pubrec', messageId: client.all('publish')[0]!.messageId })
+    expect(messages(client)).toEqual(['a/b=1 q2', 'a/b=2 q1'])
+  })
+})
+
+test('the limit of an MQTT 3 client does not multiply the writes for a backlog', async () => {
+  const one = await (await startCluster()).broker()
+  await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
+  await send(await one.connect('p'), ...numbers(1_000).map((payload) => publish(payload)))
+  one.calls.length = 0
+  await (await one.connect('c')).payloadsUpTo('999')
+  expect(one.calls.filter(({ write }) => write).length).toBeLessThan(20)
+})
+
+test('at level 4, a message expires only until it is sent [MQTT-4.3.3-7]', async () => {
+  const one = await (await startCluster(4)).broker()
+  const connect = { protocolVersion: 5, properties: { sessionExpiryInterval: 60, receiveMaximum: 1 } }
+  const before = await (await one.connect('c', connect, ['publish'])).subscribe('a/b', 2)
+  const properties = { messageExpiryInterval: 2 }
+  await send(
+    await one.connect('p', lasting(0)),
+    publish('sent', 2, { properties }),
+    publish('unsent', 2, { properties }),
+  )
+  before.socket.destroy()
+  await sleep(5_000)
+  const after = await send(await one.connect('c', connect))
+  expect([messages(after), outcome(after)]).toEqual([['a/b=sent q2 dup'], 'connack, publish, pubrel, open'])
+})
