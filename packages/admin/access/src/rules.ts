@@ -102,6 +102,8 @@ const routes: Record<string, Rule> = {
   ...each(USER, 'GET /metrics', 'GET /cluster', 'GET /stores'),
   ...each(READ_ALL, 'GET /cluster/health', 'GET /cluster/upgrade', 'GET /node/can-stop', 'GET /node/progress'),
   ...each(READ_ALL, 'GET /mqtt/brokers', 'GET /mqtt/tenants'),
+  'GET /mqtt/client': { needs: 'read', store: 'inbox.store' },
+  'DELETE /mqtt/client/connection': ADMIN,
   ...each(READ_STORE, 'GET /store/landscape', 'GET /store/ranges', 'GET /store/routes', 'GET /store/load'),
   ...each(READ_STORE, 'GET /store/balancers', 'GET /store/balancer', 'GET /store/balancer/rules'),
   ...each(READ_STORE, 'GET /store/balancer/plan', 'GET /store/balancer/log', 'GET /store/balancer/why'),

@@ -15,6 +15,7 @@ export const argumentsAbout = {
   machine:
     'Name of a machine, as in the setting node.machine, or several separated by commas. It selects their running and drained nodes.',
   broker: 'ID of an MQTT broker, as listed by GET /mqtt/brokers.',
+  client: 'MQTT client ID.',
   tenant: 'MQTT tenant. Default: mqtt.',
   range: 'ID of a range.',
   all: 'Select all ranges.',

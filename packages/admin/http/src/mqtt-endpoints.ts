@@ -2,7 +2,7 @@
 import { KvError } from '@base-kv/base/internal'
 import { endpoint } from './endpoint.ts'
 import { HttpError } from './problem.ts'
-import { flag, integer, listOf, named, record, text, word } from './schema.ts'
+import { flag, integer, listOf, named, orNull, record, text, word } from './schema.ts'
 
 const DEFAULT_TENANT = 'mqtt'
 
@@ -29,6 +29,37 @@ const count = named(
 )
 
 const tenantCounts = named('MqttTenant', record({ tenant: text('Tenant'), sessions: count, retainedTopics: count }))
+
+const client = named(
+  'MqttClient',
+  record({
+    client: text('Client ID'),
+    tenant: text('Tenant'),
+    broker: text('The broker of its last connection'),
+    state: word<'connected' | 'offline' | 'unknown'>('connected, offline, or unknown if that broker cannot be asked'),
+    session: word<'clean' | 'persistent'>('clean or persistent'),
+    connection: orNull(
+      record({
+        address: text('host:port of the client, or of a proxy in front of the broker'),
+        transport: text('tcp, tls, ws or wss'),
+        user: orNull(text('User name; null for an anonymous client')),
+        protocol: text('MQTT version: 3.1, 3.1.1 or 5'),
+        connectedMs: integer("Unix time at which it connected, on the broker's clock"),
+        inFlight: integer('Messages that were sent and are not yet acknowledged'),
+        buffered: integer("Messages that wait in the broker's memory"),
+      }),
+    ),
+    subscriptions: listOf(record({ filter: text('Topic filter'), qos: integer('Granted QoS') })),
+    subscriptionCount: integer('The number of subscriptions. The list of a clean session ends at 256 KiB'),
+    queue: orNull(
+      record({
+        messages: integer('Queued messages, including those in flight'),
+        capacity: integer('The most that the queue holds'),
+        dropped: integer('Messages dropped because the queue was full'),
+      }),
+    ),
+  }),
+)
 
 export const mqttEndpoints = [
   endpoint({
@@ -75,5 +106,28 @@ export const mqttEndpoints = [
     about: 'Count the persistent sessions and retained topics of the first eight tenants with a listed broker.',
     answers: listOf(tenantCounts),
     handle: (node) => node.mqtt().tenants(),
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: '/mqtt/client',
+    operationId: 'getMqttClient',
+    about: 'Describe an MQTT client: its connection at any broker, its subscriptions and its queue.',
+    needs: ['client'],
+    takes: ['tenant'],
+    answers: client,
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().client(tenant, id),
+  }),
+
+  endpoint({
+    method: 'DELETE',
+    path: '/mqtt/client/connection',
+    operationId: 'disconnectMqttClient',
+    about:
+      'Close the connection of an MQTT client, and return the client as it was. Returns 404 if it is not connected.',
+    needs: ['client'],
+    takes: ['tenant'],
+    answers: client,
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().disconnect(tenant, id),
   }),
 ]

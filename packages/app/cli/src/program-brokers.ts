@@ -7,7 +7,10 @@ const load = () => import('./commands/brokers.ts')
 
 /** The MQTT broker, and the state that brokers keep in the cluster. */
 export function addBrokerCommands(root: Command): void {
-  const mqtt = mqttCommand().commandsGroup('Stored in the cluster:')
+  const mqtt = mqttCommand()
+    .commandsGroup('Clients:')
+    .addCommand(clientCommand())
+    .commandsGroup('Stored in the cluster:')
   root.addCommand(mqtt)
   for (const [make, name, formerName] of [
     [sessionCommand, 'session', 'inbox'],
@@ -22,6 +25,19 @@ export function addBrokerCommands(root: Command): void {
 function leaf(one: Command, ...examples: string[]): Command {
   one.option('--tenant <name>', 'tenant (namespace) used by the brokers', 'mqtt')
   return addClientOptions(withExamples(one, ...examples), { withStore: false })
+}
+
+function clientCommand(): Command {
+  const clients = () => import('./commands/mqtt-clients.ts')
+  const show = command('show', "Show a client's connection, subscriptions and queue; exit code 3 if not found")
+    .argument('<client>', 'MQTT client ID')
+    .action(async (client: string, flags) => (await clients()).clientShow(client, flags))
+  const disconnect = command('disconnect', "Close a client's connection; exit code 3 if it is not connected")
+    .argument('<client>', 'MQTT client ID')
+    .action(async (client: string, flags) => (await clients()).clientDisconnect(client, flags))
+  return withExamples(command('client', 'Inspect and disconnect a client at any broker'), 'mqtt client show phone')
+    .addCommand(leaf(show, 'mqtt client show phone'))
+    .addCommand(leaf(disconnect, 'mqtt client disconnect phone'))
 }
 
 function subscriptionCommand(name: string): Command {

@@ -1,8 +1,9 @@
 /** Implements the admin API's view of the MQTT brokers and their tenants. */
 import type { Clock } from '@base-kv/base/internal'
-import type { MqttOverview } from '@base-kv/http/internal'
+import type { MqttClient, MqttOverview } from '@base-kv/http/internal'
 import type { BrokerMonitor, KnownBroker } from '@base-kv/live/internal'
 import type { TenantCounts } from '@base-kv/serving/internal'
+import type { MqttClients } from './mqtt-clients.ts'
 
 const TENANTS_MAX = 8
 /** All callers share the counts for this long, which bounds the work of any number of dashboards. */
@@ -11,6 +12,7 @@ const COUNTS_KEPT_MS = 5_000
 interface MqttViewDeps {
   readonly monitor: BrokerMonitor
   readonly clock: Clock
+  readonly clients: MqttClients
   count(tenant: string): Promise<TenantCounts>
 }
 
@@ -28,6 +30,14 @@ export class MqttView implements MqttOverview {
 
   forget(tenant: string, id: string): Promise<void> {
     return this.#deps.monitor.forget(tenant, id)
+  }
+
+  client(tenant: string, id: string): Promise<MqttClient> {
+    return this.#deps.clients.describe(tenant, id)
+  }
+
+  disconnect(tenant: string, id: string): Promise<MqttClient> {
+    return this.#deps.clients.disconnect(tenant, id)
   }
 
   async tenants(): Promise<TenantCounts[]> {

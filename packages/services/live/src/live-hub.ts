@@ -15,6 +15,7 @@ import {
   type PathText,
   pathOf,
 } from '@base-kv/topics/internal'
+import { BrokerQuestions } from './broker-questions.ts'
 
 /** Default limit per subscriber. */
 export const LIVE_FILTERS_MAX = 100_000
@@ -70,6 +71,12 @@ export class LiveHub {
     this.#onHeartbeat = listener
   }
 
+  /** The stream of the broker's latest run, if it has joined this node and sent a heartbeat. */
+  broker(tenant: string, id: string): BrokerQuestions | undefined {
+    const streams = Array.from(this.#tenants.get(tenant)?.programs ?? [], ({ questions }) => questions)
+    return streams.findLast(({ heartbeat }) => heartbeat?.id === id)
+  }
+
   /** Call when membership may have changed. */
   nodesChanged(): void {
     const nodes = [...this.#deps.nodes()].sort()
@@ -107,6 +114,8 @@ export class LiveHub {
       try {
         const request = v1.LiveRequest.decode(bytes)
         if (request.heartbeat) this.#onHeartbeat(name, request.heartbeat)
+        listener.questions.heartbeat = request.heartbeat ?? listener.questions.heartbeat
+        for (const answer of request.answers) listener.questions.receive(answer)
         this.#take(request, listener, filters)
       } catch (thrown) {
         if (thrown instanceof AssertionError) throw thrown
@@ -154,6 +163,9 @@ const bytesOf = ({ payload, topic }: Message): number => (payload?.length ?? 0) 
 /** One connected subscriber. */
 class Listener {
   readonly filters = new Set<PathText>()
+  readonly questions = new BrokerQuestions((question) => {
+    this.#stream.write(v1.LiveEvent.encode({ questions: [question], done: this.#sentDone }).finish())
+  })
   dropped = 0
   readonly #stream: BidiStream
   readonly #filtersMax: number

@@ -1,11 +1,12 @@
 /** Connects the open stores to routing, gossip and membership. Nothing listens or dials yet. */
 import { join } from 'node:path'
 import { realClock, realRandom, realTimers, VERSION } from '@base-kv/config/internal'
+import { Inboxes } from '@base-kv/broker-state/internal'
 import { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import { type DescribedStore, Overlay, type OverlayOptions } from '@base-kv/overlay/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { defaultGatewayOptions, describeStores, type NodePeers } from '@base-kv/server/internal'
-import { countTenant } from '@base-kv/serving/internal'
+import { countTenant, gatewayCaller } from '@base-kv/serving/internal'
 import { type Balancing, withPlacementVersion } from '../balancing.ts'
 import { ClusterLevel } from '../cluster-level.ts'
 import { LandscapeDirectory } from '../landscape-directory.ts'
@@ -16,6 +17,7 @@ import { Membership } from '../membership/membership.ts'
 import { connectionProblem, expiryProblems, gossipProblem, loadProblem } from '../membership/own-problems.ts'
 import { RecoveryRecords } from '../membership/recovery-records.ts'
 import { MeteredGateway } from '../metrics/metered-gateway.ts'
+import { MqttClients } from '../mqtt-clients.ts'
 import { MqttView } from '../mqtt-view.ts'
 import type { NodeContext } from './context.ts'
 import type { ClusterHooks } from './core.ts'
@@ -25,6 +27,9 @@ import type { Local } from './stores.ts'
 const IDENTITY_STORE = 'kv.store'
 
 type NodeFacts = Parameters<typeof describeStores>[0]
+
+/** How long an operator's request waits for a client's session. */
+const SESSION_READ_MS = 3_000
 
 export interface Cluster extends ClusterHooks {
   readonly directory: LandscapeDirectory
@@ -67,6 +72,16 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
   const mqtt = new MqttView({
     monitor: brokers,
     clock: realClock,
+    clients: new MqttClients({
+      live,
+      timers: realTimers,
+      getSession(tenant, client) {
+        const untilMs = realClock.monotonicMs() + SESSION_READ_MS
+        const deadline = { remainingMs: () => untilMs - realClock.monotonicMs() }
+        const caller = gatewayCaller(gateway, { store: 'inbox.store', clock: clusterClock, deadline })
+        return new Inboxes(caller).getSession({ tenant, client })
+      },
+    }),
     count: (tenant) => countTenant(tenant, { gateway, clock: clusterClock }),
   })
   // Gossip and the peer handshake join one cluster: the one that either of them meets first.

@@ -1,0 +1,55 @@
+/** mqtt client show and mqtt client disconnect. */
+import { callAdmin, type Read } from '../call-admin.ts'
+import type { ClientFlags } from '../client-options.ts'
+import { escapeControls } from '../output/escape.ts'
+import { parseFormat, print } from '../output/print.ts'
+import { table } from '../output/table.ts'
+
+type MqttClient = Read['/mqtt/client']
+
+interface Flags extends ClientFlags {
+  readonly tenant: string
+}
+
+export async function clientShow(client: string, flags: Flags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const found = await callAdmin(flags, { path: '/mqtt/client', query: { client, tenant: flags.tenant } })
+  const rows = found.subscriptions.map(({ filter, qos }) => [filter, qos])
+  await print(format, {
+    json: found,
+    table: () => `${factsOf(found)}\n${table(['FILTER', 'QOS'], rows)}`,
+    raw: () => `${found.state}\t${escapeControls(found.broker)}\n`,
+  })
+}
+
+export async function clientDisconnect(client: string, flags: Flags): Promise<void> {
+  const format = parseFormat(flags.output)
+  const query = { client, tenant: flags.tenant }
+  const found = await callAdmin<MqttClient>(flags, { method: 'DELETE', path: '/mqtt/client/connection', query })
+  await print(format, {
+    json: found,
+    table: () => `${escapeControls(`disconnected ${client} from broker ${found.broker}`)}\n`,
+    raw: () => '',
+  })
+}
+
+function factsOf({ client, broker, state, session, connection, subscriptionCount, queue }: MqttClient): string {
+  const facts = {
+    client,
+    state: state === 'unknown' ? 'unknown, because its broker cannot be asked; see `base-kv mqtt list`' : state,
+    broker,
+    session,
+    ...(connection && {
+      address: `${connection.address} (${connection.transport})`,
+      user: connection.user ?? '-',
+      protocol: `MQTT ${connection.protocol}`,
+      since: new Date(connection.connectedMs).toISOString(),
+      'in flight': `${connection.inFlight}, and ${connection.buffered} waiting in the broker`,
+    }),
+    queue: queue ? `${queue.messages} of ${queue.capacity} messages, ${queue.dropped} dropped` : 'none',
+    subscriptions: `${subscriptionCount}`,
+  }
+  return Object.entries(facts)
+    .map(([name, value]) => `${`${name}:`.padEnd(15)}${escapeControls(value)}\n`)
+    .join('')
+}
