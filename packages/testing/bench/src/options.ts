@@ -49,6 +49,10 @@ export interface BenchOptions {
   readonly entries: number
   /** Of the suite `ranges`: the parts to measure. The others keep their results in the file. */
   readonly parts: readonly RangesPart[]
+  /** Of the suite `mqtt`: the cases to measure; default all. The others keep their results in the file. */
+  readonly mqttCases?: readonly MqttCase[]
+  /** Of the suite `mqtt`: the sessions that reconnect; default 5,000. */
+  readonly sessions?: number
 }
 
 const SHARDING_RANGE_COUNTS = '1,4,32,256'
@@ -77,6 +81,9 @@ export const withDefaults = ({ twoRanges, ...given }: GivenOptions): BenchOption
 export const rangesParts = ['reshape', 'idle', 'spread', 'restart'] as const
 export type RangesPart = (typeof rangesParts)[number]
 
+export const mqttCases = ['traffic', 'idle', 'fan-out', 'reconnect'] as const
+type MqttCase = (typeof mqttCases)[number]
+
 export const help = `npm run bench -- [options]
 
 Runs the same workloads on base-kv with one range, base-kv with ${SHARDED_RANGES} ranges and etcd, alternately. Each has three nodes
@@ -96,7 +103,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    or in --suite sharding (default ${SHARDING_RANGE_COUNTS})
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
-  --baseline DIR   --suite sharding and --suite entry also measure this built checkout, alternately, and print the ratios;
+  --baseline DIR   --suite sharding, entry and mqtt also measure this built checkout, alternately, and print the ratios;
                    --suite elastic measures it instead; --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
@@ -107,6 +114,9 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
+  --case NAME      of --suite mqtt only this: ${mqttCases.join(', ')}; may be given several times;
+                   the others' results stay in the file
+  --sessions N     that reconnect in --suite mqtt (default 5000); the fan-out has two fifths as many subscribers
   -h, --help       this
 
 Examples
@@ -123,7 +133,7 @@ Examples
   npm run bench -- --only ours --suite balance
   npm run bench -- --only ours --suite overload --seconds 60
   npm run bench -- --only ours --suite services
-  npm run bench -- --suite mqtt                      (against aedes on Redis; needs redis-server)
+  npm run bench -- --suite mqtt                      (against aedes on Redis; needs redis-server unless --only ours)
   npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
@@ -133,7 +143,9 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'mqtt'],
+  ['case', 'mqtt'],
+  ['sessions', 'mqtt'],
   ['fill', 'growth'],
   ['nodes', 'growth', 'elastic'],
   ['cap-process', 'scale', 'elastic'],
@@ -178,13 +190,15 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     ...(grownNodes && { grownNodes }),
     ...(capsProcess && { capsProcess }),
     ...(twoRanges && { twoRanges }),
+    ...(values.case && { mqttCases: mqttCasesOf(values.case) }),
+    ...(values.sessions !== undefined && { sessions: wholeNumber('--sessions', values.sessions, 50_000) }),
     ...(values.baseline !== undefined && { baseline: resolve(values.baseline) }),
     rangeCounts: rangeCountsOf(values['range-counts'] ?? defaultCounts),
     capCores:
       wholeNumber('--cpu-cap', values['cpu-cap'] ?? CPU_CAP_PERCENT.default, CPU_CAP_PERCENT.max, CPU_CAP_PERCENT.min) /
       100,
     workloads: workloadsOf(values.workload ?? []),
-    sides: alone && alone !== 'growth' && alone !== 'data' ? ['ours'] : sidesOf(values.only),
+    sides: alone && alone !== 'growth' && alone !== 'data' && alone !== 'mqtt' ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? (alone && DEFAULT_SECONDS[alone]) ?? '4', 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
@@ -241,12 +255,20 @@ function parse(args: readonly string[]) {
         ranges: { type: 'string' },
         entries: { type: 'string' },
         part: { type: 'string', multiple: true },
+        case: { type: 'string', multiple: true },
+        sessions: { type: 'string' },
         help: { type: 'boolean', short: 'h' },
       },
     })
   } catch (cause) {
     throw usage((cause as Error).message.split('\n')[0]?.replace(/\.$/, '') ?? 'wrong options', cause)
   }
+}
+
+function mqttCasesOf(names: readonly string[]): readonly MqttCase[] {
+  const unknown = names.find((name) => !mqttCases.some((one) => one === name))
+  if (unknown !== undefined) throw usage(`--case is "${unknown}"; allowed: ${mqttCases.join(', ')}`)
+  return mqttCases.filter((one) => names.includes(one))
 }
 
 function sidesOf(only: string | undefined): readonly Side[] {

@@ -8,7 +8,7 @@ import { until } from '../until.ts'
 export type BrokerPorts = readonly [publishers: number, subscribers: number]
 
 export const BACKLOG = 1_000
-const PAYLOAD = Buffer.alloc(100, 'x')
+export const PAYLOAD = Buffer.alloc(100, 'x')
 const CONNECTING = 100
 const SESSION_SECONDS = 86_400
 const WITHIN_MS = 30_000
@@ -26,7 +26,10 @@ export function connect(
   const options = { clientId, clean: !onMessage, reconnectPeriod: 0, protocolVersion, properties }
   const client = new MqttClient(() => dial({ host: '127.0.0.1', port, noDelay: true }), options)
   if (onMessage) client.on('message', onMessage)
-  return new Promise((resolve, reject) => client.once('connect', () => resolve(client)).on('error', reject))
+  return new Promise((resolve, reject) => {
+    client.once('connect', () => resolve(client)).on('error', reject)
+    client.once('close', () => reject(new Error(`the broker closed the connection of ${clientId}`)))
+  })
 }
 
 export interface Traffic {

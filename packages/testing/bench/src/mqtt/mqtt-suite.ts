@@ -1,19 +1,21 @@
 /** `--suite mqtt`: two brokers on three base-kv nodes, alternately with two aedes brokers on one Redis that syncs every write. */
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { freePorts } from '@base-kv/test-kit/internal'
 import type { Child, Children } from '../children.ts'
 import type { Machine } from '../machine.ts'
-import type { BenchOptions } from '../options.ts'
+import { type BenchOptions, mqttCases } from '../options.ts'
 import { startOurs } from '../our-cluster.ts'
 import { cpuSeconds } from '../process-stat.ts'
 import { columns, count, type Table } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
-import { beginRun, CLONE } from '../suite-run.ts'
+import { beginRun, checkCheckout, CLONE, versionOf } from '../suite-run.ts'
 import { until } from '../until.ts'
 import { BACKLOG, type BrokerPorts, connect, connectIdle, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
+import { type Brokers, FAN_OUT_MESSAGES, runFanOut, runReconnect, type ScaleSample } from './mqtt-scale.ts'
 
 type Store = 'base-kv' | 'redis'
 
@@ -21,33 +23,93 @@ const TRAFFIC: readonly Traffic[] = [
   { pairs: 10, inFlight: 20 },
   { pairs: 50, inFlight: 1 },
 ]
+const SESSIONS = 5_000
+/** The subscribers of the fan-out, as a share of the sessions that reconnect. */
+const SUBSCRIBERS_SHARE = 0.4
 const IDLE_CLIENTS = 10_000
 /** Lets compactions and the compiler finish. */
 const IDLE_SETTLE_MS = 15_000
 const IDLE_SECONDS = 60
 const BROKER = fileURLToPath(new URL('./broker-process.ts', import.meta.url))
 
+type Sample = Record<Store, number[]>
+
+interface ScaleResult {
+  readonly clients: number
+  /** One per round. */
+  readonly samples: ScaleSample[]
+}
+
+/** A case that has not been measured is absent. */
 export interface MqttResults {
   readonly startedAt: string
   readonly machine: Machine
   readonly seconds: number
   /** One value per round. */
-  readonly samples: Record<string, Record<Store, number[]>>
+  readonly samples?: Record<string, Sample>
   /** Messages per second of base-kv with MQTT 5, under the names of `samples`. */
   readonly mqtt5?: Record<string, number[]>
+  /** The same workloads on `--baseline`, under the names of `samples`. Null if the last run had none. */
+  readonly baseline?: { readonly version: string; readonly samples: Record<string, number[]> } | null
   /** Percent of a core, for each node. */
-  readonly idle: { readonly clients: number; readonly without: number[]; readonly with: number[] }
+  readonly idle?: { readonly clients: number; readonly without: number[]; readonly with: number[] }
+  /** The smaller size first. */
+  readonly fanOut?: ScaleResult[]
+  readonly reconnect?: ScaleResult[]
 }
 
-export async function runMqttBench(
-  { seconds, rounds, warmUpSeconds }: BenchOptions,
-  { say, signal }: BenchDeps,
-): Promise<MqttResults> {
-  await using run = beginRun(signal)
-  const { children, machine } = run
-  const startedAt = new Date().toISOString()
-  const samples: MqttResults['samples'] = {}
-  const mqtt5: Record<string, number[]> = {}
+export async function runMqttBench(options: BenchOptions, deps: BenchDeps): Promise<MqttResults> {
+  const { seconds, baseline, mqttCases: cases = mqttCases, sessions = SESSIONS } = options
+  if (baseline) checkCheckout(baseline)
+  await using run = beginRun(deps.signal)
+  const { children, machine, startedAt } = run
+  const ours = await startCluster(children, CLONE, 'n')
+  const traffic = cases.includes('traffic') && (await measureTraffic(children, ours, options, deps))
+  if (cases.includes('idle')) deps.say(`${count(IDLE_CLIENTS)} idle clients`)
+  const idle = cases.includes('idle') && (await measureIdle(ours.ports, ours.nodes))
+  const measure = async (name: string, largest: number, runCase: typeof runFanOut): Promise<ScaleResult[]> => {
+    const results = [Math.ceil(largest / 10), largest].map((clients): ScaleResult => ({ clients, samples: [] }))
+    // Without a warm-up, the compiler would make the smaller size look more expensive.
+    await runCase(ours, Math.ceil(largest / 2))
+    for (let round = 1; round <= options.rounds; round++) {
+      deps.say(`round ${round} of ${options.rounds}: ${name}`)
+      for (const { clients, samples } of results) samples.push(await runCase(ours, clients))
+    }
+    return results
+  }
+  const fanOut =
+    cases.includes('fan-out') && (await measure('fan-out', Math.ceil(sessions * SUBSCRIBERS_SHARE), runFanOut))
+  const reconnect = cases.includes('reconnect') && (await measure('reconnect', sessions, runReconnect))
+  const results = {
+    startedAt,
+    machine,
+    seconds,
+    ...traffic,
+    ...(idle && { idle }),
+    ...(fanOut && { fanOut }),
+    ...(reconnect && { reconnect }),
+  }
+  if (cases.length === mqttCases.length || !existsSync(options.output)) return results
+  // The other cases keep their results, and the description of the machine stays that of the first table.
+  const before = JSON.parse(readFileSync(options.output, 'utf8')) as MqttResults
+  return {
+    ...before,
+    ...results,
+    ...(!traffic && { startedAt: before.startedAt, machine: before.machine, seconds: before.seconds }),
+  }
+}
+
+async function startCluster(
+  children: Children,
+  clone: string,
+  prefix: string,
+): Promise<Brokers & { readonly nodes: readonly Child[] }> {
+  const cluster = await startOurs(children, clone, { prefix })
+  await cluster.close()
+  return { ...(await startBrokers(children, clone, cluster.endpoints, cluster.nodes)), nodes: cluster.nodes }
+}
+
+async function startRedis(children: Children): Promise<Brokers> {
   const [port] = await freePorts(1)
   const settings = { bind: '127.0.0.1', port, dir: children.folder, appendonly: 'yes', appendfsync: 'always', save: '' }
   const redis = children.start(
@@ -55,37 +117,51 @@ export async function runMqttBench(
     'redis-server',
     Object.entries(settings).flatMap(([name, value]) => [`--${name}`, `${value}`]),
   )
-  const cluster = await startOurs(children, CLONE)
-  await cluster.close()
-  const sides = [
-    await startBrokers(children, 'base-kv', cluster.endpoints, cluster.nodes),
-    await startBrokers(children, 'redis', [`${port}`], [redis]),
-  ] as const
-  for (const { ports, cpu } of sides)
+  return startBrokers(children, null, [`${port}`], [redis])
+}
+
+async function measureTraffic(
+  children: Children,
+  ours: Brokers,
+  { seconds, rounds, warmUpSeconds, baseline: checkout, sides: systems }: BenchOptions,
+  { say }: BenchDeps,
+): Promise<Pick<MqttResults, 'samples' | 'mqtt5' | 'baseline'>> {
+  const samples: Record<string, Sample> = {}
+  const mqtt5: Record<string, number[]> = {}
+  const ofBaseline: Record<string, number[]> = {}
+  const sides: (readonly [Store | 'baseline', Brokers])[] = [['base-kv', ours]]
+  if (systems.length > 1) sides.push(['redis', await startRedis(children)])
+  if (checkout) sides.push(['baseline', await startCluster(children, checkout, 'old')])
+  for (const [, { ports, cpu }] of sides)
     for (const traffic of TRAFFIC) await runTraffic(ports, traffic, warmUpSeconds / TRAFFIC.length, cpu)
-  for (const traffic of TRAFFIC) await runTraffic(sides[0].ports, { ...traffic, version: 5 }, seconds, sides[0].cpu)
+  for (const [store, { ports, cpu }] of sides)
+    for (const traffic of store === 'redis' ? [] : TRAFFIC)
+      await runTraffic(ports, { ...traffic, version: 5 }, seconds, cpu)
   for (let round = 1; round <= rounds; round++) {
-    for (const { store, ports, cpu } of sides) {
+    for (const [store, { ports, cpu }] of sides) {
       say(`round ${round} of ${rounds}: ${store}`)
       const record = (name: string, value: number) =>
-        (samples[name] ??= { 'base-kv': [], redis: [] })[store].push(value)
+        (store === 'baseline'
+          ? (ofBaseline[name] ??= [])
+          : (samples[name] ??= { 'base-kv': [], redis: [] })[store]
+        ).push(value)
       for (const traffic of TRAFFIC) {
         const { perSecond, cpuMicroseconds } = await runTraffic(ports, traffic, seconds, cpu)
         const name = `${traffic.pairs} publishers, ${traffic.inFlight} in flight each`
         record(`${name}: CPU µs per message`, cpuMicroseconds)
         record(`${name}: messages/s`, perSecond)
         if (store === 'redis') continue
+        // The baseline runs it too, so that both clusters are equally warm and full.
         const newer = await runTraffic(ports, { ...traffic, version: 5 }, seconds, cpu)
-        ;(mqtt5[`${name}: messages/s`] ??= []).push(newer.perSecond)
+        if (store === 'base-kv') (mqtt5[`${name}: messages/s`] ??= []).push(newer.perSecond)
       }
       record(`Backlog of ${count(BACKLOG)} messages: ms to drain`, await drainBacklog(ports))
     }
   }
-  say(`${count(IDLE_CLIENTS)} idle clients`)
-  return { startedAt, machine, seconds, samples, mqtt5, idle: await measureIdle(sides[0].ports, cluster.nodes) }
+  return { samples, mqtt5, baseline: checkout ? { version: versionOf(checkout), samples: ofBaseline } : null }
 }
 
-async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise<MqttResults['idle']> {
+async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise<NonNullable<MqttResults['idle']>> {
   const percentOfCore = async (): Promise<number[]> => {
     await sleep(IDLE_SETTLE_MS)
     const before = nodes.map(({ pid }) => cpuSeconds(pid))
@@ -99,47 +175,80 @@ async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise
   return idle
 }
 
-async function startBrokers(children: Children, store: Store, endpoints: readonly string[], servers: readonly Child[]) {
+/** @param clone null for aedes on Redis */
+async function startBrokers(
+  children: Children,
+  clone: string | null,
+  endpoints: readonly string[],
+  servers: readonly Child[],
+): Promise<Brokers> {
   const [one, other, ...admins] = (await freePorts(4)) as [number, number, number, number]
   const ports: BrokerPorts = [one, other]
   const brokers = ports.map((port, at) => {
     const args =
-      store === 'redis'
+      clone === null
         ? ['--no-warnings', BROKER, `${port}`, ...endpoints]
-        : [join(CLONE, 'bin/base-kv.mjs'), 'mqtt', 'start', '--endpoints', endpoints.join()]
+        : [join(clone, 'bin/base-kv.mjs'), 'mqtt', 'start', '--endpoints', endpoints.join()]
     return children.start(`broker-${port}`, process.execPath, args, children.folder, {
       BASE_KV_MQTT_TCP_BIND: `127.0.0.1:${port}`,
       BASE_KV_MQTT_ADMIN_BIND: `127.0.0.1:${admins[at]}`,
     })
   })
   const all = [...servers, ...brokers]
-  await until(`the start of the brokers on ${store}`, 60_000, async () => {
+  await until(`the start of the brokers on ${clone ? 'base-kv' : 'Redis'}`, 60_000, async () => {
     for (const child of all) child.check()
     for (const port of ports) await (await connect(port, `probe-${port}`)).endAsync()
     return true
   })
-  return { store, ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
+  return { ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
 }
 
-export function mqttTables({ samples, mqtt5 = {}, idle }: MqttResults): Table[] {
-  const rows = Object.entries(samples).map(([name, sides]) => {
-    const [ours, redis] = [median(sides['base-kv']), median(sides.redis)]
-    return [name, count(ours), count(redis), (ours / redis).toFixed(2)]
-  })
-  const versions = Object.entries(mqtt5).map(([name, rates]) => {
-    const [newer, older] = [median(rates), median(samples[name]?.['base-kv'] ?? [])]
-    return [name, count(newer), count(older), (newer / older).toFixed(2)]
-  })
+const ratioRow = (name: string, one: readonly number[], other: readonly number[] = []): string[] => [
+  name,
+  count(median(one)),
+  ...(other.length > 0 ? [count(median(other)), (median(one) / median(other)).toFixed(2)] : ['-', '-']),
+]
+
+const scaleRows = (results: readonly ScaleResult[] = []): string[][] =>
+  results.map(({ clients, samples }) => [
+    count(clients),
+    median(samples.map(({ seconds }) => seconds)).toFixed(2),
+    count(median(samples.map(({ cpuMicroseconds }) => cpuMicroseconds))),
+    count(Math.max(...samples.map(({ refused }) => refused))),
+  ])
+
+export function mqttTables({ samples = {}, mqtt5 = {}, baseline, idle, fanOut, reconnect }: MqttResults): Table[] {
+  const ours = (name: string): number[] => samples[name]?.['base-kv'] ?? []
   const busiest = (nodes: readonly number[]): string => `${Math.max(...nodes).toFixed(1)} %`
-  return [
-    [['QoS 1', 'base-kv', 'aedes on Redis', 'Ratio'], ...rows],
-    [['QoS 1 on base-kv', 'MQTT 5', 'MQTT 3.1.1', 'Ratio'], ...versions],
+  const tables: Table[] = [
+    [
+      ['QoS 1', 'base-kv', 'aedes on Redis', 'Ratio'],
+      ...Object.entries(samples).map(([name, { redis }]) => ratioRow(name, ours(name), redis)),
+    ],
+    [
+      ['QoS 1 on base-kv', 'MQTT 5', 'MQTT 3.1.1', 'Ratio'],
+      ...Object.entries(mqtt5).map(([name, rates]) => ratioRow(name, rates, ours(name))),
+    ],
+    [
+      ['QoS 1', 'base-kv', `Release ${baseline?.version}`, 'Ratio'],
+      ...Object.entries(baseline?.samples ?? {}).map(([name, old]) => ratioRow(name, ours(name), old)),
+    ],
     [
       ['Idle clients', 'Busiest node, share of a core'],
-      ['0', busiest(idle.without)],
-      [count(idle.clients), busiest(idle.with)],
+      ...(idle
+        ? [
+            ['0', busiest(idle.without)],
+            [count(idle.clients), busiest(idle.with)],
+          ]
+        : []),
     ],
+    [
+      ['Persistent subscribers of one topic', `Seconds for ${FAN_OUT_MESSAGES} messages`, 'CPU µs per delivery'],
+      ...scaleRows(fanOut).map((row) => row.slice(0, -1)),
+    ],
+    [['Sessions that reconnect at once', 'Seconds', 'CPU µs per session', 'Refused attempts'], ...scaleRows(reconnect)],
   ]
+  return tables.filter((table) => table.length > 1)
 }
 
 export const mqttReport = (results: MqttResults): string =>
