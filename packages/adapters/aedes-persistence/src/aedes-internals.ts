@@ -258,6 +258,8 @@ export const recordingGrant =
   }
 
 export interface BrokerHandlers {
+  /** Stands in for each client's Receive Maximum. */
+  readonly inFlightMax: number
   /** CONNECT has arrived. The client is not yet authenticated. */
   accept(link: AedesLink): void
   /** The client is authenticated. Rejecting refuses the connection. */
@@ -291,7 +293,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
   })
   wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
-    handlers.accept(new AedesLink(client))
+    handlers.accept(new AedesLink(client, handlers.inFlightMax))
     own(client, packet, (error, success) => {
       if (error || success !== true) {
         done(error, success)
@@ -388,12 +390,13 @@ export function hostOf(given: AedesBroker): Host {
 /** One client's socket and its state in aedes. */
 class AedesLink implements Link {
   readonly requestedSession = null
-  readonly receiveMax = Infinity
+  readonly receiveMax: number
   readonly #client: PrivateClient
   /** Completes the SUBSCRIBE in progress, because aedes does not call back once the client has closed. */
   #completeClosed: (() => Promise<void>) | null = null
 
-  constructor(client: AedesClient) {
+  constructor(client: AedesClient, receiveMax: number) {
+    this.receiveMax = receiveMax
     this.#client = client as PrivateClient
   }
 

@@ -4,12 +4,14 @@
  */
 import { Readable } from 'node:stream'
 import { setImmediate as nextTick } from 'node:timers/promises'
+import { KvError } from '@base-kv/base/internal'
 import { allPages, type BrokerState, openBrokerState, publishedTopic } from '@base-kv/broker-state/internal'
 import type { ClientOptions, TokenFunction } from '@base-kv/client/internal'
 import {
   type Connection,
   Engine,
   fromBytes,
+  IN_FLIGHT_DEFAULT,
   isQueuedRoute,
   keptPacket,
   matchRoutes,
@@ -52,6 +54,8 @@ export interface PersistenceOptions<Token extends string | TokenFunction = strin
   readonly dropOldest?: boolean
   /** Deletes the session of a client that stays disconnected. Default: never. */
   readonly sessionExpirySeconds?: number
+  /** Unacknowledged QoS 1 and 2 messages that a client is sent at once, from 1 to 65,535. Default: 20. */
+  readonly inFlightMax?: number
 }
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
@@ -73,6 +77,7 @@ export class AedesPersistence {
    */
   #subscriber: { readonly connection: Connection | undefined; isAnnounced: boolean } | undefined
   readonly #sessions: Sessions
+  readonly #inFlightMax: number
   #broker: Broker = { id: '' }
   /** Null when used without a running broker. */
   #served: { readonly broker: AedesBroker; readonly engine: Engine } | null = null
@@ -80,7 +85,11 @@ export class AedesPersistence {
   readonly #retained: RetainedMessages
 
   constructor(given: PersistenceOptions<string | TokenFunction>) {
-    const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...options } = given
+    const { tenant = 'mqtt', queueMax = 0, dropOldest = false, sessionExpirySeconds = 0, ...rest } = given
+    const { inFlightMax = IN_FLIGHT_DEFAULT, ...options } = rest
+    this.#inFlightMax = Number(inFlightMax)
+    if (!Number.isInteger(this.#inFlightMax) || this.#inFlightMax < 1 || this.#inFlightMax > 65_535)
+      throw new KvError('BadConfig', `inFlightMax is ${inFlightMax}`, { hint: 'use an integer from 1 to 65535' })
     this.state = openBrokerState(options)
     this.tenant = tenant
     // JavaScript callers may pass a numeric string, such as an environment variable.
@@ -119,6 +128,7 @@ export class AedesPersistence {
     this.#served = { broker, engine }
     engines.set(broker, engine)
     patchBroker(broker, {
+      inFlightMax: this.#inFlightMax,
       accept: (link) => {
         const connection = connections.accept(link)
         link.onMessage((packet, atQos0, done) => connection.deliver(packet, atQos0, done))

@@ -38,7 +38,8 @@ export const startHost: StartServices = async (level) => {
   async function broker({ expirySeconds, heartbeatMs, drainTimeoutMs, ...queue }: BrokerOptions = {}) {
     const hooks = defaultHooks()
     const one = await stores.broker(
-      { ...queue, ...(expirySeconds && { sessionExpirySeconds: expirySeconds }) },
+      // The suites test the engine's own, larger windows.
+      { inFlightMax: 65_535, ...queue, ...(expirySeconds && { sessionExpirySeconds: expirySeconds }) },
       {
         ...(heartbeatMs && { heartbeatInterval: heartbeatMs }),
         ...(drainTimeoutMs && { drainTimeout: drainTimeoutMs }),

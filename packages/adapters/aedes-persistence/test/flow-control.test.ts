@@ -17,7 +17,7 @@ const emit = ({ aedes }: Broker, payload: Buffer | string, qos: number) =>
 flowControlSuite(startHost)
 
 test('messages wait for a free packet identifier', async () => {
-  const one = await (await startServices()).broker()
+  const one = await (await startServices()).broker({ inFlightMax: 65_535 })
   const sub = await one.connect('sub', clean, ['publish'])
   const client = one.aedes.clients['sub']!
   for (let at = 0; at < 65_537; at++) client.publish(publish(String(at)) as PublishPacket, () => {})

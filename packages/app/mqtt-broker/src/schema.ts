@@ -3,11 +3,9 @@
  * level, which gives them the environment variables of the other commands.
  */
 import { schema as nodeSchema, type SettingSpec } from '@base-kv/config/internal'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
 
 export const PAGE = 'docs/mqtt-broker.md'
-
-/** What Mosquitto accepts by default. */
-export const IN_FLIGHT_DEFAULT = 20
 
 const DAY_MS = 86_400_000
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { expect, test as plainTest } from '@jest/globals'
 import type { Random } from '@base-kv/base/internal'
-import type { ReadProperties } from '@base-kv/mqtt-engine/internal'
+import { DRAIN_MS, type ReadProperties } from '@base-kv/mqtt-engine/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { fuzz, fuzzBatches, fuzzRandom, until } from '@base-kv/test-kit/internal'
 import type mqtt from 'mqtt-packet'

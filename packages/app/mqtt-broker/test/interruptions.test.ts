@@ -6,7 +6,7 @@ import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
 import { interruptionsSuite } from '../../../services/mqtt-engine/test/suites/interruptions.ts'
 import { TestClient } from '../../../services/mqtt-engine/test/test-client.ts'
 import { lasting, startCluster } from './failing-brokers.ts'
-import { publish, startHost, subscribe } from './servers.ts'
+import { publish, startHost } from './servers.ts'
 
 interruptionsSuite(startHost)
 
@@ -52,6 +52,19 @@ describe('packets that follow CONNECT', () => {
     const client = await send(new TestClient(near), { cmd: 'connect', clientId: 'script' }, publish('1'))
     await send(client, publish('2'))
     expect(reader.payloads).toEqual(['1', '2'])
+  })
+
+  test('are kept for at most 1,000 clients that have hung up', async () => {
+    const one = await (await startCluster()).broker()
+    const waiting: { readonly closed?: boolean }[] = []
+    one.permissions.authenticate = (client) => new Promise(() => void waiting.push(client))
+    for (const clientId of numbers(1_010)) {
+      const client = one.open()
+      client.send({ cmd: 'connect', clientId }, publish('1'))
+      client.socket.destroy()
+    }
+    await settle()
+    expect(waiting.filter(({ closed }) => !closed).length).toBe(1_000)
   })
 
   test('have no effect if the client is refused', async () => {

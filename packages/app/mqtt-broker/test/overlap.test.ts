@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict'
 import { KvError } from '@base-kv/base/internal'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
 import { sleep, test } from '@base-kv/sim/stores'
-import { IN_FLIGHT_DEFAULT } from '../src/schema.ts'
 import { startCluster, tenant } from './failing-brokers.ts'
 import { type Delivery, type Message, type Request, SessionModel } from './overlap-model.ts'
 import {

@@ -1,10 +1,9 @@
 /** The broker's MQTT server on simulated stores and sockets. */
-import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
-import { IN_FLIGHT_DEFAULT } from '../src/schema.ts'
 import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
 import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
 
@@ -74,7 +73,7 @@ export const startHost: StartServices = async (level) => {
       heartbeatMs: 60_000,
       drainTimeoutMs: 60_000,
       disconnectOnRefusal: true,
-      // As on aedes.
+      // The suites test the engine's own, larger windows.
       inFlightMax: 65_535,
       ...options,
     })

@@ -9,7 +9,7 @@ import {
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Route } from './enqueue.ts'
 import type { FailureDetector } from './failure-detector.ts'
-import { brokerOf, DRAIN_MS, privateFilter } from './group-members.ts'
+import { brokerOf, DRAIN_MS, type GroupUpkeep, privateFilter } from './group-members.ts'
 import type { Host, Listener } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
 import { type MemberStates, membershipOfRoute } from './member-states.ts'
@@ -34,7 +34,7 @@ export interface DeparturesScan {
   finish(): Promise<void>
 }
 
-export class Departures {
+export class Departures implements GroupUpkeep {
   readonly #deps: DeparturesDeps
   /** The checks of full groups that are running. */
   readonly #checks = new Map<string, Promise<void>>()

@@ -86,7 +86,7 @@ export class FailureDetector {
     return this.#others.get(name)?.detaches === false
   }
 
-  /** Whether the broker is of a release after 0.4.0, and has not missed a heartbeat. */
+  /** Whether the broker is of a release after 0.3.0, and has not missed a heartbeat. */
   handsOver(name: string): boolean {
     return Boolean(this.#others.get(name)?.handsOver) && !this.isSuspect(name)
   }

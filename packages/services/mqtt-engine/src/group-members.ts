@@ -11,7 +11,6 @@ import {
   membersTopic,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { Departures } from './departures.ts'
 import type { Route } from './enqueue.ts'
 import { MESSAGE_BYTES_MAX } from './message-limits.ts'
 import type { Client } from './packet.ts'
@@ -44,11 +43,17 @@ export const brokerOf = (member: Route): string => optionsOf(member)[0] ?? ''
 /** The Maximum Packet Size of the connection that joined. */
 export const packetBytesMaxOf = (member: Route): number => Number(optionsOf(member)[1] ?? Infinity)
 
+/** The part of departures.ts that a host's members need. */
+export interface GroupUpkeep {
+  makeRoom(member: Membership): Promise<void>
+  catchLateJobs(route: Route): void
+}
+
 export interface GroupMembersDeps {
   readonly tenant: string
   readonly state: BrokerState
   /** Undefined while no engine runs. */
-  departures(): Departures | undefined
+  departures(): GroupUpkeep | undefined
   isClosed(): boolean
   failed(error: unknown): void
   /** Removes filters from the client's stored session. @throws SessionLost, also without filters */

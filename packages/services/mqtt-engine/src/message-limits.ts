@@ -8,6 +8,8 @@ import { Reason, refusal } from './reasons.ts'
 export const MESSAGE_BYTES_MAX = limits.valueBytesCeiling - 8 * 1024
 /** Topic length and packet identifier. */
 export const PUBLISH_HEADER_BYTES = 4
+/** Unacknowledged messages for an MQTT 3 client, which cannot state a limit. It is what Mosquitto accepts by default. */
+export const IN_FLIGHT_DEFAULT = 20
 /** Counted for each buffered message besides its size. */
 export const PACKET_BYTES = 256
 /** Size limit of one batch. A larger message forms a batch of its own. */

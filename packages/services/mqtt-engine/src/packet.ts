@@ -46,7 +46,7 @@ export interface LivePacket extends Packet {
     /** In the copy for a clean group member: the incarnation of its route. */
     readonly membership?: number
   }
-  /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.4.0 queue at the publisher's QoS. */
+  /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.3.0 queue at the publisher's QoS. */
   isGranted?: boolean
 }
 

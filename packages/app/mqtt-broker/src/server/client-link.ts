@@ -30,6 +30,8 @@ export interface ClientLinkDeps {
   refuse(link: ClientLink, error: Error): void
   changeSubscriptions(link: ClientLink, packet: Packet): Promise<void>
   skipsOversized(link: ClientLink, isDuplicate: boolean): boolean
+  /** Whether a connection that should close may first complete its handshake. */
+  mayLinger(link: ClientLink): boolean
   failed(link: ClientLink, error: Error): void
   closed(link: ClientLink): void
 }
@@ -170,7 +172,8 @@ export class ClientLink implements Link, ServerClient {
   close(reason?: Error): void {
     if (reason && reasonOf(reason) !== Reason.sessionTakenOver) return this.#closeNow(reason)
     this.#readBuffered()
-    if (this.#hasEarlyPackets) this.#deferredClose ??= () => this.close(reason)
+    if (this.#hasEarlyPackets && !this.closed && this.#deps.mayLinger(this))
+      this.#deferredClose ??= () => this.close(reason)
     else this.#closeNow(reason)
   }
 

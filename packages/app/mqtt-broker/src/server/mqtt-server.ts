@@ -34,6 +34,8 @@ import { Subscriptions, type SubscriptionsDeps } from './subscriptions.ts'
 /** More than a broker can publish. */
 const NUMBERS_PER_MS = 1_000
 const OVERSIZED_CLIENTS_MAX = 10_000
+/** Handshakes of clients that have hung up. The limit on connections no longer counts them. */
+const LINGERING_MAX = 1_000
 
 export interface ServerDeps {
   readonly state: BrokerState
@@ -48,6 +50,7 @@ export class MqttServer {
   readonly #engine: Engine
   readonly #linkDeps: ClientLinkDeps
   readonly #links = new Set<ClientLink>()
+  readonly #lingering = new Set<ClientLink>()
   readonly #subscriptions = new WeakMap<ClientLink, Subscriptions>()
   /** Clean clients that are leaving their groups. */
   readonly #leaving = new Set<Promise<void>>()
@@ -99,6 +102,7 @@ export class MqttServer {
       refuse: (link, error) => handshake.refuse(link, error),
       changeSubscriptions: (link, packet) => this.#changeSubscriptions(link, packet),
       skipsOversized: (link, isDuplicate) => this.#skipsOversized(link, isDuplicate),
+      mayLinger: (link) => this.#lingering.add(link).size <= LINGERING_MAX,
       failed: (link, error) => events.connectionFailed(link, error),
       closed: (link) => this.#closed(link),
     }
@@ -218,6 +222,7 @@ export class MqttServer {
 
   #closed(link: ClientLink): void {
     this.#links.delete(link)
+    this.#lingering.delete(link)
     const left = this.#subscriptions.get(link)?.close()
     if (left) {
       this.#leaving.add(left)
