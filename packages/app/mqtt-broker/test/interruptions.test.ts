@@ -67,6 +67,22 @@ describe('packets that follow CONNECT', () => {
     expect(waiting.filter(({ closed }) => !closed).length).toBe(1_000)
   })
 
+  test.each([
+    [false, ['1']],
+    [true, ['1', '1']],
+  ])('are abandoned if a later connection has resumed the session (clean: %s)', async (clean, expected) => {
+    const [slow, other] = await (await startCluster()).brokers()
+    const reader = await (await other.connect('reader')).subscribe('a/b', 2)
+    slow.permissions.authenticate = () => sleep(1_000)
+    const first = slow.open()
+    first.send({ cmd: 'connect', clientId: 'c', clean }, publish('1', 2))
+    first.socket.destroy()
+    await settle()
+    await send(await other.connect('c', { clean }), publish('1', 2, { dup: !clean }))
+    await sleep(2_000)
+    expect(reader.payloads).toEqual(expected)
+  })
+
   test('have no effect if the client is refused', async () => {
     const one = await (await startCluster()).broker()
     const reader = await (await one.connect('reader')).subscribe('a/b', 1)

@@ -7,6 +7,7 @@ import {
   Engine,
   GroupMembers,
   type Host,
+  type LivePacket,
   type Packet,
   Reason,
   reasonError,
@@ -94,7 +95,7 @@ export class MqttServer {
       },
       accepted: (link) => {
         this.#clients++
-        void this.#announce('new/clients', link.id)
+        void this.#announce('new/clients', link.id, { connection: { openedMs: link.openedMs, isClean: link.clean } })
       },
     })
     this.#linkDeps = {
@@ -125,7 +126,8 @@ export class MqttServer {
   /** Announces the broker to the others. Clients may connect when it resolves. */
   async start(): Promise<void> {
     const { id, heartbeatMs } = this.#options
-    const onConnect = ({ topic, payload }: Packet, done: () => void): void => {
+    const onConnect = ({ topic, payload, properties }: LivePacket, done: () => void): void => {
+      this.#abandonOvertaken(String(payload), properties)
       if (topic !== `$SYS/${id}/new/clients`) this.#engine.connectedElsewhere(String(payload))
       done()
     }
@@ -220,6 +222,18 @@ export class MqttServer {
     return false
   }
 
+  /**
+   * A client that has hung up may resume its session elsewhere before its first handshake ends. The packets of that one would
+   * then undo newer requests, and repeat QoS 2 messages that the client has retransmitted and released.
+   */
+  #abandonOvertaken(clientId: string, { connection }: LivePacket['properties'] = {}): void {
+    if (connection?.isClean) return
+    for (const link of this.#lingering) {
+      if (link.id !== clientId || link.openedMs >= (connection?.openedMs ?? Infinity)) continue
+      link.fail(reasonError(Reason.sessionTakenOver, 'a later connection with this client ID was accepted first'))
+    }
+  }
+
   #closed(link: ClientLink): void {
     this.#links.delete(link)
     this.#lingering.delete(link)
@@ -235,8 +249,12 @@ export class MqttServer {
   }
 
   /** Never rejects: a lost announcement is like a missed live message. */
-  #announce(event: string, payload: string): Promise<unknown> {
-    const packet = { topic: `$SYS/${this.#options.id}/${event}`, payload: Buffer.from(payload) }
+  #announce(event: string, payload: string, properties?: LivePacket['properties']): Promise<unknown> {
+    const packet = {
+      topic: `$SYS/${this.#options.id}/${event}`,
+      payload: Buffer.from(payload),
+      ...(properties && { properties }),
+    }
     return new Promise((resolve) => this.#engine.publish(packet, null, resolve))
   }
 }
