@@ -120,6 +120,17 @@ describe.each([true, false])('an MQTT 3 client (clean: %s)', (clean) => {
   })
 })
 
+test('a clean start that is delayed does not erase the session of a later connection', async () => {
+  const [slow, other] = await (await startCluster()).brokers()
+  await (await (await slow.connect('c')).subscribe('x', 1)).disconnect()
+  await settle()
+  slow.faults.aroundRoutes = (_call, run) => sleep(1_000).then(run)
+  const delayed = await send(slow.open(), { cmd: 'connect', clientId: 'c', clean: true })
+  const later = await (await other.connect('c')).subscribe('a/b', 1)
+  await sleep(2_000)
+  expect([outcome(delayed), outcome(later)]).toEqual(['connack 3, closed', 'connack 0, suback, open'])
+})
+
 test('the limit of an MQTT 3 client does not multiply the writes for a backlog', async () => {
   const one = await (await startCluster()).broker()
   await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()

@@ -48,6 +48,8 @@ export class SessionModel {
   readonly #changes = new Map<string, Change[]>()
   /** By payload. */
   readonly #received = new Map<string, Received>()
+  /** Packet identifiers with their payloads. */
+  readonly #finished = new Set<string>()
   /** By publisher, topic and QoS: the position of the newest message that has arrived. */
   readonly #newest = new Map<string, number>()
 
@@ -101,8 +103,14 @@ export class SessionModel {
   }
 
   finished({ payload, messageId }: Delivery): void {
+    this.#finished.add(`${messageId} ${payload}`)
     const received = this.#received.get(payload)
     if (received?.messageId === messageId) received.isFinished = true
+  }
+
+  /** A delayed write can store the first PUBACK after the message was resent, and so end the second exchange too. */
+  hasAcknowledged({ payload, messageId, qos }: Delivery): boolean {
+    return qos === 1 && this.#finished.has(`${messageId} ${payload}`)
   }
 
   /** The messages that were published during a subscription and have not arrived. */

@@ -272,7 +272,10 @@ async function run(history: History): Promise<void> {
   await sleep(history.errors.length > 0 ? 0 : 60_000)
   if (history.errors.length > 0) throw history.errors[0]
 
-  const states = devices.map(({ model, open }) => ({ missing: model.missing(), open: [...open.values()] }))
+  const states = devices.map(({ model, open }) => ({
+    missing: model.missing(),
+    open: [...open.values()].filter((one) => !model.hasAcknowledged(one)),
+  }))
   assert.deepEqual(
     states,
     devices.map(() => ({ missing: [], open: [] })),

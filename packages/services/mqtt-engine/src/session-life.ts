@@ -9,7 +9,7 @@ import { readExchanges } from './exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import type { SessionRequest } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
-import type { OwnedSession } from './owned-session.ts'
+import { type OwnedSession, SessionLost } from './owned-session.ts'
 import type { Client, LinkPacket } from './packet.ts'
 import type { Sessions } from './sessions.ts'
 
@@ -84,10 +84,11 @@ export class SessionLife {
     const [{ options }, client] = [sessions, to.id]
     const resumes = this.resumes(asked, found)
     const isClean = !resumes && asked.expirySeconds === 0
-    if (found.session && !resumes && !(isClean && isCleanSession(found.session))) {
-      await this.#end(client, found, () => !to.closed)
-    }
+    const ends = Boolean(found.session && !resumes && !(isClean && isCleanSession(found.session)))
+    if (ends) await this.#end(client, found, () => !to.closed)
     if (found.expired) await this.#deps.jobs.afterExpiry(client, found.expired)
+    // These steps can take long, and a clean start would erase the session of a connection that has come meanwhile.
+    if ((ends || found.expired) && (await sessions.read(client)).session) throw new SessionLost(client)
     const { session } = await state.inboxes.attach({
       ...options,
       client,
