@@ -3,6 +3,7 @@
  * level, which gives them the environment variables of the other commands.
  */
 import { schema as nodeSchema, type SettingSpec } from '@base-kv/config/internal'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
 
 export const PAGE = 'docs/mqtt-broker.md'
 
@@ -108,6 +109,12 @@ export const brokerSchema: readonly SettingSpec[] = [
     default: false,
     about: 'When a queue is full, drop the oldest message instead of the newest.',
   },
+  integer(
+    'mqtt.inFlightMax',
+    [1, 65_535],
+    IN_FLIGHT_DEFAULT,
+    'Unacknowledged QoS 1 and 2 messages that an MQTT 3 client is sent at once. A Mosquitto bridge drops what exceeds its `max_inflight_messages`. An MQTT 5 client states its own limit.',
+  ),
   integer(
     'mqtt.sessionExpiryMs',
     [0, 3_650 * DAY_MS],

@@ -1,5 +1,5 @@
 /** The broker's MQTT server on simulated stores and sockets. */
-import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
@@ -19,6 +19,7 @@ const defaults = {
   heartbeatMs: 2_000,
   drainTimeoutMs: 10_000,
   sharedSubscriptions: true,
+  inFlightMax: IN_FLIGHT_DEFAULT,
   keepAliveMaxSeconds: 0,
   disconnectOnRefusal: false,
 }
@@ -72,6 +73,8 @@ export const startHost: StartServices = async (level) => {
       heartbeatMs: 60_000,
       drainTimeoutMs: 60_000,
       disconnectOnRefusal: true,
+      // The suites test the engine's own, larger windows.
+      inFlightMax: 65_535,
       ...options,
     })
     const { server, permissions, events } = one

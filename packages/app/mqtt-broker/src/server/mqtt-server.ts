@@ -3,9 +3,11 @@ import type { Duplex } from 'node:stream'
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import {
   type Client,
+  type Emitter,
   Engine,
   GroupMembers,
   type Host,
+  type LivePacket,
   type Packet,
   Reason,
   reasonError,
@@ -17,10 +19,11 @@ import {
 import type mqtt from 'mqtt-packet'
 import { ClientLink, type ClientLinkDeps } from './client-link.ts'
 import { Handshake } from './handshake.ts'
-import { type LiveEmitter, LiveFilters } from './live-filters.ts'
+import { LiveFilters } from './live-filters.ts'
 import { MQTT_5 } from './packet-encoder.ts'
 import { isReserved } from './reserved-topics.ts'
 import {
+  type ConnectedClient,
   INCOMING_MAX,
   type Permissions,
   type ServerEvents,
@@ -32,10 +35,12 @@ import { Subscriptions, type SubscriptionsDeps } from './subscriptions.ts'
 /** More than a broker can publish. */
 const NUMBERS_PER_MS = 1_000
 const OVERSIZED_CLIENTS_MAX = 10_000
+/** Handshakes of clients that have hung up. The limit on connections no longer counts them. */
+const LINGERING_MAX = 1_000
 
 export interface ServerDeps {
   readonly state: BrokerState
-  readonly emitter: LiveEmitter
+  readonly emitter: Emitter
   readonly permissions: Permissions
   readonly events: ServerEvents
 }
@@ -46,6 +51,7 @@ export class MqttServer {
   readonly #engine: Engine
   readonly #linkDeps: ClientLinkDeps
   readonly #links = new Set<ClientLink>()
+  readonly #lingering = new Set<ClientLink>()
   readonly #subscriptions = new WeakMap<ClientLink, Subscriptions>()
   /** Clean clients that are leaving their groups. */
   readonly #leaving = new Set<Promise<void>>()
@@ -89,7 +95,7 @@ export class MqttServer {
       },
       accepted: (link) => {
         this.#clients++
-        void this.#announce('new/clients', link.id)
+        void this.#announce('new/clients', link.id, { connection: { openedMs: link.openedMs, isClean: link.clean } })
       },
     })
     this.#linkDeps = {
@@ -97,6 +103,7 @@ export class MqttServer {
       refuse: (link, error) => handshake.refuse(link, error),
       changeSubscriptions: (link, packet) => this.#changeSubscriptions(link, packet),
       skipsOversized: (link, isDuplicate) => this.#skipsOversized(link, isDuplicate),
+      mayLinger: (link) => this.#lingering.add(link).size <= LINGERING_MAX,
       failed: (link, error) => events.connectionFailed(link, error),
       closed: (link) => this.#closed(link),
     }
@@ -107,10 +114,20 @@ export class MqttServer {
     return this.#clients
   }
 
+  /** @returns null unless the client is connected to this broker */
+  find(clientId: string): ConnectedClient | null {
+    const connection = this.#engine.connections.byId(clientId)
+    const link = connection?.link as ClientLink | undefined
+    if (!connection || !link?.connackSent || link.closed) return null
+    const subscriptions = this.#subscriptions.get(link)?.list() ?? []
+    return { client: link, connectedMs: link.openedMs, subscriptions, ...connection.backlog }
+  }
+
   /** Announces the broker to the others. Clients may connect when it resolves. */
   async start(): Promise<void> {
     const { id, heartbeatMs } = this.#options
-    const onConnect = ({ topic, payload }: Packet, done: () => void): void => {
+    const onConnect = ({ topic, payload, properties }: LivePacket, done: () => void): void => {
+      this.#abandonOvertaken(String(payload), properties)
       if (topic !== `$SYS/${id}/new/clients`) this.#engine.connectedElsewhere(String(payload))
       done()
     }
@@ -177,6 +194,7 @@ export class MqttServer {
     return new GroupMembers(id, {
       tenant,
       state,
+      departures: () => this.#engine.departures,
       isClosed: () => this.#isClosed,
       failed: (error) => events.callFailed(error as Error),
       unsubscribe: async (client, filters) => {
@@ -204,8 +222,21 @@ export class MqttServer {
     return false
   }
 
+  /**
+   * A client that has hung up may resume its session elsewhere before its first handshake ends. The packets of that one would
+   * then undo newer requests, and repeat QoS 2 messages that the client has retransmitted and released.
+   */
+  #abandonOvertaken(clientId: string, { connection }: LivePacket['properties'] = {}): void {
+    if (connection?.isClean) return
+    for (const link of this.#lingering) {
+      if (link.id !== clientId || link.openedMs >= (connection?.openedMs ?? Infinity)) continue
+      link.fail(reasonError(Reason.sessionTakenOver, 'a later connection with this client ID was accepted first'))
+    }
+  }
+
   #closed(link: ClientLink): void {
     this.#links.delete(link)
+    this.#lingering.delete(link)
     const left = this.#subscriptions.get(link)?.close()
     if (left) {
       this.#leaving.add(left)
@@ -218,8 +249,12 @@ export class MqttServer {
   }
 
   /** Never rejects: a lost announcement is like a missed live message. */
-  #announce(event: string, payload: string): Promise<unknown> {
-    const packet = { topic: `$SYS/${this.#options.id}/${event}`, payload: Buffer.from(payload) }
+  #announce(event: string, payload: string, properties?: LivePacket['properties']): Promise<unknown> {
+    const packet = {
+      topic: `$SYS/${this.#options.id}/${event}`,
+      payload: Buffer.from(payload),
+      ...(properties && { properties }),
+    }
     return new Promise((resolve) => this.#engine.publish(packet, null, resolve))
   }
 }
