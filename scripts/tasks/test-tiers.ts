@@ -11,7 +11,7 @@ export const EXEMPT_FILE = 'packages/testing/sim/test/nodes.test.ts'
 
 /** Unit test files that take more, and so run in CI instead. */
 export const slowUnitFiles: readonly string[] = [
-  ...filesIn('packages/adapters/aedes-persistence/test', ['conformance']),
+  ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'interruptions']),
   ...filesIn('packages/app/cli/test', [
     'balancer-control',
     'can-stop',
@@ -39,7 +39,14 @@ export const slowUnitFiles: readonly string[] = [
     'write-pacing',
     'wrong-clock',
   ]),
-  ...filesIn('packages/app/mqtt-broker/test', ['engine-suites', 'job-queues', 'refusals', 'will-delay']),
+  ...filesIn('packages/app/mqtt-broker/test', [
+    'engine-suites',
+    'interruptions',
+    'job-queues',
+    'overlap',
+    'refusals',
+    'will-delay',
+  ]),
   ...filesIn('packages/balance/balancers/test', ['copysets', 'headroom']),
   ...filesIn('packages/base-kv/client/test', ['failures']),
   ...filesIn('packages/base-kv/storage/test', ['log-renewal', 'power-cut']),
