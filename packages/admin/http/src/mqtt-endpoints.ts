@@ -30,6 +30,10 @@ const count = named(
 
 const tenantCounts = named('MqttTenant', record({ tenant: text('Tenant'), sessions: count, retainedTopics: count }))
 
+/** A program that embeds the admin server may implement only the calls of an earlier release. */
+const cannotAsk = (): Promise<never> =>
+  Promise.reject(new KvError('Unimplemented', 'this server cannot ask MQTT brokers about clients'))
+
 const client = named(
   'MqttClient',
   record({
@@ -116,7 +120,7 @@ export const mqttEndpoints = [
     needs: ['client'],
     takes: ['tenant'],
     answers: client,
-    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().client(tenant, id),
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().client?.(tenant, id) ?? cannotAsk(),
   }),
 
   endpoint({
@@ -128,6 +132,6 @@ export const mqttEndpoints = [
     needs: ['client'],
     takes: ['tenant'],
     answers: client,
-    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().disconnect(tenant, id),
+    handle: (node, { client: id, tenant = DEFAULT_TENANT }) => node.mqtt().disconnect?.(tenant, id) ?? cannotAsk(),
   }),
 ]

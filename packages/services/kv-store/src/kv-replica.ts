@@ -45,7 +45,7 @@ const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
 
 /** The part of `ExpiryScan` that reads use. */
 interface ReplicaExpiry {
-  readonly times: WriteTimes
+  readonly times?: WriteTimes
   learned(isStale: boolean): Promise<void> | null
   timerOf(key: string, revision: number, lifetime: Lifetime): Timer
 }

@@ -50,8 +50,9 @@ export class PinnedPart {
     this.#pinnedMs = deps.clock.monotonicMs()
     this.#pinnedWallMs = deps.clusterClock.wallMs()
     const expiry = replica?.expiry
-    this.#checkpoints = expiry?.times.checkpoints ?? []
-    if (replica?.state.mayExpire) void expiry?.learned(true)?.then(() => (this.#checkpoints = expiry.times.checkpoints))
+    this.#checkpoints = expiry?.times?.checkpoints ?? []
+    if (replica?.state.mayExpire)
+      void expiry?.learned(true)?.then(() => (this.#checkpoints = expiry.times?.checkpoints ?? []))
   }
 
   /** Includes the intents of these transactions, by name, and drops the others. */
