@@ -52,9 +52,13 @@ export class MqttClients {
     if (!session || (session.detachedMs && !isCleanSession(session))) return null
     const broker = this.#deps.live.broker(tenant, session.broker ?? '')
     if (broker) return broker.ask(question, this.#deps.timers)
-    throw new KvError('TryLater', `MQTT broker ${JSON.stringify(session.broker)} does not report to this node`, {
-      hint: 'see `base-kv mqtt list`; a broker on the aedes adapter never does',
-    })
+    throw new KvError(
+      'TryLater',
+      `MQTT broker ${JSON.stringify(session.broker)} cannot be asked: it is down, or does not report to this node`,
+      {
+        hint: 'see `base-kv mqtt list`; a broker on the aedes adapter answers no questions',
+      },
+    )
   }
 }
 

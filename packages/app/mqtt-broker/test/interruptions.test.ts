@@ -83,6 +83,24 @@ describe('packets that follow CONNECT', () => {
     expect(reader.payloads).toEqual(expected)
   })
 
+  test.each([0, 5, 10, 15, 20, 25, 30, 35])(
+    'take effect for a clean client that connects to another broker %i ms later',
+    async (gapMs) => {
+      const [one, other] = await (await startCluster()).brokers()
+      const reader = await (await other.connect('reader')).subscribe('a/b', 1)
+      // The successor is attached between the first connection's handshake and its packets.
+      one.faults.around = (_call, run) => sleep(10).then(run)
+      const first = one.open()
+      const subscribe = { cmd: 'subscribe', messageId: 9, subscriptions: [{ topic: 'own', qos: 1 }] }
+      first.send({ cmd: 'connect', clientId: 'c' }, subscribe, publish('1', 0), publish('2'), { cmd: 'disconnect' })
+      first.socket.end()
+      await sleep(gapMs)
+      other.open().send({ cmd: 'connect', clientId: 'c' })
+      await sleep(3_000)
+      expect(reader.payloads).toEqual(['1', '2'])
+    },
+  )
+
   test('have no effect if the client is refused', async () => {
     const one = await (await startCluster()).broker()
     const reader = await (await one.connect('reader')).subscribe('a/b', 1)

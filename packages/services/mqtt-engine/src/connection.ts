@@ -41,6 +41,11 @@ export class Connection {
   #early: Packet[] | null = []
   #isRestored = false
   #hasDisconnected = false
+  /**
+   * A clean client has sent everything and left before CONNACK. Its messages need no session, so they are published even if
+   * its next connection has taken that over meanwhile.
+   */
+  #hasLeftEarly = false
   #hasWill = true
   #retainedSent: Promise<unknown> = Promise.resolve()
   #unsentReplies = 0
@@ -104,14 +109,15 @@ export class Connection {
     const [session, outbound, early] = [this.#session, this.#outbound, this.#early]
     if (!session || !outbound || !early) return
     this.#early = null
+    this.#hasLeftEarly = session.isClean && (this.#hasDisconnected || Boolean(this.link.isLingering))
     outbound.subscriptions.restored(session.subscriptions.map(({ filter }) => filter ?? ''))
     outbound.resend(session.exchanges)
     outbound.resume()
     for (const packet of early) this.#dispatch(packet)
     this.#inbound.start({
       receipts: session.isClean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#deps.inboxes),
-      verify: (isRequired) => this.#verify(isRequired),
-      changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound),
+      verify: (isRequired) => this.#verify(isRequired).catch(this.#throwUnlessLeftEarly),
+      changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound).catch(this.#throwUnlessLeftEarly),
       disconnect: async () => {
         await outbound.finish()
         this.link.close()
@@ -205,6 +211,10 @@ export class Connection {
     this.link.pause()
     if (this.#early?.length) this.#earlyViolation = error
     else void this.#inbound.idle().then(() => this.link.fail(error))
+  }
+
+  readonly #throwUnlessLeftEarly = (thrown: unknown): void => {
+    if (!(this.#hasLeftEarly && thrown instanceof SessionLost)) throw thrown
   }
 
   async #verify(isRequired: boolean): Promise<void> {

@@ -64,6 +64,8 @@ export interface LinkHandlers {
 export interface Link {
   readonly client: Client
   readonly requestedWill: Packet | null
+  /** The client has hung up, and the connection stays open only to finish its handshake. */
+  readonly isLingering?: boolean
   /** Null in MQTT 3, where `client.clean` decides. DISCONNECT may change it. */
   readonly requestedSession: SessionRequest | null
   /** By filter. */

@@ -95,6 +95,10 @@ export class ClientLink implements Link, ServerClient {
     return this.#socket.isFull
   }
 
+  get isLingering(): boolean {
+    return this.#deferredClose !== null
+  }
+
   /** Takes the client's version and limits from CONNECT. */
   configure(packet: mqtt.IConnectPacket): void {
     const { protocolVersion = 0, username, clean = false, will } = packet
