@@ -123,7 +123,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: '    return',
       },
     ],
-    seed: 1805,
+    seed: 2163,
   },
   {
     id: 'hung-disk-leads',
@@ -153,6 +153,6 @@ export const electionsMutants: readonly Mutant[] = [
         replace: '  if (leading) core.hibernating = false\n',
       },
     ],
-    seed: 19,
+    seed: 49,
   },
 ]

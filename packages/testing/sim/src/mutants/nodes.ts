@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 6,
+    seed: 11,
   },
   {
     id: 'degraded-voters-count',
@@ -69,14 +69,14 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 82,
+    seed: 142,
   },
   {
     id: 'recovery-refuses-left-half',
     bug: 'a recovery refuses a survivor that missed a split whose right half serves elsewhere',
     among: 'nodes',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 559,
+    seed: 783,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -85,7 +85,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 82,
+    seed: 142,
   },
   {
     id: 'silent-nodes-are-down',

@@ -137,7 +137,7 @@ export const readsMutants: readonly Mutant[] = [
     bug: 'a leadership check serves reads before the new leader has committed an entry of its term',
     among: 'stores',
     edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
-    seed: 80,
+    seed: 122,
   },
   {
     id: 'follower-read-unapplied',

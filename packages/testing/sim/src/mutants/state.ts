@@ -108,6 +108,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 452,
+    seed: 560,
   },
 ]
