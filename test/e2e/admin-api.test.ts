@@ -213,7 +213,8 @@ test('the document describes every answer', async () => {
   const ajv = new Ajv2020({ strict: false })
   for (const [path, operations] of Object.entries(document.paths)) {
     // http-keys.test.ts covers the value and the event stream, which are not JSON.
-    if (!operations.get || path === '/kv/{key}' || path === '/watch') continue
+    // mqtt-operators.test.ts has a broker with clients.
+    if (!operations.get || ['/kv/{key}', '/watch', '/mqtt/client'].includes(path)) continue
     const answer = await ask(path, { headers })
     const [[type, { schema }] = ['', { schema: {} }]] = Object.entries(operations.get.responses['200'].content)
     expect({ path, status: answer.status, type: answer.headers.get('content-type') }).toEqual({

@@ -205,7 +205,7 @@ export class Controller {
     const nowMs = this.#deps.clock.monotonicMs()
     const own = this.#ownReport(new Map(), nowMs)
     const reports = this.#exchange.reports(landscape, local, own)
-    const history = agreedHistory(this.#history ?? new Map(), reports, nowMs)
+    const history = agreedHistory(this.#history ?? new Map(), reports, nowMs, this.#startedMs)
     const route = effectiveRoute(landscape)
     const situation = {
       ...this.#deps.context?.(landscape),

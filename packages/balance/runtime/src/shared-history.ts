@@ -10,14 +10,7 @@ import type { Timestamps } from './balancer.ts'
 import { aspects } from './move-effect.ts'
 import type { MoveRecord } from './move-log.ts'
 import type { Failure } from './range-guards.ts'
-import {
-  deathsOf,
-  type Outage,
-  recentOutage,
-  SETTLES_AFTER_MS,
-  type StoreHistory,
-  type StoreRecord,
-} from './store-history.ts'
+import { deathsOf, type Outage, recentOutage, type StoreHistory, type StoreRecord } from './store-history.ts'
 
 export interface HistoryReport {
   /** When the sender began to observe the cluster. */
@@ -124,25 +117,28 @@ const withTimes = ({ reversal, ...record }: MoveRecord, convert: (ms: number) =>
 /**
  * Combines all observations into the history that every node uses. Whether a store is live comes from `own`.
  * @param reports by observer, in ID order, including the local store's
+ * @param startedMs when this node began to observe
  */
 export function agreedHistory(
   own: StoreHistory,
   reports: ReadonlyMap<StoreId, HistoryReport>,
   nowMs: number,
+  startedMs = Number.POSITIVE_INFINITY,
 ): StoreHistory {
   const agreed = new Map<StoreId, StoreRecord>()
   const witnesses = [...reports].filter(([, { omitsStores }]) => !omitsStores)
   for (const [id, record] of own) {
     const observations: Observation[] = []
-    for (const [observer, { startedMs, stores }] of witnesses) {
-      if (observer !== id) observations.push({ startedMs, record: stores.get(id) })
+    for (const [observer, report] of witnesses) {
+      if (observer !== id) observations.push({ startedMs: report.startedMs, record: report.stores.get(id) })
     }
     const deathsMs = agreedDeaths(observations, nowMs)
     // An observer that started after the store's death, such as one on the same machine, takes it to have always been live.
     const informed = observations.filter((one) => one.record || one.startedMs <= (deathsMs.at(-1) ?? Infinity))
     agreed.set(id, {
       ...record,
-      sinceMs: Math.max(agreedSince(record, informed), recentStart(record, reports.get(id), nowMs)),
+      sinceMs:
+        arrivalOf(record, observations) ?? arrivalOf(record, [{ startedMs, record }]) ?? agreedSince(record, informed),
       deathsMs,
       outage: agreedOutage(observations, nowMs),
       machine: record.machine ?? observations.find((one) => one.record?.machine)?.record?.machine,
@@ -156,13 +152,20 @@ interface Observation {
   readonly record: StoreRecord | undefined
 }
 
-/**
- * When a live store started, if that was just now. Observers that have not seen it yet, or that started after it, would
- * take it to have always been live.
- */
-function recentStart(own: StoreRecord, itsReport: HistoryReport | undefined, nowMs: number): number {
-  const startedMs = itsReport?.startedMs ?? (own.deathsMs.length === 0 ? own.sinceMs : Number.NEGATIVE_INFINITY)
-  return own.isLive && nowMs - startedMs < SETTLES_AFTER_MS ? startedMs : Number.NEGATIVE_INFINITY
+/** An observer that has just started discovers stores that have been live for long. */
+const DISCOVERY_MS = 10_000
+
+/** When a store joined, if an observer saw that. The others, such as nodes that joined after it, know no better. */
+function arrivalOf(own: StoreRecord, observations: readonly Observation[]): number | undefined {
+  const times = observations.flatMap(({ startedMs, record }) =>
+    record?.isLive &&
+    record.host === own.host &&
+    record.deathsMs.length === 0 &&
+    record.sinceMs > startedMs + DISCOVERY_MS
+      ? record.sinceMs
+      : [],
+  )
+  return own.isLive && times.length > 0 ? Math.min(...times) : undefined
 }
 
 function agreedSince(own: StoreRecord, observations: readonly Observation[]): number {

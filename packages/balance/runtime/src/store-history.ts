@@ -42,7 +42,7 @@ export type StoreHistory = ReadonlyMap<StoreId, StoreRecord>
 const DEATHS_COUNT_FOR_MS = 600_000
 const DEATHS_MAX = 1
 /** A restarted store counts as flapping for this long. */
-export const SETTLES_AFTER_MS = 60_000
+const SETTLES_AFTER_MS = 60_000
 /** Leaders keep their log for an absent follower this long. A store that returns later needs a copy of its data anyway. */
 export const OUTAGE_MAX_MS = 600_000
 /** An outage is forgotten after this time. So is an absent store, unless it is still a member of a range. */

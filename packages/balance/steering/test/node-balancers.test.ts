@@ -169,7 +169,19 @@ test('all nodes derive the same plan from any given landscape', () => {
         for (const other of others) expect(other).toEqual(first)
       },
     ),
-    { numRuns: 20 },
+    {
+      numRuns: 20,
+      examples: [
+        [
+          7,
+          [
+            { first: 1, voters: 5, learners: 2 },
+            { first: 8, voters: 1, learners: 0 },
+          ],
+          1,
+        ],
+      ],
+    },
   )
 })
 
