@@ -19,7 +19,7 @@ async function expectRefusal(c: NodeCluster, line: string, step: string): Promis
 
 async function expectUpgrade(c: NodeCluster, line = 'cluster upgrade'): Promise<void> {
   expect(await ok(c, line)).toContain('the cluster is at feature level 4')
-  await reaches(c, 3)
+  await reaches(c, 4)
 }
 
 /** Level 2, with kv.store on n1 to n3 and retain.store on n4 only. */
@@ -69,7 +69,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     await ok(c, upgradeVia(c, n4, position))
     expect(n4.store.level).toBe(2)
     c.heal()
-    await reaches(c, 3)
+    await reaches(c, 4)
   })
 
   test.each(['low', 'critical'] as const)('a %s disk on the leader does not block it', async (space) => {
@@ -113,7 +113,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
       code: 0,
       stderr: expect.stringContaining('cluster recover --retire retain.store'),
     })
-    await reaches(c, 3)
+    await reaches(c, 4)
     await ok(c, 'cluster recover --retire retain.store --accept-data-loss')
     await sleep(3_000)
     expect(await run(c, 'cluster upgrade')).toMatchObject({ code: 0, stderr: '' })
@@ -131,7 +131,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     const { code, stdout } = await run(c, line)
     expect([code, stdout]).toEqual([1, expect.stringContaining('upgraded kv.store to feature level 4')])
     expect(stdout).toContain('--recreate retain.store')
-    await reaches(c, 3)
+    await reaches(c, 4)
     await ok(c, 'cluster recover --lost n4 --recreate retain.store --accept-data-loss')
     await expectUpgrade(c, line)
   })
@@ -143,7 +143,7 @@ test('a service whose only node is down follows when that node returns', async (
   await sleep(15_000)
   await ok(c, 'cluster upgrade')
   await n4.start()
-  await reaches(c, 3)
+  await reaches(c, 4)
 })
 
 test('a corrupt majority must be recovered', async () => {
@@ -183,7 +183,7 @@ describe.each(['the contacted node', 'every node'])('a power failure of %s', (vi
     if (code !== 0) expect(stderr).toContain('run this command again')
     await Promise.all(crashed.map((node) => node.start()))
     // Without another command.
-    await reaches(c, 3)
+    await reaches(c, 4)
     expect(text(await c.client.get('a'))).toBe('old')
   })
 })
