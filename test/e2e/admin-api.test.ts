@@ -83,7 +83,7 @@ describe('the cluster', () => {
         id: expect.stringMatching(UUID),
         address: '127.0.0.1',
         port: expect.any(Number),
-        attributes: {},
+        attributes: { 'node.name': expect.stringMatching(/^n\d$/) },
       })),
     )
     expect(json.map(({ port }) => port).sort()).toEqual([1, 2, 3].map((i) => cluster.basePort + i))

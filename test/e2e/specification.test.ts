@@ -94,7 +94,7 @@ testEachService('get store landscape', async ({ storeName }) => {
       id: expect.stringMatching(UUID),
       address: '127.0.0.1',
       port: expect.any(Number),
-      attributes: {},
+      attributes: { 'node.name': expect.stringMatching(/^n\d$/) },
     })
   }
 })

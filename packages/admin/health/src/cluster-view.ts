@@ -1,5 +1,5 @@
 /** Formats the survey of one service for display. */
-import { storeNames } from '@base-kv/landscape/internal'
+import { shortStore, storeNames } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { assessHealth } from './assess-health.ts'
 import type { ClusterDescription } from './description.ts'
@@ -200,7 +200,6 @@ const SYNC_STATES: Readonly<Record<string, string>> = {
 const syncState = ({ progress }: v1.RangeDescriptor.$Properties): Record<string, string> =>
   Object.fromEntries((progress ?? []).map(({ storeId, state }) => [storeId ?? '', SYNC_STATES[state ?? ''] ?? '']))
 
-/** Abbreviates a store ID for display. */
-export const shortStore = (store: string): string => store.slice(0, 8)
+export { shortStore }
 
 export const showRef = (ref: StoreRef | null): string => (ref ? `${ref.node} ${shortStore(ref.store)}` : '')

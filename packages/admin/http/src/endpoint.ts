@@ -5,7 +5,7 @@ import type { AdminNode } from './admin-node.ts'
 /** Descriptions of the arguments. Each is accepted as a query parameter or as a header. */
 export const argumentsAbout = {
   store_name: 'Name of the service, such as kv.store.',
-  store_id: 'ID of a store, as listed by GET /store/landscape.',
+  store_id: 'Name of a node, or the ID of its store as listed by GET /store/landscape.',
   balancer_factory_class: 'Class name, alias or short name of a balancer, as listed by GET /store/balancers.',
   req_id: 'Request ID, echoed in the response.',
   local: 'Answer from this node only, without querying other nodes.',

@@ -1,12 +1,15 @@
 /** Members, stores and ranges, from this node's gossiped view of the cluster. */
 import { compareStarts, contains, KvError, nearest } from '@base-kv/base/internal'
 import { parseBytes } from '@base-kv/client/internal'
-import { effectiveRoute, type Landscape } from '@base-kv/landscape/internal'
+import { effectiveRoute, type Landscape, listStores, matchStore } from '@base-kv/landscape/internal'
 import { parseAddress } from '@base-kv/rpc/internal'
 import type { AdminNode } from './admin-node.ts'
 import { DEFAULT_STORE, endpoint } from './endpoint.ts'
 import { rangeJson, rangeSchema } from './range-json.ts'
 import { integer, listOf, mapOf, named, orNull, record, text } from './schema.ts'
+
+/** As many characters as tables show. With fewer, a wrong `store_id` such as 1 could match a store by chance. */
+const PREFIX_LENGTH_MIN = 8
 
 const port = integer('gRPC port')
 const hostId = text('ID of the process in base64; changes on restart')
@@ -35,16 +38,19 @@ export const landscapeEndpoints = [
           id: text('Store ID'),
           address: text('Advertised host'),
           port,
-          attributes: mapOf(text('Value'), 'Configured attributes, such as zone'),
+          attributes: mapOf(
+            text('Value'),
+            'Configured attributes, such as zone, and the name of the node as node.name',
+          ),
         }),
       ),
     ),
     handle: (node, { store_name }) =>
-      landscapeOf(node, store_name, 'Service').stores.map(({ host, id, address, attributes }) => ({
+      landscapeOf(node, store_name, 'Service').stores.map(({ host, id, node: name, address, attributes }) => ({
         hostId: hostText(host),
         id,
         ...whereabouts(address),
-        attributes,
+        attributes: { 'node.name': name, ...attributes },
       })),
   }),
 
@@ -57,10 +63,12 @@ export const landscapeEndpoints = [
     answers: listOf(rangeSchema),
     handle: (node, { store_name, store_id }) => {
       const { stores } = landscapeOf(node, store_name)
-      const store = stores.find(({ id }) => id === store_id)
+      const names = new Map(stores.map((one) => [one.id, one.node]))
+      const storeId = matchStore(names, store_id, PREFIX_LENGTH_MIN)
+      const store = stores.find(({ id }) => id === storeId)
       if (!store) {
         throw new KvError('NotFound', `Store server not found: ${store_id}`, {
-          hint: `live stores: ${stores.map(({ id }) => id).join(', ')}`,
+          hint: `live stores: ${listStores(names)}`,
         })
       }
       return store.ranges

@@ -55,7 +55,9 @@ describe('the plan for a store that the node asked does not have', () => {
 
 test('an IPv6 address has no brackets, attributes are shown', async () => {
   const { json } = await ask('/store/landscape?store_name=kv.store')
-  expect(json).toEqual([{ hostId: 'cnVuLTE=', id: store.id, address: '::1', port: 7701, attributes: { zone: 'west' } }])
+  expect(json).toEqual([
+    { hostId: 'cnVuLTE=', id: store.id, address: '::1', port: 7701, attributes: { zone: 'west', 'node.name': 'n1' } },
+  ])
 })
 
 test('over TLS, only changes from a remote host require a certificate', () => {
