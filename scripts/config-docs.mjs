@@ -16,6 +16,7 @@ const allowedCell = (type) =>
   type.kind === 'address'
     ? 'host:port'
     : allowedText(type)
+        .replace(/^bytes from 1 to/, '1 byte to')
         .replace(/^(an integer|bytes) from |, such as 65536.*/g, '')
         .replace(/^a name of .*/, 'a name')
 
@@ -96,7 +97,7 @@ ${serviceRows.join('\n')}
 ## Balancers
 
 \`balanceConfig.balancers\` lists the [balancers](operations.md#balancing) enabled at startup. In addition, \`unreachable-replica\`
-always runs: it removes a member whose store is alive but no longer has the replica.
+always runs: it removes a node from a range if the node is running but has lost its replica.
 
 | Name | Enabled by default | Apache BifroMQ class name, also accepted |
 | --- | --- | --- |
@@ -115,14 +116,18 @@ kvStoreConfig:
       range-merge:
 \`\`\`
 
+By default, a busy range is split or merged only if that would reduce the load of the busiest node. Setting a rule of \`range-split\` or
+\`range-merge\` [changes this behaviour](operations.md#change-the-rules), even if you set the value that is shown as its default.
+
 | Balancer | Rule | Allowed values | Default | Description |
 | --- | --- | --- | --- | --- |
 ${ruleRows.join('\n')}
 
 ## Value formats
 
-These apply to the file and the environment. Numbers, durations and sizes have the same forms in CLI flags, in \`balancer rules set\`,
-and as JSON strings in the admin API's rules and durations. In a CLI flag, a duration without a unit is in seconds.
+These formats apply to the file and to environment variables. You can write numbers, durations and sizes in the same way in CLI flags
+and in \`balancer rules set\`. The admin API accepts them as JSON strings, such as \`"2s"\`, for rules and durations. There is one
+difference: in a CLI flag, a duration without a unit is in seconds.
 
 | Type | Accepted forms |
 | --- | --- |

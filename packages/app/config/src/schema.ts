@@ -41,7 +41,7 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     defaultText: 'none, or `node.name` if `node.processes` is set',
     about:
-      'Machine that this node shares with other nodes; unique across zones. The voters of every range are spread across machines.',
+      'Name of the machine, if several nodes share it. Machines in different zones need different names too. The voters of every range are spread across machines.',
   },
   {
     key: 'node.processes',
@@ -49,8 +49,9 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     defaultText: '1',
     about:
-      'Number of [nodes that this machine runs](deploy.md#several-nodes-per-machine). `auto` runs as many as can each have two cores and 1 GiB of memory.',
-    tradeOff: 'A node serves requests on one core. Lowering the number requires decommissioning the last nodes.',
+      'Number of [nodes that this machine runs](deploy.md#several-nodes-per-machine). `auto` starts as many as fit, allowing two cores and 1 GiB of memory for each.',
+    tradeOff:
+      'A node serves requests on one core. Before you lower the number, decommission the nodes with the highest numbers.',
   },
   {
     key: 'cluster.name',
@@ -66,8 +67,8 @@ export const schema: readonly SettingSpec[] = [
     about: 'Addresses used to discover the cluster, retried indefinitely. The list may include this node.',
     tradeOff:
       'One seed is enough to join. A new cluster bootstraps only when a majority of the seeds respond, which ' +
-      'prevents split brain. It waits a minute for a silent seed before a node that is not a seed votes in its place. Use the same list on every node, ideally three or more, and list only nodes that ' +
-      'exist.',
+      'prevents split brain. The seeds become the first voters; if one does not respond for a minute, another node ' +
+      'can take its place. Use the same list on every node, ideally with three or more addresses, and list only nodes that exist.',
   },
   {
     key: 'cluster.secret',
@@ -75,24 +76,24 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     secret: true,
     about:
-      'Shared secret that encrypts gossip. Rotate it with three rolling restarts: "old,new", then "new,old", ' +
-      'then "new".',
+      'Shared secret that encrypts gossip. To change it without downtime, set it to `OLD,NEW`, then to `NEW,OLD`, ' +
+      'then to `NEW`, with a rolling restart after each step.',
   },
   {
     key: 'cluster.deadKeptMs',
     type: { kind: 'integer', min: 5_000, max: 86_400_000 },
     default: 60_000,
     about: 'How long the stores of a dead node stay in the landscape, marked as dead.',
-    tradeOff: 'A shorter time only removes them from view sooner; replica replacement does not wait for it.',
+    tradeOff: 'This does not affect when its replicas are replaced; the balancer rule `replaceDeadAfterMs` does.',
   },
   {
     key: 'bootstrap.expect',
     type: { kind: 'integer', min: 0, max: 64 },
     default: 1,
-    defaultText: '1 without other seeds; required with them',
+    defaultText: '1, but you must set it if `cluster.seeds` lists other nodes',
     about:
-      'Number of empty nodes that bootstrap a new cluster. Must match on all of them. 0 only joins an existing cluster.',
-    tradeOff: 'The first range gets this many voters, seeds first; use 3 or 5. Further nodes join without replicas.',
+      'Number of empty nodes that bootstrap a new cluster. Must match on all of them. With 0, the node never starts a new cluster and can only join one.',
+    tradeOff: 'These nodes become the voters of the first range, so use 3 or 5. You can add more nodes later.',
   },
   {
     key: 'stores',
@@ -136,7 +137,7 @@ export const schema: readonly SettingSpec[] = [
     key: 'admin.bind',
     type: { kind: 'address', unspecified: true },
     default: null,
-    defaultText: '127.0.0.1, with the port of `rpc.bind` + 390',
+    defaultText: '127.0.0.1:8091 (the port of `rpc.bind` plus 390)',
     about: 'Listen address of the admin HTTP API. A non-loopback address requires `tls` or `insecure: true`.',
     tradeOff:
       'Without `tls` or `auth.file`, any caller can administer the cluster. With `tls` the API uses HTTPS; see [Access](http-api.md#access).',
@@ -145,8 +146,9 @@ export const schema: readonly SettingSpec[] = [
     key: 'admin.keys',
     type: { kind: 'boolean' },
     default: null,
-    defaultText: 'local callers, and with `tls` remote ones that can also reach `rpc.bind`',
-    about: 'Whether the admin port serves [keys](http-keys.md#who-can-reach-the-keys) to all its callers, or to none.',
+    defaultText: 'not set',
+    about:
+      'Whether callers can [read and write keys](http-keys.md#who-can-reach-the-keys) through the admin port. If it is not set, callers on the same machine can. With `tls`, remote callers can too, provided that `rpc.bind` listens on every address that `admin.bind` does.',
     tradeOff: 'With `true` and without `tls`, anyone who can reach the admin port can read and write all keys.',
   },
   {
@@ -154,9 +156,9 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'list', pattern: /^[\w-]+(\.[\w-]+)*$/, allowed: 'host names without a port or wildcard' },
     default: [],
     about:
-      'Public host names under which keys are served without TLS, such as that of a [proxy](http-keys.md#behind-nginx).',
+      'Without TLS or access control, the admin port refuses requests for keys whose `Host` header is an unknown public name. List the names to accept, such as that of a [proxy](http-keys.md#behind-nginx).',
     tradeOff:
-      'List only names whose DNS records and pages you control: a page under such a name can read and write all keys.',
+      'List only names that you control, because any web page served from such a name can read and write all keys.',
   },
   {
     key: 'tls.ca',
@@ -232,7 +234,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'integer', min: 50, max: 60_000 },
     default: 500,
     about:
-      'Minimum time without a heartbeat before a follower starts an election. Randomized up to twice this value. A busy node with a CPU limit below one core divides it by that limit, up to 2 s.',
+      'Minimum time without a heartbeat before a follower starts an election. Randomized up to twice this value. A busy node with a CPU limit below one core extends the timeout, to at most 2 s: with half a core, it waits twice as long.',
     tradeOff:
       'Detecting a failed leader takes about 1.3 times this value. Keep it above the longest expected ' +
       'process, disk or network stall to avoid needless elections.',
@@ -253,7 +255,7 @@ export const schema: readonly SettingSpec[] = [
     defaultText: '320 MiB, or [less](limits.md#memory) under a memory limit below 1 GiB',
     about:
       'Memory for the write buffers and caches of all stores. The busiest store gets about half. It is allocated as it is used.',
-    tradeOff: 'More memory means less compaction under writes, and more to replay after a crash.',
+    tradeOff: 'More memory reduces the compaction work that writes cause, but lengthens the restart after a crash.',
   },
   {
     key: 'storage.flushAgeMs',
@@ -303,7 +305,7 @@ export const schema: readonly SettingSpec[] = [
     key: 'storage.scrubBytesPerSecond',
     type: { kind: 'bytes', min: 64 * KIB, max: GIB },
     default: 8 * MIB,
-    about: 'Rate at which each store verifies the checksums of its tables in the background.',
+    about: 'Rate at which each store verifies the checksums of its data files in the background.',
     tradeOff: 'A higher rate finds corruption sooner, at the cost of disk reads and CPU time.',
   },
   {
@@ -313,7 +315,7 @@ export const schema: readonly SettingSpec[] = [
     about:
       'A store with at most this much data verifies all of it before it serves. A larger one verifies it in the background.',
     tradeOff:
-      'A higher value [finds corruption sooner](internals/storage.md#the-remaining-window), and makes a start take longer by a few seconds per GiB.',
+      'A higher value keeps larger stores from serving data that has not been verified, but adds a few seconds per GiB to each start.',
   },
   {
     key: 'storage.logCacheBytes',
@@ -328,8 +330,8 @@ export const schema: readonly SettingSpec[] = [
     default: 86_400_000,
     about: 'Interval between background consistency checks, which compare the replicas of each range.',
     tradeOff:
-      'A shorter interval finds corruption sooner. Each check reads every replica in full, using at most a ' +
-      'fifth of a busy main thread.',
+      'A shorter interval finds corruption sooner. Each check reads every replica in full. On a busy node, it uses ' +
+      'at most 20% of the thread that serves requests.',
   },
   ...serviceSettings,
   {
@@ -347,14 +349,15 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     defaultText: "the container's memory limit, if any",
     about:
-      'Memory that the node [sizes its buffers for](limits.md#memory); at least 256 MiB. With `node.processes`, the nodes share it.',
+      'Total [memory](limits.md#memory) available to the node, which sizes its buffers to fit. It must be at least 256 MiB. With `node.processes`, the nodes share it.',
     tradeOff: 'Set it if the node shares its container or runs on a small machine.',
   },
   {
     key: 'limits.liveFiltersMax',
     type: { kind: 'integer', min: 1, max: 10_000_000 },
     default: LIVE_FILTERS_MAX,
-    about: 'Maximum number of topic filters per subscriber (usually a broker) of the `Live` service.',
+    about:
+      'Maximum number of distinct topic filters for the connected clients of one MQTT broker. It also applies to any other subscriber of the gRPC service `Live`.',
     tradeOff: 'Nodes keep the filters in memory.',
   },
   {
@@ -362,7 +365,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'integer', min: 1, max: 10_000 },
     default: distDefaults.groupMembersMax,
     about: 'Maximum number of members in a shared subscription, unless the broker sets a limit.',
-    tradeOff: "Each change rewrites the group's member list.",
+    tradeOff: 'Joining or leaving a larger group takes more work.',
   },
   {
     key: 'distWorkerConfig.crowdReceivers',
@@ -393,7 +396,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'integer', min: 1, max: 65_535 },
     default: inboxDefaults.incomingMax,
     about: 'Maximum number of in-flight incoming QoS 2 packets per client.',
-    tradeOff: 'Each packet rewrites the list of packet identifiers.',
+    tradeOff: 'The more packets are in flight, the more work each one takes.',
   },
   {
     key: 'topics.bytesMax',

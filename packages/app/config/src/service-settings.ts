@@ -50,7 +50,7 @@ const parts: readonly Part[] = [
     type: { kind: 'integer', min: 100, max: 600_000 },
     default: 2_000,
     about:
-      'How long to wait for the designated node to bootstrap a new cluster before another tries. Randomized ' +
+      'One node coordinates the bootstrap of a new cluster. If it has not finished after this time, another node tries. Randomized ' +
       'up to twice this value.',
   },
   {
@@ -65,7 +65,7 @@ const parts: readonly Part[] = [
     others: ['balanceConfig.zombieProbeDelayInMS'],
     type: { kind: 'integer', min: 1_000, max: 3_600_000 },
     default: 15_000,
-    about: 'How long a live store may lack its assigned replica before it is removed from the range.',
+    about: 'If a running node has lost its replica of a range, it is removed from that range after this time.',
   },
 ]
 
