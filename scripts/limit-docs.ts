@@ -9,11 +9,11 @@ const count = (value: number): string => value.toLocaleString('en-US')
 const table = `| Item | Limit |
 |---|---|
 | Tenant name | ${count(limits.tenantBytesMax)} bytes |
-| Client, receiver or group name; route \`options\` | ${count(limits.nameBytesMax)} bytes |
+| Name of a client, subscriber or shared group, and the \`options\` of a subscription route | ${count(limits.nameBytesMax)} bytes |
 | Subscriptions per \`Subscribe\`; messages per \`Insert\`; items per page | ${count(limits.itemsMax)} |
 | Data per client in one \`Insert\`, counting ${count(limits.copyBytes)} extra bytes per message | ${limits.insertBytesMax / 2 ** 20} MiB |
 | Topics per \`MatchTopics\` | ${count(limits.topicsMax)} |
-| Route and session tombstones | Kept for ${limits.rememberedMs / 60_000} minutes; ${count(limits.groupRemovalsMax)} per shared subscription |
+| Records of deleted subscriptions and sessions | Kept for ${limits.rememberedMs / 60_000} minutes, and at most ${count(limits.groupRemovalsMax)} per shared subscription |
 `
 
 const path = new URL('../docs/limits.md', import.meta.url)
