@@ -5,11 +5,9 @@ import { elasticTable } from './capped/elastic-report.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
-import { entryTables } from './entry/entry-report.ts'
-import type { EntryResults } from './entry/entry-suite.ts'
 import { fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
-import { mqttTables } from './mqtt/mqtt-suite.ts'
+import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
 import { backupTables } from './run-backup-bench.ts'
@@ -35,7 +33,6 @@ const HEADLINES = new Set(['64 puts per request, 8 in flight', 'Put, 64 in fligh
 const FILES = [
   'latest',
   'sharding',
-  'entry',
   'growth',
   'growth-fill-1',
   'growth-fill-3',
@@ -61,10 +58,10 @@ function hardwareTable(): Table {
       `${cores} cores of ${cpu}, ${Math.round(memoryBytes / 2 ** 30)} GiB, ${fileSystem}, Node ${node}`,
   )
   return [
-    ['Machine', 'Result files, with ms per fsync'],
+    ['Machine', 'Result files (time of one fsync)'],
     ...Array.from(machines, ([machine, files]) => [
       machine,
-      files.map(({ name, fsyncMs }) => `${name} (${ms(fsyncMs)})`).join(', '),
+      files.map(({ name, fsyncMs }) => `${name} (${ms(fsyncMs)} ms)`).join(', '),
     ]),
   ]
 }
@@ -121,14 +118,6 @@ export const sections: Readonly<Record<string, () => string>> = {
     const list = [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results))
     return `${schedule(results)}\n\n${tables(list)}`
   },
-  entry: () => {
-    const results = read<EntryResults>('entry')
-    const baseline = results.baseline ? ` The baseline is release ${results.baseline.version}.` : ''
-    const { loadAverage, cores } = results.machine
-    const warning =
-      loadAverage > 2 * cores ? ' The machine was overloaded, so the figures and their ratios are unreliable.' : ''
-    return `${schedule(results)}${baseline}${warning}\n\n${tables(entryTables(results))}`
-  },
   scale: () => {
     const results = read<ScaleResults>('scale')
     return `${schedule(results)}\n\n${markdown(scaleTable(results))}`
@@ -143,5 +132,9 @@ export const sections: Readonly<Record<string, () => string>> = {
   data: () => markdown(withoutTargets(dataTable(read('data')))),
   backup: () => tables(backupTables(read('backup')).map(withoutTargets)),
   balance: () => tables(balanceTables(read('balance')).map(withoutTargets)),
-  mqtt: () => tables(mqttTables(read('mqtt'))),
+  // The effects of MQTT 5 and of idle clients are smaller than the machine's noise, so their comparisons are left out.
+  mqtt: () => {
+    const { mqtt5: _mqtt5, idle: _idle, ...results } = read<MqttResults>('mqtt')
+    return tables(mqttTables(results))
+  },
 }
