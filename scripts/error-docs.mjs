@@ -21,10 +21,34 @@ const GRPC = {
   15: 'DATA_LOSS',
   16: 'UNAUTHENTICATED',
 }
+const MEANINGS = {
+  BadRequest: 'The request is invalid or exceeds a size limit.',
+  NotFound: 'The key, range, store or node does not exist.',
+  BadVersion: 'The range changed while the request was on its way, or an HTTP condition does not hold.',
+  TryLater: 'The cluster cannot serve the request now, for example during an election or under overload.',
+  NoSpace: 'A disk is nearly full, or the cluster has no room for another override or pin.',
+  OutcomeUnknown: 'The response was lost, or the leader changed before it could confirm the write.',
+  DeadlineExceeded: 'No response arrived before the timeout.',
+  Unreachable: 'No connection could be made, so the request was not sent.',
+  Corrupt: 'Stored data does not match its checksum.',
+  StorageFailed: 'The node could not read or write its files, and stops.',
+  BadConfig: 'A setting is invalid, or a port or data directory cannot be used.',
+  Cancelled: 'The caller cancelled the request.',
+  Unauthenticated: 'The certificate or token is missing or was not accepted.',
+  PermissionDenied: 'The caller is not allowed to make this request.',
+  Unimplemented: 'The request needs a newer release or a higher feature level.',
+  InternalError: 'An unexpected failure occurred, which may be a bug.',
+  HistoryLost: 'A watch has missed changes that are no longer recorded, or a snapshot has ended.',
+  LeaseEnded: 'The lease or lock has expired or was released.',
+}
+const meanings = Object.keys(errorCodes).map((code) => {
+  if (!MEANINGS[code]) throw new Error(`add the meaning of ${code} to scripts/error-docs.mjs`)
+  return `| \`${code}\` | ${MEANINGS[code]} | ${nextSteps[code]} |`
+})
 const rows = Object.entries(errorCodes).map(
   ([code, row]) =>
-    `| \`${code}\`, \`${codeWord(code)}\` | ${row.grpc} ${GRPC[row.grpc]} | ${row.http}${code === 'BadVersion' ? ' or 412' : ''} | ${row.exit} | ` +
-    `${row.applied === 'no' ? 'no' : 'unknown'} | ${row.retry ? 'yes' : 'no'}${code === 'BadVersion' ? ', except 412' : ''} | ${nextSteps[code]} |`,
+    `| \`${code}\` | \`${codeWord(code)}\` | ${row.grpc} ${GRPC[row.grpc]} | ${row.http}${code === 'BadVersion' ? ' or 412' : ''} | ${row.exit} | ` +
+    `${row.applied === 'no' ? 'no' : 'unknown'} | ${row.retry ? 'yes' : 'no'}${code === 'BadVersion' ? ', unless the status is 412' : ''} |`,
 )
 const text = `# Errors
 
@@ -34,10 +58,19 @@ All interfaces share these codes. gRPC returns the code in the \`base-kv-code\` 
 \`base-kv-hint\`. The CLI prints \`error CODE: message; hint\`. It has one extra code, \`NOT_MATCHED\` (exit code 3), for a failed
 comparison.
 
-If the outcome is unknown, the write may have been applied, so check the current state before retrying. A client-side timeout
-or broken connection also has an unknown outcome, whatever status the gRPC library reports.
+## What each code means
 
-| Code, CLI spelling | gRPC status | HTTP status | Exit code | Applied | Retryable | Default hint |
+| Code | Meaning | Default hint |
+|---|---|---|
+${meanings.join('\n')}
+
+## Statuses and retries
+
+The column "Applied" says whether a write that failed with this code took effect. If that is unknown, check the current state
+before you retry. Do the same after a client-side timeout or a broken connection, whatever status the gRPC library reports.
+"Retryable" means that sending the same request again is safe and may succeed.
+
+| Code | In the CLI | gRPC status | HTTP status | Exit code | Applied | Retryable |
 |---|---|---|---|---|---|---|
 ${rows.join('\n')}
 

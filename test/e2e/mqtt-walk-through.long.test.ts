@@ -85,10 +85,8 @@ if (!hasMosquitto) {
 ;(hasMosquitto ? test : test.skip)('docs/mqtt.md does what it says', async () => {
   await using cluster = await TestCluster.reserve({ env: { ...allStores, BASE_KV_MQTT_HEARTBEAT_MS: '500' } })
   await using terminal = new Terminal(cluster.environment)
-  // Skips the second that npx and the launcher add to every command. foreground.test.ts runs the real npx.
-  await terminal.type(
-    `npx() { test "$1" = base-kv && npm_command=exec npm_lifecycle_script=base-kv "${process.execPath}" packages/app/cli/main.mjs "\${@:2}"; }`,
-  )
+  // Skips the launcher, which could rebuild during the tests. The CLI reads the name by which it was started from `_`.
+  await terminal.type(`bin/base-kv() { env _=bin/base-kv "${process.execPath}" packages/app/cli/main.mjs "$@"; }`)
   const own = new Map<string, string>()
   for (const at of [0, 1, 2]) {
     const port = cluster.basePort + 71 + at
