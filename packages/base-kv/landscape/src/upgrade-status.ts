@@ -3,6 +3,7 @@ import type { StoreDescriptor } from './descriptors.ts'
 import { effectiveRoute, isWhole } from './effective-route.ts'
 import { type Landscape, storeOf } from './landscape.ts'
 import { commonLevel, FIRST_LEVEL, highestLevel, LATEST_LEVEL, levelOf, supportedLevelOf } from './level.ts'
+import { storeLabel } from './store-names.ts'
 
 export interface ServiceUpgrade {
   readonly name: string
@@ -155,7 +156,7 @@ function unreachable(store: string, service: string, nodes: readonly UpgradeNode
   // A node that is up has returned with a new disk, and the balancers are replacing its old store.
   if (node?.state !== 'down') {
     return {
-      reason: `store ${store} of ${service} holds replicas and is unreachable`,
+      reason: `${node ? `a former store of node ${node.name}` : storeLabel(store, null)} holds replicas of ${service} and is unreachable`,
       nextStep: 'wait until `base-kv status` reports a healthy cluster',
     }
   }

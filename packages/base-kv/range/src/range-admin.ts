@@ -70,8 +70,8 @@ export class RangeAdmin {
 
   /** Raises the feature level. The caller must know that every member has enabled that level. @throws KvError */
   async upgrade(target: UpgradeTarget): Promise<void> {
-    const { id, state, isLeader, leader } = this.#context
-    if (!isLeader || !state) throw refuse.notLeader(id, leader)
+    const { id, state, isLeader } = this.#context
+    if (!isLeader || !state) throw refuse.notLeader(this.#context)
     // A member whose removal is not applied yet may still receive the entry.
     if (this.#parts.merge.underWay || this.#context.status().configIndex > this.#context.machine.applied)
       throw refuse.changeInProgress()

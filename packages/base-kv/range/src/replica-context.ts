@@ -148,14 +148,14 @@ export class ReplicaContext {
   transferLeader(target: StoreId): void {
     const result = this.raft.transferLeader(this.nowMs(), target)
     this.schedule()
-    const refusal = refuse.transferRefusal(result, { range: this.id, leader: this.leader, target })
+    const refusal = refuse.transferRefusal(result, this, target)
     if (refusal) throw refusal
   }
 
   /** Why this replica cannot accept a write now, or null if it can. Some writes may use a low disk's reserve. */
   refuseWrite(mayUseReserve = false): KvError | null {
     if (this.closed) return this.closed
-    if (this.raft.role !== 'leader') return refuse.notLeader(this.id, this.leader)
+    if (this.raft.role !== 'leader') return refuse.notLeader(this)
     if (!this.state?.confirmed) return refuse.notConfirmed()
     // The log may hold an upgrade that is not applied yet, and a command rejected for its level is not retried.
     if (this.state.level < this.storage.level && !this.hasAppliedOwnTerm) return refuse.replaying(this.id)

@@ -2,7 +2,7 @@
  * The response side of a multiplexed stream. Batches responses into bounded frames and applies backpressure to a slow
  * reader.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { formatSize, KvError, limits } from '@base-kv/base/internal'
 import type { BidiStream } from '@base-kv/rpc/internal'
 import type { PausableStream, AdmissionControl } from './admission-control.ts'
 import type { ReadConsumer } from './read-admission.ts'
@@ -62,7 +62,7 @@ export class Answers<T> implements PausableStream {
   /** Returns an error to send instead of a read result if too much is unread. Small reads can have large results. */
   refusal(): KvError | null {
     if (this.#unreadBytes + this.#bytes < limits.unreadBytesMax) return null
-    return new KvError('TryLater', `${limits.unreadBytesMax} bytes of responses are unread`, {
+    return new KvError('TryLater', `${formatSize(limits.unreadBytesMax)} of responses are unread`, {
       hint: 'read pending responses first, or reduce concurrency',
     })
   }

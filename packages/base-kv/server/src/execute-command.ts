@@ -1,6 +1,6 @@
 /** Executes management commands from operators and balancers on a range that this store leads. */
-import { KvError, type StoreId } from '@base-kv/base/internal'
-import { type Command, formatVersion, type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
+import { KvError, shortRangeId, type StoreId } from '@base-kv/base/internal'
+import { type Command, formatVersion, type RangeVersion, sameVersion, storeLabel } from '@base-kv/landscape/internal'
 import type { Range, ReplicaTarget } from '@base-kv/range/internal'
 import type { Store } from '@base-kv/store/internal'
 import { rangeToWire } from './descriptor-wire.ts'
@@ -18,7 +18,11 @@ export async function executeCommand(
   at: { readonly store: Store; readonly peers: NodePeers },
 ): Promise<void> {
   const range = at.store.range(command.range)
-  if (!range?.isLeader) throw new KvError('TryLater', `this store is not the leader of range ${command.range}`)
+  if (!range?.isLeader)
+    throw new KvError(
+      'TryLater',
+      `node ${at.store.options.node} is not the leader of range ${shortRangeId(command.range)}`,
+    )
   refuseOtherVersion(range, command.ver)
   switch (command.kind) {
     case 'transferLeader':
@@ -37,7 +41,7 @@ export async function executeCommand(
 export function refuseOtherVersion(range: Range, expected: RangeVersion): void {
   const { ver } = range.describe()
   if (sameVersion(ver, expected)) return
-  throw new KvError('BadVersion', `range ${range.id} is now at version ${formatVersion(ver)}`)
+  throw new KvError('BadVersion', `range ${shortRangeId(range.id)} is now at version ${formatVersion(ver)}`)
 }
 
 /** Resolves when `target` leads. @throws KvError */
@@ -84,17 +88,15 @@ export function refuseUnreachableVoters(
   const reachable = new Set([range.self.store, ...peers.reachable(service)])
   const unreachable = voters.filter((store) => known.has(store) && !reachable.has(store))
   const current = range.describe().config.voters
-  const hint = 'start its node first, or choose other voters; see `base-kv status`'
+  const hint = 'start the node first, or choose other voters; see `base-kv status`'
+  const label = (store: StoreId): string => storeLabel(store, peers.nodeOf(store))
   const added = unreachable.find((store) => !current.includes(store))
-  if (added) throw new KvError('TryLater', `store ${added} is unreachable`, { hint })
-  if (unreachable.length > 0 && 2 * unreachable.length >= voters.length)
-    throw new KvError(
-      'TryLater',
-      `store ${unreachable[0]} is unreachable, and these voters have no quorum without it`,
-      {
-        hint,
-      },
-    )
+  if (added) throw new KvError('TryLater', `${label(added)} is unreachable`, { hint })
+  const [first] = unreachable
+  if (first && 2 * unreachable.length >= voters.length)
+    throw new KvError('TryLater', `${label(first)} is unreachable, and these voters have no quorum without it`, {
+      hint,
+    })
 }
 
 /** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */
@@ -108,6 +110,7 @@ export function merge(
       store,
       reachable: () => peers.reachable(store.options.name),
       channelOf: (other) => peers.channelOf(other),
+      nodeOf: (other) => peers.nodeOf(other),
       wire: (one) => rangeToWire(one.describe()),
     },
     left,

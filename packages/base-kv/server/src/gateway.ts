@@ -233,7 +233,7 @@ export class Gateway {
   queryAt(store: StoreId, request: GatewayRequest, reply: GatewayReply): void {
     if (store === this.#stores.get(request.store)?.id) this.executeForwarded(request, HOPS_MAX, reply)
     else if (!this.#forwarder.forward(store, request, HOPS_MAX, reply)) {
-      reply(new KvError('Unreachable', `store ${store} is not connected`))
+      reply(new KvError('Unreachable', 'the node that holds the replica is not connected'))
     }
   }
 

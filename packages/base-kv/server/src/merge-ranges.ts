@@ -2,7 +2,16 @@
  * Executes a merge request. If necessary, the right range first gets the left range's members, and its leadership moves
  * to this store. Ranges that can never be merged are rejected before anything changes.
  */
-import { compareEnds, KvError, parseRangeId, parseStoreId, type RangeId, type StoreId } from '@base-kv/base/internal'
+import {
+  compareEnds,
+  KvError,
+  parseRangeId,
+  parseStoreId,
+  type RangeId,
+  shortRangeId,
+  type StoreId,
+} from '@base-kv/base/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
@@ -16,6 +25,7 @@ export interface MergeDeps {
   reachable(): readonly StoreId[]
   /** Null if the store is not connected. */
   channelOf(store: StoreId): RpcChannel | null
+  nodeOf(store: StoreId): string | null
   wire(range: Range): v1.RangeDescriptor.$Properties
 }
 
@@ -45,9 +55,13 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
       // Copying a large range takes longer than the call. It continues, and repeating the merge is harmless.
       throw thrown instanceof KvError && thrown.code === 'DeadlineExceeded' ? moving() : thrown
     })
-    throw new KvError('TryLater', `range ${right} now has the same members as range ${left.id}`, {
-      hint: 'retry to continue the merge',
-    })
+    throw new KvError(
+      'TryLater',
+      `range ${shortRangeId(right)} now has the same members as range ${shortRangeId(left.id)}`,
+      {
+        hint: 'retry to continue the merge',
+      },
+    )
   }
   if (found.leader !== store.id && target.voters.includes(store.id)) {
     // Best effort: a merge works with any leaders, but with both here the merged range serves immediately.
@@ -85,7 +99,7 @@ async function findLeader(
       hint: '`base-kv range list` shows the ids',
     })
   }
-  throw new KvError('TryLater', `range ${right} has no leader now`, { hint: 'see `base-kv status`' })
+  throw new KvError('TryLater', `range ${shortRangeId(right)} has no leader now`, { hint: 'see `base-kv status`' })
 }
 
 /** Rejects a merge that aligning the replicas cannot make possible. @throws KvError */
@@ -96,23 +110,28 @@ function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Proper
   }
   const end = left.boundary?.end ?? null
   if (end === null || !right.startKey?.length || compareEnds(end, right.startKey) !== 0) {
-    throw new KvError('BadRequest', `range ${rightId} does not begin where range ${left.id} ends`, {
-      hint: 'see `base-kv range list` for the boundaries; the left range is named first',
-    })
+    throw new KvError(
+      'BadRequest',
+      `range ${shortRangeId(rightId)} does not begin where range ${shortRangeId(left.id)} ends`,
+      {
+        hint: 'see `base-kv range list` for the boundaries; the left range is named first',
+      },
+    )
   }
   if (right.state !== 'Normal' || left.describe().state !== 'Normal') throw moving()
 }
 
 /** A merge needs every replica. Otherwise each attempt would start, time out and roll back. @throws KvError */
 function refuseUnreachableMembers(
-  { store, reachable }: MergeDeps,
+  { store, reachable, nodeOf }: MergeDeps,
   { voters, learners }: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },
 ): void {
   const connected = new Set([store.id, ...reachable()])
   const unreachable = [...voters, ...learners].find((member) => !connected.has(member))
   if (unreachable === undefined) return
-  throw new KvError('TryLater', `store ${unreachable} is unreachable, and a merge requires all replicas`, {
-    hint: 'start its node first, or give the range other voters; see `base-kv status`',
+  const member = storeLabel(unreachable, nodeOf(unreachable))
+  throw new KvError('TryLater', `${member} is unreachable, and a merge requires all replicas`, {
+    hint: 'start the node first, or give the range other voters; see `base-kv status`',
   })
 }
 
@@ -131,7 +150,8 @@ async function manage(
     return
   }
   const channel = leader && channelOf(leader)
-  if (!channel) throw new KvError('TryLater', `the leader of range ${right.id} cannot be reached from here`)
+  if (!channel)
+    throw new KvError('TryLater', `the leader of range ${shortRangeId(right.id ?? '')} cannot be reached from here`)
   const type = method === 'ChangeReplicaConfig' ? v1.ChangeReplicaConfigRequest : v1.TransferLeadershipRequest
   const metadata = { store_name: store.options.name }
   const body = type.encode(request).finish()

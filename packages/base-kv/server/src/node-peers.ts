@@ -14,6 +14,7 @@ import {
   storeIdFromBytes,
 } from '@base-kv/base/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
   type ChannelOpener,
@@ -239,7 +240,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
 
   pullSnapshot(from: StoreId, request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk> {
     const peer = this.#byStore.get(from)
-    if (!peer) throw new KvError('Unreachable', `store ${from} is not connected`)
+    if (!peer) throw new KvError('Unreachable', `${storeLabel(from, this.nodeOf(from))} is not connected`)
     return peer.link.pullSnapshot(request)
   }
 

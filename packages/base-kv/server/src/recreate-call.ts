@@ -11,7 +11,7 @@ import {
 import { v1 } from '@base-kv/protocol/internal'
 import type { CallContext } from '@base-kv/rpc/internal'
 import { spansFromWire, type Vacancy } from '@base-kv/store/internal'
-import { asStore, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
+import { asStore, labelOf, readRequest, storeOf, type StoreServiceDeps } from './store-calls.ts'
 
 const CONFIRM_TIMEOUT_MS = 5_000
 /** Keeps the record of a re-creation well below the size limit of a gossip register. */
@@ -28,13 +28,14 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
   if (body.length > REQUEST_BYTES_MAX) throw badRequest('too many spans', 'send them in several requests')
   if (!areDisjoint(keys.spans)) throw badRequest('the spans must be sorted, disjoint and not empty')
 
+  const label = (id: StoreId): string => labelOf(deps.peers, store, id)
   const connected = deps.peers.reachable(service)
   const returned = (): StoreId[] =>
     request.lostStores.map(asStore).filter((id) => id === store.id || deps.peers.channelOf(id))
   const refuseRunning = (): void => {
     const [running] = returned()
     if (running) {
-      throw badRequest(`store ${running} is reachable from node ${store.options.node}, so it is not lost`, LOST_HINT)
+      throw badRequest(`${label(running)} is reachable from node ${store.options.node}, so it is not lost`, LOST_HINT)
     }
   }
   const ask = async (other: StoreId, high: number, lostStores = request.lostStores): Promise<Vacancy> => {
@@ -42,10 +43,10 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
     const fields = { epoch, spans, lostStores, acceptDataLoss: true, checkFor: store.id, verHigh: high }
     const question = v1.RecreateRequest.encode(fields).finish()
     const channel = deps.peers.channelOf(other)
-    if (!channel) throw notConnected(store.options.node, other)
+    if (!channel) throw notConnected(store.options.node, label(other))
     const options = { metadata: { store_name: service }, deadlineMs: CONFIRM_TIMEOUT_MS }
     const reply = await channel.unary(call.path, question, options).catch((thrown: unknown) => {
-      throw unconfirmed(other, toKvError(thrown))
+      throw unconfirmed(label(other), toKvError(thrown))
     })
     const { verHigh, floor } = v1.RecreateReply.decode(reply)
     return { high: verHigh, floor }
@@ -61,7 +62,8 @@ export async function recreate(deps: StoreServiceDeps, call: CallContext, body: 
     } else {
       refuseRunning()
       // If this store re-creates keys later, it must be able to ask the caller in turn.
-      if (!connected.includes(asStore(request.checkFor))) throw notConnected(store.options.node, request.checkFor)
+      const creator = asStore(request.checkFor)
+      if (!connected.includes(creator)) throw notConnected(store.options.node, label(creator))
     }
     const { high, floor } = store.confirmVacant(keys)
     return v1.RecreateReply.encode({ verHigh: high, floor }).finish()
@@ -98,18 +100,18 @@ function areDisjoint(spans: readonly Boundary[]): boolean {
 const badRequest = (message: string, hint = 'use `base-kv cluster recover`'): KvError =>
   new KvError('BadRequest', message, { hint })
 
-const notConnected = (node: string, store: string): KvError =>
-  new KvError('TryLater', `node ${node} is not connected to store ${store}`, {
+const notConnected = (node: string, peer: string): KvError =>
+  new KvError('TryLater', `node ${node} is not connected to ${peer}`, {
     hint: 'repair the network between the nodes, then repeat the command',
   })
 
 /** A confirmation changes nothing, so its failure is never an unknown outcome. */
-function unconfirmed(store: StoreId, error: KvError): KvError {
+function unconfirmed(peer: string, error: KvError): KvError {
   if (error.code === 'BadRequest') return error
   if (error.code === 'Unimplemented' || error.code === 'PermissionDenied') {
-    return badRequest(`store ${store} runs a release that cannot re-create keys`, 'upgrade its node first')
+    return badRequest(`${peer} runs a release that cannot re-create keys`, 'upgrade that node first')
   }
-  return new KvError('TryLater', `store ${store} did not confirm that it lacks the keys: ${error.message}`, {
+  return new KvError('TryLater', `${peer} did not confirm that it lacks the keys: ${error.message}`, {
     hint: 'repeat the command',
   })
 }

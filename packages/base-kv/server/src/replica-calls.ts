@@ -1,5 +1,5 @@
 /** Calls about the replica of one store, on any member of its range: Recover, Recreate, ZombieQuit, Compact, Bootstrap. */
-import { assert, KvError, toKvError } from '@base-kv/base/internal'
+import { assert, KvError, shortRangeId, type StoreId, toKvError } from '@base-kv/base/internal'
 import { formatVersion, type ReplicaDescriptor } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
@@ -12,6 +12,7 @@ import {
   asRange,
   asStore,
   forwardCall,
+  labelOf,
   management,
   path,
   rangeOf,
@@ -36,7 +37,9 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const range = rangeOf(store, request.rangeId)
         if (survivor !== store.id) {
           if (deps.peers.channelOf(survivor)) return forwardCall(deps, call, body, survivor, request.rangeId)
-          throw new KvError('TryLater', `store ${survivor} cannot be reached`, { hint: 'is its node running?' })
+          throw new KvError('TryLater', `${labelOf(deps.peers, store, survivor)} cannot be reached`, {
+            hint: 'is the node running?',
+          })
         }
         try {
           if (range) refuseRecover(deps, store, range, request)
@@ -59,7 +62,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const store = storeOf(deps, call)
         const range = rangeOf(store, rangeId)
         const isKnown = range || store.describe({ ids: [asRange(rangeId)] }).ranges.length > 0
-        if (!isKnown) throw new KvError('NotFound', `store ${store.id} has no replica of range ${rangeId}`)
+        if (!isKnown) throw new KvError('NotFound', `node ${store.options.node} has no replica of range ${rangeId}`)
         const id = asRange(rangeId)
         const quit = abandoned ? store.discardAbandoned(id) : await store.quitIfDismissed(id, QUIT_TIMEOUT_MS)
         const message = quit ? '' : 'the replica was kept: its Raft group did not confirm its removal'
@@ -86,7 +89,7 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         const request = readRequest(() => v1.BootstrapRequest.decode(body))
         const store = storeOf(deps, call)
         if (store.epoch === null) {
-          throw new KvError('NotFound', `store ${store.id} holds no range yet`, {
+          throw new KvError('NotFound', `node ${store.options.node} holds no range yet`, {
             hint: 'the cluster bootstraps when bootstrap.expect nodes have joined; check the node log',
           })
         }
@@ -109,19 +112,21 @@ function refuseRecover({ peers }: StoreServiceDeps, store: Store, range: Range, 
   }
   const { ver } = range
   if (verHigh + verLow > 0 && (verHigh !== ver.high || verLow !== ver.low)) {
-    throw new KvError('BadVersion', `range ${range.id} is now at version ${formatVersion(ver)}`)
+    throw new KvError('BadVersion', `range ${shortRangeId(range.id)} is now at version ${formatVersion(ver)}`)
   }
   const lost = (request.lostStores ?? []).map(asStore)
   const answering = new Set(peers.known().flatMap((peer) => (peer.connected ? [peer.store] : [])))
   const others = range.members.map((member) => member.store).filter((one) => one !== store.id)
-  const bad = (message: string) =>
-    new KvError('BadRequest', message, { hint: 'list exactly the permanently lost stores' })
+  const bad = (id: StoreId, problem: string) =>
+    new KvError('BadRequest', `${labelOf(peers, store, id)} ${problem}`, {
+      hint: 'list exactly the permanently lost stores',
+    })
   for (const one of lost) {
-    if (!others.includes(one)) throw bad(`store ${one} is not one of the other members of range ${range.id}`)
-    if (answering.has(one)) throw bad(`store ${one} is reachable, so it is not lost`)
+    if (!others.includes(one)) throw bad(one, `is not one of the other members of range ${shortRangeId(range.id)}`)
+    if (answering.has(one)) throw bad(one, 'is reachable, so it is not lost')
   }
   for (const one of others) {
-    if (!lost.includes(one) && !answering.has(one)) throw bad(`store ${one} is unreachable but not listed as lost`)
+    if (!lost.includes(one) && !answering.has(one)) throw bad(one, 'is unreachable but not listed as lost')
   }
 }
 
@@ -141,7 +146,7 @@ function refuseTakingBack(
   if (!half) return
   throw new KvError(
     'TryLater',
-    `range ${half.id} serves keys that recovery would replace with this replica's stale copy`,
+    `range ${shortRangeId(half.id)} serves keys that recovery would replace with this replica's stale copy`,
     {
       hint: `node ${store.options.node} cannot reach that range; repair the network, then repeat the command`,
     },
@@ -154,7 +159,7 @@ async function serves(range: Range, highBefore: number): Promise<void> {
     if (range.isLeader && range.ver.high > highBefore) return
     await range.admin.nextCycle()
   }
-  throw new KvError('OutcomeUnknown', `range ${range.id} is recovered but not serving yet`, {
+  throw new KvError('OutcomeUnknown', `range ${shortRangeId(range.id)} is recovered but not serving yet`, {
     hint: 'see `base-kv range list`',
   })
 }

@@ -1,6 +1,6 @@
 /** Asks the other stores for their replicas, so that a recovery leaves them the keys of which they have newer copies. */
 import { KvError, type StoreId, toKvError } from '@base-kv/base/internal'
-import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { type ReplicaDescriptor, storeLabel } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { storeFromWire } from './descriptor-from-wire.ts'
 import type { NodePeers } from './node-peers.ts'
@@ -42,7 +42,7 @@ export class ReplicasElsewhere {
         after = reply.next
       } while (after.length > 0)
     } catch (cause) {
-      const message = `node ${this.#peers.nodeOf(store) ?? store} did not list its replicas: ${toKvError(cause).message}`
+      const message = `${storeLabel(store, this.#peers.nodeOf(store))} did not list its replicas: ${toKvError(cause).message}`
       const hint = 'it may have newer copies of these keys; repair it or stop it, then repeat the command'
       throw new KvError('TryLater', message, { hint, cause })
     }

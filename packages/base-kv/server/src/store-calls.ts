@@ -1,5 +1,14 @@
 /** Shared by the handlers of basekv.v1.BaseKVStore: argument parsing, forwarding and replies. */
-import { KvError, parseRangeId, parseStoreId, type RangeId, type StoreId, toKvError } from '@base-kv/base/internal'
+import {
+  KvError,
+  parseRangeId,
+  parseStoreId,
+  type RangeId,
+  shortRangeId,
+  type StoreId,
+  toKvError,
+} from '@base-kv/base/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { CallContext, UnaryReply } from '@base-kv/rpc/internal'
@@ -62,11 +71,17 @@ export function storeOf(deps: StoreServiceDeps, call: CallContext): Store {
   })
 }
 
+/** How a message refers to the store `id`, which may be this node's own. */
+export const labelOf = (peers: NodePeers, own: Store, id: StoreId): string =>
+  storeLabel(id, id === own.id ? own.options.node : peers.nodeOf(id))
+
 export const rangeOf = (store: Store, id: string): Range | undefined => store.range(asRange(id))
 
 export function asRange(id: string): RangeId {
   if (parseRangeId(id)) return id as RangeId
-  throw new KvError('BadRequest', `"${id}" is not a valid range ID`, { hint: '`base-kv range list` shows the ids' })
+  throw new KvError('BadRequest', `"${id}" is not a valid range ID`, {
+    hint: '`base-kv range list -o wide` shows the full IDs',
+  })
 }
 
 export function asStore(id: string): StoreId {
@@ -86,7 +101,7 @@ export async function forwardCall(
   const hops = Number(call.get(HOPS) ?? 0)
   const channel = target && hops < HOPS_MAX ? deps.peers.channelOf(target) : null
   if (!channel) {
-    throw new KvError('TryLater', `range ${id} has no leader that this node can reach`, {
+    throw new KvError('TryLater', `range ${shortRangeId(id)} has no leader that this node can reach`, {
       hint: 'see `base-kv status`, then retry',
     })
   }

@@ -77,7 +77,7 @@ async function recoverWhile(leader: StoreId | null) {
 test('a replica that missed a split is not recovered while the other half is served out of its reach', async () => {
   expect(await recoverWhile(there)).toEqual({
     code: 'TryLater',
-    message: expect.stringContaining('range 7_5 serves keys'),
+    message: expect.stringContaining('range r5 serves keys'),
     recovered: 0,
   })
 })

@@ -2,7 +2,7 @@
  * The replicas of one service on one node. The store routes peers' messages to them and schedules their Ready cycles so
  * that they share log syncs. Its parts (store-parts.ts) share a `StoreContext`; replicas call them through `RangeHost`.
  */
-import { assert, KvError, type RangeId, rangeId, sameBytes, type StoreId } from '@base-kv/base/internal'
+import { assert, KvError, rangeId, type RangeId, sameBytes, shortRangeId, type StoreId } from '@base-kv/base/internal'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import type {
   Leaving,
@@ -340,7 +340,7 @@ export class Store {
   sendSnapshot(request: v1.PullSnapshotRequest, id: RangeId): AsyncIterable<v1.SnapshotChunk.$Properties> {
     const range = this.#context.ranges.get(id)
     if (!range || range.self.replica !== request.replica) {
-      throw new KvError('NotFound', `range ${id} has no such replica here`)
+      throw new KvError('NotFound', `range ${shortRangeId(id)} has no such replica here`)
     }
     const asked = requestFromWire(request)
     if (!asked.resume || !range.driver.snapshots.outgoing.has(asked.resume.view))

@@ -9,9 +9,10 @@ import {
   compareStarts,
   intersect,
   KvError,
-  type LogIndex,
   logIndex,
+  type LogIndex,
   type RangeId,
+  shortRangeId,
   type Term,
 } from '@base-kv/base/internal'
 import { layClaims, type ReplicaDescriptor } from '@base-kv/landscape/internal'
@@ -85,9 +86,13 @@ export function splitInto(
       append(EntryType.config, encodeConfig({ ...state.config, nextVoters: [], nextLearners: [] }))
     const right = appendCommand(RangeCommand.split, encodeSplit({ ver: state.ver, key }))
     if (right === undefined) {
-      return new KvError('BadRequest', `this replica of range ${id} has missed a split, and cannot repeat it`, {
-        hint: 'recover from another replica, or restore a backup',
-      })
+      return new KvError(
+        'BadRequest',
+        `this replica of range ${shortRangeId(id)} has missed a split, and cannot repeat it`,
+        {
+          hint: 'recover from another replica, or restore a backup',
+        },
+      )
     }
     if (!spans.some(({ start }) => compareStarts(start, key) === 0)) superseded.push(right)
   }

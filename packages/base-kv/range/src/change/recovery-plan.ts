@@ -14,11 +14,12 @@ import {
   compareStarts,
   covers,
   KvError,
-  type LogIndex,
   logIndex,
+  type LogIndex,
   type RangeId,
-  type StoreId,
+  shortRangeId,
   storeId,
+  type StoreId,
   term,
 } from '@base-kv/base/internal'
 import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
@@ -58,24 +59,24 @@ export function planRecovery(
 ): Renewal | KvError {
   const { range, data, hardState, snapshot, lastIndex } = found
   if (found.state === 'damaged') {
-    return new KvError('BadRequest', `the replica of range ${range} at store ${store} is corrupt: ${found.reason}`, {
+    return new KvError('BadRequest', `the chosen replica of range ${shortRangeId(range)} is corrupt: ${found.reason}`, {
       hint: 'recover from another replica',
     })
   }
   if (!data) {
-    return new KvError('BadRequest', `the replica of range ${range} at store ${store} has no data yet`, {
+    return new KvError('BadRequest', `the chosen replica of range ${shortRangeId(range)} has no data yet`, {
       hint: 'recover from another replica',
     })
   }
   const state = decodeState(data.state)
   const { ver, confirmed } = state
   if (!confirmed && !confirms(log, data.applied.index, lastIndex)) {
-    return new KvError('BadRequest', `range ${range} never completed bootstrap`, {
+    return new KvError('BadRequest', `range ${shortRangeId(range)} never completed bootstrap`, {
       hint: 'wipe the nodes and bootstrap again',
     })
   }
   if (!canRenew(found.replica) || ver.high + HIGH_STEP > HIGH_MAX) {
-    return new KvError('BadRequest', `range ${range} has reached the limit on recoveries`)
+    return new KvError('BadRequest', `range ${shortRangeId(range)} has reached the limit on recoveries`)
   }
   const at = term(Math.max(hardState.term, snapshot.term) + TERM_STEP)
   const final = finalState({ id: range, state, log, applied: data.applied.index, last: lastIndex })
@@ -114,9 +115,13 @@ export function planRecovery(
 }
 
 export const mergedAway = (range: RangeId): KvError =>
-  new KvError('NotFound', `range ${range} was merged away, and newer ranges serve its keys or need recovery`, {
-    hint: 'run `base-kv cluster recover`, which recovers all ranges',
-  })
+  new KvError(
+    'NotFound',
+    `range ${shortRangeId(range)} was merged away, and newer ranges serve its keys or need recovery`,
+    {
+      hint: 'run `base-kv cluster recover`, which recovers all ranges',
+    },
+  )
 
 /** A configuration needs a voter. */
 const NO_STORE = storeId('00000000-0000-4000-8000-ffffffffffff')

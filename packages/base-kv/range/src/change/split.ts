@@ -18,12 +18,13 @@ import {
   logIndex,
   type LogIndex,
   parseRangeId,
-  type RangeId,
   rangeId,
+  type RangeId,
   rangeIdToBytes,
   replicaId,
-  term,
+  shortRangeId,
   type Term,
+  term,
 } from '@base-kv/base/internal'
 import { type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
 import {
@@ -74,12 +75,16 @@ function refuseSplit(id: RangeId, state: ReplicatedState, { ver, key }: SplitCom
     return new KvError('BadRequest', `the split key has ${key.length} bytes, the limit is ${limits.keyBytesMax}`)
   }
   if (compareStarts(start, key) === 0) {
-    return new KvError('BadRequest', `the split key is the first key of range ${id}: its left half would be empty`, {
-      hint,
-    })
+    return new KvError(
+      'BadRequest',
+      `the split key is the first key of range ${shortRangeId(id)}: its left half would be empty`,
+      {
+        hint,
+      },
+    )
   }
   if (compareStarts(start, key) > 0 || compareEnds(key, end) >= 0) {
-    return new KvError('BadRequest', `the split key is outside range ${id}`, { hint })
+    return new KvError('BadRequest', `the split key is outside range ${shortRangeId(id)}`, { hint })
   }
   return null
 }

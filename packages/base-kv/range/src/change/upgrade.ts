@@ -4,7 +4,7 @@
  *
  * Body: ver.high u32, ver.low u32, level u8, floor u64; little-endian.
  */
-import { KvError, type RangeId } from '@base-kv/base/internal'
+import { KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
 import { LATEST_LEVEL, type RangeVersion, sameVersion } from '@base-kv/landscape/internal'
 import { otherFormat } from '../format/unsupported-format.ts'
 import type { ReplicatedState } from '../range-state.ts'
@@ -36,7 +36,10 @@ export function upgraded(id: RangeId, state: ReplicatedState, command: UpgradeCo
   if (state.state !== 'Normal') return refuse.notNormal(id, state.state)
   if (state.merge || state.repair) return refuse.changeInProgress()
   if (!Number.isInteger(level) || level <= state.level || level > LATEST_LEVEL) {
-    return new KvError('BadRequest', `range ${id} cannot go from feature level ${state.level} to ${level}`)
+    return new KvError(
+      'BadRequest',
+      `range ${shortRangeId(id)} cannot go from feature level ${state.level} to ${level}`,
+    )
   }
   if (!Number.isInteger(floor) || floor < 0 || floor > REVISION_FLOOR_MAX) {
     return new KvError('BadRequest', `the revision floor must be an integer from 0 to 2^52, not ${floor}`)

@@ -1,5 +1,6 @@
 /** Runs membership changes on the leader, one at a time: requested ones, and the replacement of lost replicas. */
 import { KvError, type StoreId } from '@base-kv/base/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import { type Config, configMembers, emptyConfig, type Member, type RaftStatus } from '@base-kv/raft/internal'
 import { RangeCommand } from '../log/command-batch.ts'
 import type { Done } from '../write/proposals.ts'
@@ -160,7 +161,7 @@ export class Membership {
 
   async #change(target: ReplicaTarget): Promise<void> {
     const { raft } = this.#context
-    if (raft.role !== 'leader') throw refuse.notLeader(this.#context.id, raft.leader?.store ?? null)
+    if (raft.role !== 'leader') throw refuse.notLeader(this.#context)
     if (this.#parts.merge.underWay) throw refuse.changeInProgress()
     // Hibernating members send no responses, so they would look dead.
     this.#context.wake()
@@ -184,6 +185,7 @@ export class Membership {
           },
           isGone: (member) => this.#repairs.isGone(member),
           lags: (store) => this.#lags(store),
+          nodeOf: (store) => this.#context.host.nodeOf(store),
           nextTurn: () => this.#parts.waiters.next(),
           nowMs: () => this.#context.nowMs(),
         },
@@ -208,8 +210,8 @@ export class Membership {
     if (waiting === undefined) return true
     if (this.#context.nowMs() < deadlineMs) return false
     throw new NewReplicaFailed(
-      `store ${waiting} is unreachable, or its release is too old for this upgraded cluster`,
-      'check that its node is running the current release',
+      `${storeLabel(waiting, this.#context.host.nodeOf(waiting))} is unreachable, or its release is too old for this upgraded cluster`,
+      'check that the node is running the current release',
     )
   }
 

@@ -6,6 +6,7 @@
  * an interrupted change leaves a working group. A leader that the target leaves out leads until that is committed.
  */
 import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
 
 export interface ReplicaTarget {
@@ -25,6 +26,8 @@ export interface ReplicaChangeHost {
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
   lags?(store: StoreId): boolean
+  /** The name of the store's node, for error messages. */
+  nodeOf?(store: StoreId): string | null
   /** Resolves after the range's next Ready cycle or tick. */
   nextTurn(): Promise<void>
   nowMs(): number
@@ -66,6 +69,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   const timeoutMs = rangeReadTimeMaxMs(host.dataBytes ?? 0)
   const deadlineMs = host.nowMs() + timeoutMs
   const timedOut = `timed out after ${Math.round(timeoutMs / 60_000)} minutes`
+  const label = ({ store }: Member): string => storeLabel(store, host.nodeOf?.(store))
   const wait = async (done: (status: RaftStatus) => boolean, what: string): Promise<void> => {
     for (;;) {
       const status = host.status()
@@ -73,7 +77,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       if (done(status)) return
       if (host.nowMs() > deadlineMs) {
         throw new KvError('TryLater', `${timedOut} waiting until ${what}`, {
-          hint: 'find the lagging store with `base-kv range list`',
+          hint: 'find the lagging node with `base-kv range list`',
         })
       }
       await host.nextTurn()
@@ -86,13 +90,13 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
         if (!stores.includes(member.store)) continue
         if (host.isGone(member)) {
           throw new NewReplicaFailed(
-            `store ${member.store} cannot hold a replica of this range`,
-            'check its log; repair the disk, wipe its data directory and use the new store ID',
+            `${label(member)} cannot hold a replica of this range`,
+            'check its log; repair the disk, wipe its data directory and add the node again',
           )
         }
         // Count silence only from the start of the wait: hibernating and new members had no reason to respond earlier.
         if (Math.min(silentMs, host.nowMs() - beganMs) > SILENT_MAX_MS) {
-          throw new NewReplicaFailed(`store ${member.store} is unreachable`, 'is its node running?')
+          throw new NewReplicaFailed(`${label(member)} is unreachable`, 'is the node running?')
         }
       }
       return stores.every((store) => hasCaughtUp(status, store) && !host.lags?.(store))

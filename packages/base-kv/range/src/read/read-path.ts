@@ -179,6 +179,6 @@ export class ReadPath {
   }
 
   #notLeader(): KvError {
-    return refuse.notLeader(this.#context.id, this.#context.raft.leader?.store ?? null)
+    return refuse.notLeader(this.#context)
   }
 }

@@ -2,7 +2,7 @@
  * One leader's part in a backup or a read snapshot: pin a view of the applied state, then prove that it is still current.
  * Pausing proposals only lets that proof succeed under load. Correctness does not depend on the pause.
  */
-import { KvError, type LogIndex, type Term } from '@base-kv/base/internal'
+import { KvError, type LogIndex, shortRangeId, type Term } from '@base-kv/base/internal'
 import type { Pace, RangeView } from '@base-kv/storage/internal'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'
@@ -38,8 +38,9 @@ export class BackupHold {
     const { id, raft, machine } = context
     while (this.#isHolding && context.isLeader && machine.applied < raft.lastIndex) await this.#parts.waiters.next()
     const { data, state } = machine
-    if (!context.isLeader || !data || !state) throw refuse.notLeader(id, context.leader)
-    if (!this.#isHolding) throw new KvError('TryLater', `range ${id} did not commit its pending writes in time`)
+    if (!context.isLeader || !data || !state) throw refuse.notLeader(context)
+    if (!this.#isHolding)
+      throw new KvError('TryLater', `range ${shortRangeId(id)} did not commit its pending writes in time`)
     this.#pinned = { index: machine.applied, term: raft.term }
     return {
       view: data.readView(),
@@ -59,7 +60,7 @@ export class BackupHold {
     return new Promise((resolve, reject) => {
       this.#parts.reads.read('linearizable', (error) => {
         if (!error && isUnchanged && this.#context.raft.term === this.#pinned?.term) resolve()
-        else reject(error ?? new KvError('TryLater', `range ${id} changed before its view was confirmed`))
+        else reject(error ?? new KvError('TryLater', `range ${shortRangeId(id)} changed before its view was confirmed`))
       })
       this.release()
     })

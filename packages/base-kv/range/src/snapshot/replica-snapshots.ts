@@ -1,5 +1,5 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
-import { type Boundary, KvError, type Log } from '@base-kv/base/internal'
+import { type Boundary, KvError, type Log, shortRangeId } from '@base-kv/base/internal'
 import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Applier } from '../apply/applier.ts'
@@ -38,10 +38,13 @@ export class ReplicaSnapshots {
       const indexMin = Math.max(request.indexMin, Math.min(commit, configIndex))
       if (context.closed) throw context.closed
       if (!data || !state || applied < indexMin || this.incoming.installing) {
-        throw new KvError('TryLater', `range ${context.id} has applied ${applied} here, asked for ${indexMin}`)
+        throw new KvError(
+          'TryLater',
+          `range ${shortRangeId(context.id)} has applied log entry ${applied} here, but entry ${indexMin} is needed`,
+        )
       }
       if (hasUnflushedReshape) {
-        throw new KvError('TryLater', `range ${context.id} has not flushed its last split or merge here`)
+        throw new KvError('TryLater', `range ${shortRangeId(context.id)} has not flushed its last split or merge here`)
       }
       context.host.counters.snapshotsSent++
       return {

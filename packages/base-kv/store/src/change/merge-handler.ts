@@ -2,7 +2,7 @@
  * The store's part in a merge: routes messages between the two ranges, blocks the merger until the local mergee has
  * applied its freeze, and then closes the mergee. See docs/internals/merge.md.
  */
-import { KvError, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { KvError, type RangeId, shortRangeId, type StoreId } from '@base-kv/base/internal'
 import {
   decodeMergeMessage,
   encodeMergeMessage,
@@ -68,7 +68,7 @@ export class MergeHandler {
     if (!isBusy) {
       // Every mergee replica had logged the freeze before the merge was committed, so this one has been lost since.
       if (!mergee?.boundary || !mergee.driver.merge.learnCommit(frozenAt)) {
-        throw new KvError('Corrupt', `range ${right}, which it must absorb, is no longer on this store`)
+        throw new KvError('Corrupt', `range ${shortRangeId(right)}, which it must absorb, is no longer on this store`)
       }
       if (mergee.applied >= frozenAt.index) return true
     }

@@ -1,4 +1,4 @@
-import { KvError, parseRangeId, type RangeId, sameBytes } from '@base-kv/base/internal'
+import { KvError, parseRangeId, type RangeId, sameBytes, shortRangeId } from '@base-kv/base/internal'
 import type { ClusterConfig } from '@base-kv/landscape/internal'
 import type { MergeTarget, Range } from '@base-kv/range/internal'
 
@@ -14,7 +14,7 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
   if (!right?.boundary) {
     return new KvError(
       'TryLater',
-      `range ${rightId} has no replica with data on the store that leads range ${left.id}`,
+      `range ${shortRangeId(rightId)} has no replica with data on the store that leads range ${shortRangeId(left.id)}`,
       {
         hint: 'give both ranges the same members with `base-kv range replicas`',
       },
@@ -23,24 +23,38 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
   const { end } = left.boundary ?? { end: null }
   const { start } = right.boundary
   if (end === null || start === null || !sameBytes(end, start)) {
-    return new KvError('BadRequest', `range ${rightId} does not begin where range ${left.id} ends`, {
-      hint: 'see `base-kv range list` for the boundaries; the left range is named first',
-    })
+    return new KvError(
+      'BadRequest',
+      `range ${shortRangeId(rightId)} does not begin where range ${shortRangeId(left.id)} ends`,
+      {
+        hint: 'see `base-kv range list` for the boundaries; the left range is named first',
+      },
+    )
   }
   const { ver, boundary, config, state } = right.describe()
   if (state !== 'Normal') {
-    return new KvError('TryLater', `range ${rightId} is ${state}`, { hint: 'wait for the current change to finish' })
+    return new KvError('TryLater', `range ${shortRangeId(rightId)} is ${state}`, {
+      hint: 'wait for the current change to finish',
+    })
   }
   // The merge names both versions and an upgrade changes the version, so the levels cannot differ later either.
   if (left.level !== right.level) {
-    return new KvError('TryLater', `ranges ${left.id} and ${rightId} have different feature levels`, {
-      hint: 'finish the upgrade with `base-kv cluster upgrade`',
-    })
+    return new KvError(
+      'TryLater',
+      `ranges ${shortRangeId(left.id)} and ${shortRangeId(rightId)} have different feature levels`,
+      {
+        hint: 'finish the upgrade with `base-kv cluster upgrade`',
+      },
+    )
   }
   if (!sameMembers(left.describe().config, config)) {
-    return new KvError('TryLater', `ranges ${left.id} and ${rightId} are held by different stores`, {
-      hint: 'give both ranges the same members with `base-kv range replicas`',
-    })
+    return new KvError(
+      'TryLater',
+      `ranges ${shortRangeId(left.id)} and ${shortRangeId(rightId)} are held by different stores`,
+      {
+        hint: 'give both ranges the same members with `base-kv range replicas`',
+      },
+    )
   }
   return { right: rightId, ver, end: boundary.end }
 }

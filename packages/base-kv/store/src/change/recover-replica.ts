@@ -1,5 +1,5 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
-import { KvError, type RangeId } from '@base-kv/base/internal'
+import { KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
 import { FIRST_LEVEL, type ReplicaDescriptor } from '@base-kv/landscape/internal'
 import {
   mergedAway,
@@ -69,14 +69,14 @@ function newestReplicas({ replicas }: StoreParts, elsewhere: readonly Neighbour[
   return [...newest.values()]
 }
 
-function openRange({ id: store, storage }: StoreContext, { replicas }: StoreParts, id: RangeId): Range {
+function openRange({ id: store, storage, options }: StoreContext, { replicas }: StoreParts, id: RangeId): Range {
   if (replicas.isInTransition(id)) throw isBusy(id)
   const range = replicas.ranges.get(id)
   if (range) return range
   const found = replicas.corrupt.get(id)
   const why = found && asError(planRecovery(store, found, storage.log.reader(id)))
   if (why) throw why
-  throw new KvError('NotFound', `store ${store} has no replica of range ${id}`, {
+  throw new KvError('NotFound', `node ${options.node} has no replica of range ${shortRangeId(id)}`, {
     hint: 'find its replicas with `base-kv range list`',
   })
 }
@@ -91,8 +91,10 @@ async function checkLeaderless(context: StoreContext, range: Range): Promise<KvE
   range.driver.wake()
   const hasLeader = isLeader ? await isConfirmed(range) : leader !== null && context.reachable().includes(leader)
   if (!hasLeader)
-    return new KvError('TryLater', `range ${id} may still elect a leader by itself`, { hint: 'retry shortly' })
-  return new KvError('BadRequest', `range ${id} has a leader: there is nothing to recover`, {
+    return new KvError('TryLater', `range ${shortRangeId(id)} may still elect a leader by itself`, {
+      hint: 'retry shortly',
+    })
+  return new KvError('BadRequest', `range ${shortRangeId(id)} has a leader: there is nothing to recover`, {
     hint: 'change its members with `base-kv range replicas`',
   })
 }
@@ -108,9 +110,13 @@ async function checkNotMerged(
   const { frozenFor } = driver.merge
   if (!frozenFor) return null
   if (mayAbsorb(parts, id, frozenFor, elsewhere)) {
-    return new KvError('TryLater', `range ${id} may be part of its left neighbour ${frozenFor.left} already`, {
-      hint: 'recover that one first',
-    })
+    return new KvError(
+      'TryLater',
+      `range ${shortRangeId(id)} may be part of its left neighbour ${shortRangeId(frozenFor.left)} already`,
+      {
+        hint: 'recover that one first',
+      },
+    )
   }
   return (await parts.gc.quitIfRemoved(id, context.electionTimeoutMs)) ? mergedAway(id) : null
 }
@@ -142,6 +148,6 @@ const isConfirmed = (range: Range): Promise<boolean> =>
   new Promise((resolve) => range.read('linearizable', (error) => resolve(error === null)))
 
 const isBusy = (id: RangeId): KvError =>
-  new KvError('TryLater', `the replica of range ${id} is busy`, { hint: 'retry the request' })
+  new KvError('TryLater', `the replica of range ${shortRangeId(id)} is busy`, { hint: 'retry the request' })
 
 const asError = (plan: unknown): KvError | null => (plan instanceof KvError ? plan : null)

@@ -11,6 +11,7 @@
  * that reach only each other can still serve, which is why the operator must name them.
  */
 import { type RangeId, type ReplicaId, replicaId, type StoreId } from '@base-kv/base/internal'
+import { storeLabel } from '@base-kv/landscape/internal'
 import { generationOf, type Member, type Message } from '@base-kv/raft/internal'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
@@ -73,8 +74,9 @@ export class RecoveryFence {
     const range = this.#context.ranges.get(id)
     if (range && generationOf(range.self.replica) >= generation) return
     this.#fencedBy.set(id, by)
-    if (range)
-      this.#replicas.markCorrupt(range, `store ${by} reports that the range was recovered without this replica`)
+    if (!range) return
+    const reporter = storeLabel(by, this.#context.deps.transport.nodeOf?.(by))
+    this.#replicas.markCorrupt(range, `${reporter} reports that the range was recovered without this replica`)
   }
 }
 

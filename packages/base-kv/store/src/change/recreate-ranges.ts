@@ -4,7 +4,7 @@
  * A store claims the keys before it asks the other stores whether they hold or claim any. Of two stores that try at once,
  * at least one therefore sees the other and gives up.
  */
-import { type Boundary, KvError, logIndex, type RangeId, rangeId, term } from '@base-kv/base/internal'
+import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
 import { initialConfig } from '@base-kv/raft/internal'
 import {
@@ -125,9 +125,13 @@ export class RangeRecreator {
       (range) => range.boundary && overlapsAny(range.boundary, spans) && !this.#replicas.kept.isOutdated(range),
     )
     if (holder) {
-      throw new KvError('BadRequest', `node ${options.node} still holds some of the keys, in range ${holder.id}`, {
-        hint: 'repeat the command with --dry-run to see what is still lost',
-      })
+      throw new KvError(
+        'BadRequest',
+        `node ${options.node} still holds some of the keys, in range ${shortRangeId(holder.id)}`,
+        {
+          hint: 'repeat the command with --dry-run to see what is still lost',
+        },
+      )
     }
     const highs = [...ranges.map(({ ver }) => ver.high), ...this.#fence.records.map(({ high }) => high)]
     return {

@@ -1,5 +1,5 @@
 /** One store's part in a backup: the pinned views of the ranges that it leads. Close it before the store. */
-import { type Boundary, KvError, type RangeId } from '@base-kv/base/internal'
+import { type Boundary, KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { type BackupHold, type PinnedRange, sendSnapshot } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
@@ -54,7 +54,7 @@ export class StoreBackup {
   /** Streams a confirmed view, paced together with the store's snapshots, and closes it. @throws KvError */
   async *read(id: RangeId, onProgress: () => void = () => {}): Chunks {
     const pinned = this.#phase === 'confirmed' ? this.#unread.get(id) : undefined
-    if (!pinned) throw new KvError('NotFound', `this backup has no confirmed, unread view of range ${id}`)
+    if (!pinned) throw new KvError('NotFound', `this backup has no confirmed, unread view of range ${shortRangeId(id)}`)
     this.#unread.delete(id)
     const reader = this.#stream(id, pinned, onProgress)
     this.#readers.add(reader)
