@@ -17,7 +17,7 @@ export const argumentsAbout = {
   broker: 'ID of an MQTT broker, as listed by GET /mqtt/brokers.',
   client: 'MQTT client ID.',
   tenant: 'MQTT tenant. Default: mqtt.',
-  range: 'ID of a range.',
+  range: 'Full or short ID of a range.',
   all: 'Select all ranges.',
   kind: 'Kind of pin: split or leader. Default: both.',
   details: 'Also report the rules that are not in effect, and conflicts with other balancers.',

@@ -1,7 +1,7 @@
 /** The HTTP form of `base-kv range …`. Each request returns when the change is complete, with the range's new version. */
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base/internal'
-import { chosenRange, type KvClient, parseBytes, rangesMeetingAt } from '@base-kv/client/internal'
+import { chosenPair, chosenRange, type KvClient, parseBytes } from '@base-kv/client/internal'
 import { confirmLost, prepareRecovery } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
@@ -13,7 +13,7 @@ import { flag, integer, listOf, named, orNull, record, requestBody, text } from 
 
 const KEY_FORMAT = 'UTF-8 text, or `hex:…` or `base64:…` for arbitrary bytes'
 
-const range = text('Range ID; optional if the service has only one range')
+const range = text('Full or short range ID; optional if the service has only one range')
 const key = text(`A key in the range, instead of its ID: ${KEY_FORMAT}`)
 const store = text('A node name, a store ID or a unique prefix of a store ID')
 const version = { id: text('Range ID'), ver: integer('Version of the range after the change') }
@@ -31,13 +31,15 @@ export const rangeEndpoints = [
       'SplitRequest',
       requestBody(
         { key: text(`First key of the right half: ${KEY_FORMAT}`) },
-        { range: text('Range ID; defaults to the range that contains the key'), pinMs: pinDuration },
+        { range: text('Full or short range ID; defaults to the range that contains the key'), pinMs: pinDuration },
       ),
     ),
     answers: named('SplitResult', record({ ...changed, right: record(version) })),
     async handle(node, { store_name = DEFAULT_STORE }, body) {
-      const split = { key: parseBytes(body.key), pinMs: body.pinMs, ...(body.range ? { rangeId: body.range } : {}) }
-      const { left, rightId } = await clientOf(node, store_name).split(split)
+      const split = { key: parseBytes(body.key), pinMs: body.pinMs }
+      const client = clientOf(node, store_name)
+      const chosen = body.range ? { rangeId: await chosenRange(client, { range: body.range }) } : {}
+      const { left, rightId } = await client.split({ ...split, ...chosen })
       const result = resultOf(store_name, left)
       // Both halves start with the same version.
       return { ...result, right: { id: rightId, ver: result.ver } }
@@ -56,15 +58,19 @@ export const rangeEndpoints = [
         {},
         {
           key: text('First key of the right range, instead of `left` and `right`'),
-          left: text('ID of the range that remains'),
-          right: text('ID of the range that is absorbed'),
+          left: text('Full or short ID of the range that remains'),
+          right: text('Full or short ID of the range that is absorbed'),
         },
       ),
     ),
     answers: changedRange,
     async handle(node, { store_name = DEFAULT_STORE }, body) {
       const client = clientOf(node, store_name)
-      return resultOf(store_name, await client.merge(await rangesToMerge(client, body)))
+      const pair = await chosenPair(client, body)
+      if (pair) return resultOf(store_name, await client.merge(pair))
+      throw new KvError('BadRequest', `missing field "${body.left === undefined ? 'left' : 'right'}"`, {
+        hint: 'send either "key", or both "left" and "right"',
+      })
     },
   }),
 
@@ -111,7 +117,7 @@ export const rangeEndpoints = [
     takes: ['store_name'],
     body: named(
       'CompactRequest',
-      requestBody({}, { range: text('Range ID; defaults to all ranges'), key, node: store }),
+      requestBody({}, { range: text('Full or short range ID; defaults to all ranges'), key, node: store }),
     ),
     answers: named(
       'CompactResult',
@@ -168,17 +174,6 @@ export const rangeEndpoints = [
 function clientOf(node: AdminNode, service: string): KvClient {
   landscapeOf(node, service)
   return node.client(service)
-}
-
-async function rangesToMerge(client: KvClient, { key, left, right }: { key?: string; left?: string; right?: string }) {
-  const hint = 'send either "key", or both "left" and "right"'
-  if (key === undefined) {
-    if (left !== undefined && right !== undefined) return { leftId: left, rightId: right }
-    throw new KvError('BadRequest', `missing field "${left === undefined ? 'left' : 'right'}"`, { hint })
-  }
-  const pair = await rangesMeetingAt(client, key)
-  if ((left ?? pair.leftId) === pair.leftId && (right ?? pair.rightId) === pair.rightId) return pair
-  throw new KvError('BadRequest', `the ranges that meet at that key are ${pair.leftId} and ${pair.rightId}`, { hint })
 }
 
 const resultOf = (storeName: string, { id, verHigh, verLow }: v1.RangeDescriptor.$Properties) => ({

@@ -5,7 +5,7 @@
  * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
  * wheel. Its deadline applies in all three states.
  */
-import { isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base/internal'
+import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base/internal'
 import type { Route } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { cancelled, onAbort } from './abort.ts'
@@ -145,7 +145,7 @@ export class Router implements NodeOwner, OperationOwner {
   #refusal(): KvError | null {
     if (this.#isClosed) return closedError()
     if (this.#liveCount < this.#settings.inFlightMax && this.#liveBytes < limits.pendingBytesMax) return null
-    const message = `this client already has ${this.#liveCount} operations (${this.#liveBytes} bytes) in flight`
+    const message = `this client already has ${this.#liveCount} operations (${formatSize(this.#liveBytes)}) in flight`
     return new KvError('TryLater', message, { hint: 'wait for some to complete before sending more' })
   }
 

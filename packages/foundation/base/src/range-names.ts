@@ -13,6 +13,8 @@ export function shortRangeId(id: string): string {
   return parts ? `r${String(parts.id).slice(-SHORT_DIGITS)}` : id
 }
 
+export const isShortRangeId = (text: string): boolean => /^r\d+$/.test(text)
+
 /** Names the ranges of one service uniquely: two that share a short ID keep their full IDs. */
 export function rangeNamer(ids: Iterable<string>): (id: string) => string {
   const counts = new Map<string, number>()

@@ -2,7 +2,7 @@
  * Safety checks to run before `KvClient.recover`. The operator must confirm the lost stores, because one that returns
  * without learning of the recovery can serve stale data.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, shortRangeId } from '@base-kv/base/internal'
 import { findStore } from '@base-kv/landscape/internal'
 import { clusterView, type RangeView, type ReplicaView, shortStore, type StoreRef } from '../cluster-view.ts'
 import type { RecoveryClient } from '../description.ts'
@@ -56,7 +56,8 @@ export const lostMembers = ({ voters, learners, replicas }: RangeView): StoreRef
     .sort((a, b) => (nodeOrStore(a) < nodeOrStore(b) ? -1 : 1))
 
 /** The node name if known, otherwise the abbreviated store ID. */
-export const nodeOrStore = ({ node, store }: StoreRef): string => (node === '?' ? shortStore(store) : node)
+export const nodeOrStore = ({ node, store }: StoreRef): string =>
+  node === '?' || node === '' ? shortStore(store) : node
 
 /** Intact replicas, most up to date first: by last term, then by log length, as in an election. */
 export const soundReplicas = ({ replicas }: RangeView): ReplicaView[] =>
@@ -69,27 +70,31 @@ const byAdvance = (a: ReplicaView, b: ReplicaView): number => b.lastTerm - a.las
 /** Returns why the range cannot be recovered from `survivor`, or null if it can. */
 export function recoveryRefusal(range: RangeView, survivor: string): KvError | null {
   if (range.leader) {
-    return new KvError('BadRequest', `range ${range.id} has a leader: there is nothing to recover`, {
+    return new KvError('BadRequest', `range ${shortRangeId(range.id)} has a leader: there is nothing to recover`, {
       hint: 'change its members with `base-kv range replicas`',
     })
   }
   const replicas = soundReplicas(range)
   const voters = replicas.filter(({ member }) => member === 'voter').length
   if (2 * voters > range.voters.length) {
-    return new KvError('BadRequest', `${voters} of ${range.voters.length} voters of range ${range.id} are reachable`, {
-      hint: 'they form a quorum and will elect a leader',
-    })
+    return new KvError(
+      'BadRequest',
+      `${voters} of ${range.voters.length} voters of range ${shortRangeId(range.id)} are reachable`,
+      {
+        hint: 'they form a quorum and will elect a leader',
+      },
+    )
   }
   const chosen = replicas.find(({ store }) => store === survivor)
   if (!chosen) {
     const holders = replicas.map(({ node }) => node).join(', ') || 'none reachable'
-    return new KvError('BadRequest', `that store has no intact replica of range ${range.id}`, {
+    return new KvError('BadRequest', `that node has no intact replica of range ${shortRangeId(range.id)}`, {
       hint: `replicas: ${holders}`,
     })
   }
   const [best] = replicas
   if (best && byAdvance(chosen, best) > 0) {
-    return new KvError('BadRequest', `${best.node} has a more recent replica of range ${range.id}`, {
+    return new KvError('BadRequest', `${best.node} has a more recent replica of range ${shortRangeId(range.id)}`, {
       hint: `choose --node ${best.node} (entry ${best.lastIndex} of term ${best.lastTerm}), or stop it first`,
     })
   }

@@ -1,5 +1,5 @@
 /** Compaction on request. It is local to each store, so the request goes to every node and needs no leader. */
-import { KvError, parseRangeId, toKvError } from '@base-kv/base/internal'
+import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base/internal'
 import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { describeCluster } from './describe-cluster.ts'
@@ -58,7 +58,9 @@ export async function compactStores(
     }),
   )
   if (results.some((result) => result.length > 0)) return results.flat()
-  throw new KvError('NotFound', `no selected node holds ${rangeId ? `range ${rangeId}` : 'this service'}`, {
+  // The short form of an unknown ID could be that of another range.
+  const range = rangeId && description.ranges.some((one) => one.rangeId === rangeId) ? shortRangeId(rangeId) : rangeId
+  throw new KvError('NotFound', `no selected node holds ${range ? `range ${range}` : 'this service'}`, {
     hint: 'see `base-kv range list`',
   })
 }

@@ -2,8 +2,8 @@
  * Range management calls, sent to the range leader. `TryLater` is retried until the deadline. A lost response is not,
  * because the change may have been made; use `describe` to check.
  */
-import { KvError, errorCodes, type KvErrorCode, toKvError } from '@base-kv/base/internal'
-import { findStore, type Route, storeNames } from '@base-kv/landscape/internal'
+import { errorCodes, KvError, type KvErrorCode, shortRangeId, toKvError } from '@base-kv/base/internal'
+import { findStore, type Route, storeLabel, storeNames } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { checkRangeId } from '../check-arguments.ts'
 import { managementBackoff } from '../back-off.ts'
@@ -75,13 +75,14 @@ export interface ChangeReplicasOptions {
 /** @returns the range as it is afterwards, as its leader sees it */
 export async function transferLeadership(router: Router, options: Timed<TransferOptions>): Promise<Range> {
   const { rangeId, to, ver, pinMs = null } = options
-  const { range } = await manage(router, 'TransferLeadership', { rangeIds: [rangeId] }, options, (cluster, route) => {
+  const reply = await manage(router, 'TransferLeadership', { rangeIds: [rangeId] }, options, (cluster, route) => {
     const storeId = findStore(cluster, to)
     refuseLowLeader(cluster, route.leader, storeId)
     new StalledMembers(cluster, rangeId).refuseAny([storeId])
     return v1.TransferLeadershipRequest.encode({ rangeId, ...wireVersion(ver), storeId, pinMs }).finish()
   })
-  return range ?? {}
+  if (pinMs) requirePin(reply, 'the leadership was transferred')
+  return reply.range ?? {}
 }
 
 /** @returns the range as it is afterwards, as its leader sees it */
@@ -133,10 +134,19 @@ export async function splitRange(router: Router, options: Timed<SplitOptions>): 
   const { rangeId, key, ver, pinMs = null } = options
   const splitKey = ownBytes(coerceBound(key, 'key'))
   const selection = rangeId === undefined ? { keys: [splitKey] } : { rangeIds: [rangeId] }
-  const { range, rightId } = await manage(router, 'Split', selection, options, (_, route) =>
+  const reply = await manage(router, 'Split', selection, options, (_, route) =>
     v1.SplitRequest.encode({ rangeId: route.rangeId, ...wireVersion(ver), splitKey, pinMs }).finish(),
   )
-  return { left: range ?? {}, rightId }
+  if (pinMs) requirePin(reply, 'the range was split')
+  return { left: reply.range ?? {}, rightId: reply.rightId }
+}
+
+/** The message of a successful reply says why the pin may not have been stored. @throws KvError OutcomeUnknown */
+function requirePin({ message }: v1.ManagementReply, done: string): void {
+  if (!message) return
+  throw new KvError('OutcomeUnknown', `${done}, but the requested pin may be missing: ${message}`, {
+    hint: 'check `base-kv balancer pins`, and add the pin with `base-kv balancer pin`',
+  })
 }
 
 /** @returns the merged range as its leader sees it */
@@ -180,7 +190,9 @@ async function manage(
     try {
       const address = router.leaderAddress(route)
       if (address === undefined) {
-        throw new KvError('TryLater', `range ${route.rangeId} has no leader now`, { hint: 'see `base-kv status`' })
+        throw new KvError('TryLater', `range ${shortRangeId(route.rangeId)} has no leader now`, {
+          hint: 'see `base-kv status`',
+        })
       }
       const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(STORE + method, body, leftMs()))
       // Even a rejection carries the range's latest descriptor.
@@ -205,10 +217,16 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
   return new KvError(error.code, error.message + previous, { hint, cause: error })
 }
 
-/** Replaces the store IDs in a message with node names and short IDs, as tables show them. */
-function inNodeNames(error: KvError, description: ClusterDescription): KvError {
+/**
+ * Names the stores that a node referred to by ID, because it runs an earlier release or has not met their nodes. Use it only
+ * for management errors, which never quote keys.
+ */
+export function inNodeNames(error: KvError, description: ClusterDescription): KvError {
   let { message } = error
-  for (const [id, node] of storeNames(description)) message = message.replaceAll(id, `${node} ${id.slice(0, 8)}`)
+  for (const [id, node] of storeNames(description)) {
+    for (const unnamed of [`store ${id}`, storeLabel(id, null)])
+      message = message.replaceAll(unnamed, () => storeLabel(id, node))
+  }
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 

@@ -3,7 +3,7 @@ import { type Boundary, KvError, toKvError } from '@base-kv/base/internal'
 import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { managementBackoff } from '../back-off.ts'
-import { checkReply, type ExpectedVersion, STORE, type Timed, wireVersion } from './management.ts'
+import { checkReply, type ExpectedVersion, inNodeNames, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
 import type { Router } from '../router.ts'
 
@@ -31,12 +31,12 @@ export async function recoverRange(
     const node = description.nodes.find((one) => one.store?.id === storeId)
     const request = { rangeId, storeId, lostStores: [...lost], acceptDataLoss: true, ...wireVersion(ver) }
     try {
-      if (!node) throw new KvError('Unreachable', `the node of store ${storeId} is unreachable`)
+      if (!node) throw new KvError('Unreachable', `store ${storeId} is unreachable`)
       const body = v1.RecoverRequest.encode(request).finish()
       const reply = await router.nodeAt(node.address).unary(`${STORE}Recover`, body, leftMs())
       return checkReply(v1.ManagementReply.decode(reply)).range ?? {}
     } catch (thrown) {
-      const error = toKvError(thrown)
+      const error = inNodeNames(toKvError(thrown), description)
       if (error.applied === 'unknown') throw error
       await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
     }
