@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { addRenamedOption, command, type ExitSlot, withExamples, withLiteral } from './command.ts'
+import { printWarning } from './output/print-warning.ts'
 
 const STORE = 'node name or unique store ID prefix'
 /** Default timeout for commands that copy data: adding replicas, or moving the right range of a merge. */
@@ -15,6 +16,10 @@ function withLiteralKey(target: Command): void {
   })
 }
 
+/** The value of --service, unless it is only the default. */
+const givenService = (target: Command): string | undefined =>
+  target.getOptionValueSource('store') === 'default' ? undefined : target.opts<{ store?: string }>().store
+
 export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const inspect = () => import('./commands/inspect.ts')
   const manage = () => import('./commands/manage.ts')
@@ -27,12 +32,15 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   withExamples(status, 'status', 'status -o json')
 
   const members = command('members', 'List gossip members as seen by the best-connected endpoint').action(
-    async (flags) => (await inspect()).members(flags),
+    async (flags, self: Command) => {
+      if (givenService(self)) printWarning('--service has no effect, because all services share the same members')
+      await (await inspect()).members(flags)
+    },
   )
   withExamples(members, 'members', 'members --endpoints 127.0.0.1:7702')
 
-  const landscape = command('landscape', 'List the stores of all services').action(async (flags) =>
-    (await inspect()).landscape(flags),
+  const landscape = command('landscape', 'List the stores of all services, or of the one that --service names').action(
+    async (flags, self: Command) => (await inspect()).landscape(flags, givenService(self)),
   )
   withExamples(landscape, 'landscape', 'landscape -o json')
 
@@ -45,7 +53,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   withExamples(list, 'range list', 'range list -o json')
 
   const transfer = command('transfer', 'Transfer leadership to another voter; fails if that voter already leads')
-    .option('--range <id>', 'range ID (optional if there is only one range)')
+    .option('--range <id>', 'short or full range ID (optional if there is only one range)')
     .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--to <store>', STORE)
     .option('--pin-for <time>', 'how long balancers keep the leader there: a time, 0 or forever (default: 24h)')
@@ -53,15 +61,15 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   withExamples(transfer, 'range transfer --to n2', 'range transfer --key m --to n2')
 
   const replicas = command('replicas', 'Set the voters and learners of a range')
-    .option('--range <id>', 'range ID (optional if there is only one range)')
+    .option('--range <id>', 'short or full range ID (optional if there is only one range)')
     .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--voters <list>', `comma-separated voters, each a ${STORE}`)
-    .option('--learners <list>', 'comma-separated non-voting replicas')
+    .option('--learners <list>', 'comma-separated non-voting replicas (default: none, which removes existing ones)')
     .action(async (flags) => (await manage()).replicas(flags))
   withExamples(replicas, 'range replicas --voters n1,n2,n3', 'range replicas --voters n1,n2,n3 --learners n4')
 
   const split = command('split', 'Split a range at a key; no data moves')
-    .option('--range <id>', 'range ID (default: the range that contains the key)')
+    .option('--range <id>', 'short or full range ID (default: the range that contains the key)')
     .requiredOption('--key <key>', 'first key of the right half')
     .option('--pin-for <time>', 'how long balancers must not undo the split: a time, 0 or forever (default: 30d)')
     .action(async (flags) => (await manage()).split(flags))
@@ -72,10 +80,10 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
     .option('--left <id>', 'ID of the left range, which remains (instead of --key)')
     .option('--right <id>', 'ID of the right range, which is absorbed')
     .action(async (flags) => (await manage()).merge(flags))
-  withExamples(merge, 'range merge --key m', 'range merge --left 1_0 --right 1_5')
+  withExamples(merge, 'range merge --key m', 'range merge --left r0 --right r40271893')
 
   const compact = command('compact', 'Free the disk space of deleted and overwritten values now')
-    .option('--range <id>', 'range ID (default: all ranges of the service)')
+    .option('--range <id>', 'short or full range ID (default: all ranges of the service)')
     .option('--key <key>', 'select the range that contains this key')
     .option('--node <store>', `${STORE} (default: every node)`)
     .action(async (flags) => {
@@ -86,7 +94,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   const recover = command(
     'recover',
     'Recover a range from one replica after permanent quorum loss (may lose writes)',
-  ).option('--range <id>', 'range ID (optional if there is only one range)')
+  ).option('--range <id>', 'short or full range ID (optional if there is only one range)')
   const survivor = new Option('--node <store>', `surviving replica: ${STORE}`).makeOptionMandatory()
   addRenamedOption(recover, survivor, '--store <store>', 'node')
     .option('--all', 'recover every range without a quorum for which this store has the most recent reachable replica')

@@ -228,7 +228,11 @@ describe('`cluster upgrade`', () => {
     await sleep(5_000)
     expect(levelsOf(c)).toEqual([2])
     await ok(c, 'cluster upgrade')
-    expect(await ok(c, 'cluster upgrade --level 2')).toContain(`is at feature level ${LATEST_LEVEL}`)
+    expect(await run(c, 'cluster upgrade --level 2')).toEqual({
+      code: 0,
+      stdout: expect.stringContaining(`is at feature level ${LATEST_LEVEL}`),
+      stderr: expect.stringContaining('an upgrade cannot be undone'),
+    })
   })
 
   test('completes an upgrade that left ranges at levels 1 and 2', async () => {

@@ -47,3 +47,10 @@ test('on a terminal, status has one line for each cause, about the selected serv
     'kv.store: short (and more ranges of kv.store, dist.worker; see -o wide)',
   ])
 })
+
+test('rows whose words do not fit side by side become blocks, and stay intact', () => {
+  const [key, address] = ['k'.repeat(30), 'a'.repeat(30)]
+  const block = `KEY      ${key}\nADDRESS  ${address}\n`
+  const row = [key, address]
+  expect(table(['KEY', 'ADDRESS'], [row, row], { screen: { columns: 40 } })).toBe(`${block}\n${block}`)
+})

@@ -46,7 +46,7 @@ test('invalid changes are refused with their reason and exit code, and change no
   const refusals: [string, number, RegExp][] = [
     ['split --key m', 2, /first key/],
     ['split --key hex:', 2, /empty/],
-    [`split --key m --range ${first}`, 2, /outside/],
+    [`split --key m --range ${first}`, 2, /outside range r0;/],
     [`split --key a --range ${second}`, 2, /outside/],
     [`split --key hex: --range ${first}`, 2, /empty/],
     ['split --key a --range nothing', 2, /not a valid range ID/],
@@ -57,8 +57,14 @@ test('invalid changes are refused with their reason and exit code, and change no
     ['replicas --voters n1', 2, /there are 3 ranges/],
     [`transfer --range ${first} --to n9`, 3, /no store "n9"/],
     [`transfer --range ${first} --key a --to n1`, 2, /both a range ID and a key/],
-    [`transfer --key a --to ${leader.name}`, 2, /store n[1-3] [0-9a-f]{8} is already the leader/],
+    [`transfer --key a --to ${leader.name}`, 2, /node n[1-3] is already the leader/],
     [`merge --left ${first}`, 2, /the boundary key or both range IDs/],
+    ['merge --key t --left r0', 2, /the ranges that meet at that key are r\d{8} and r\d{8};/],
+    ['compact --range r7', 3, /no range r7;/],
+    ['split --key a --range 7_0', 3, /no range 7_0;/],
+    ['merge --key 7_0', 2, /no range begins at "7_0"/],
+    ['replicas --range r0 --voters n1,n1,n2', 2, /twice/],
+    ['recover --range r0 --node n1 --accept-data-loss', 2, /range r0 has a leader/],
     ['merge --key a', 2, /no range begins at "a"/],
     [`merge --left ${first} --right ${first}`, 2, /merged with itself/],
     [`merge --left ${second} --right ${first}`, 2, /does not begin where/],
@@ -85,7 +91,7 @@ test('a merge does not begin while a replica is down, and the error names its no
   await sleep(1_000)
   expect(await run(c, 'range merge --key m --timeout 2s')).toMatchObject({
     code: 69,
-    stderr: expect.stringMatching(`store ${down.name} .*is unreachable`),
+    stderr: expect.stringMatching(`node ${down.name} is unreachable`),
   })
   expect(await versions(c)).toEqual(before)
   await down.start()

@@ -74,7 +74,7 @@ function storeOf(view: ClusterView | undefined, name: string): string {
   return view?.ranges.flatMap((range) => range.voters).find((voter) => voter.node === name)?.store ?? ''
 }
 
-export function localClusterTable({ nodes, brokers }: LocalCluster): string {
+export function localClusterTable({ nodes, brokers }: LocalCluster, { hasWide = false } = {}): string {
   const lines = table(
     ['NODE', 'STORE', 'STATE', 'ROLE', 'GRPC', 'ADMIN', 'PID', 'APPLIED', 'UPTIME'],
     nodes.map((node) => [
@@ -88,6 +88,7 @@ export function localClusterTable({ nodes, brokers }: LocalCluster): string {
       node.appliedIndex ?? undefined,
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
     ]),
+    { optional: ['STORE', 'APPLIED', 'UPTIME'], hasWide },
   )
   const stopped = nodes.filter((node) => node.state === 'stopped').map(showStopped)
   return lines + stopped.join('') + (brokers.length > 0 ? `\n${brokerTable(brokers)}` : '')

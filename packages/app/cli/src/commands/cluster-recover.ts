@@ -1,11 +1,11 @@
 /** cluster recover: restores the quorum of every range that lost it, and re-creates or retires what no replica survives of. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, shortRangeId } from '@base-kv/base/internal'
 import type { RecoveryReport } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { names } from '../endpoints.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { type Format, parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
 
 interface RecoverFlags extends ClientFlags {
@@ -48,7 +48,7 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
     if (length > 0) process.stderr.write(`recovering ${length} ${length === 1 ? 'range' : 'ranges'}\n`)
     report = await call({ acceptDataLoss: true })
   }
-  await print(format, { json: report, table: () => showReport(report), raw: () => `${report.ranges.length}\n` })
+  await print(format, { json: report, table: () => showReport(report, format), raw: () => `${report.ranges.length}\n` })
   const failed = [...report.ranges, ...(report.recreated ?? [])].filter(({ outcome }) => outcome === 'failed')
   if (failed.length > 0) {
     const verb = report.dryRun ? 'cannot be' : 'were not'
@@ -68,11 +68,11 @@ function lostKeysHint({ unrecoverable }: RecoveryReport): string {
   return `start a node that holds those keys, restore a backup, or add --recreate ${[...services].join()} to continue without them (--retire for a service that you no longer run); \`base-kv node salvage\` extracts keys from a corrupt replica`
 }
 
-function showReport(report: RecoveryReport): string {
+function showReport(report: RecoveryReport, format: Format): string {
   const { dryRun, ranges, unrecoverable, recreated = [], retired = [] } = report
   const rows = ranges.map((one) => [
     one.service,
-    one.range,
+    format === 'wide' ? one.range : shortRangeId(one.range),
     one.keys,
     one.survivor,
     one.lastIndex,

@@ -16,7 +16,7 @@ export async function clusterStatus(folder: string, flags: ClientFlags): Promise
       nodes: local.nodes,
       ...(brokers.length > 0 && { brokers }),
     },
-    table: () => `${local.health}\n\n${localClusterTable(local)}`,
+    table: () => `${local.health}\n\n${localClusterTable(local, { hasWide: true })}`,
     raw: () => `${local.health}\n`,
   })
   return local.healthy ? 0 : 69

@@ -1,22 +1,23 @@
 /** status, members, landscape and range list. */
-import { showBytes, showBytesShort } from '@base-kv/base/internal'
+import { KvError, showBytes, showBytesShort } from '@base-kv/base/internal'
 import {
   assessHealth,
-  type ClusterView,
+  type ClusterHealth,
   clusterView,
+  type ClusterView,
   observeCluster,
   type RangeView,
   shortStore,
-  showRef,
 } from '@base-kv/health/internal'
 import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { type MqttOverview, withTenants } from '../mqtt-overview.ts'
-import { parseFormat, print, type Screen } from '../output/print.ts'
+import { type Format, parseFormat, print, type Screen } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
+import { namesFor } from '../output/show-names.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { clusterHealth } from '../cluster-health.ts'
@@ -48,8 +49,8 @@ export async function status(flags: ClientFlags): Promise<number> {
     table: (screen) =>
       [
         showHealth(screen ? briefHealth(health, flags.store ?? 'kv.store') : health),
-        nodesTable(view, screen),
-        firstRangesTable(view, screen),
+        nodesTable(view, health),
+        firstRangesTable(view, format, screen),
         ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),
     raw: () => `${summary}\n`,
@@ -57,11 +58,14 @@ export async function status(flags: ClientFlags): Promise<number> {
   return healthy ? 0 : 69
 }
 
-function nodesTable(view: ClusterView, screen: Screen | null): string {
+function nodesTable(view: ClusterView, health: ClusterHealth): string {
+  const machines = new Map(health.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : [])))
+  const sharesMachines = new Set(machines.values()).size < machines.size
   return table(
-    ['NODE', 'STORE', 'ADDRESS', 'STATE', 'ROLE', 'APPLIED', 'UPTIME', 'PID'],
+    ['NODE', ...(sharesMachines ? ['MACHINE'] : []), 'STORE', 'ADDRESS', 'STATE', 'ROLE', 'APPLIED', 'UPTIME', 'PID'],
     view.nodes.map((node) => [
       node.node,
+      ...(sharesMachines ? [machines.get(node.node)] : []),
       shortStore(node.store),
       node.address,
       node.state,
@@ -70,7 +74,7 @@ function nodesTable(view: ClusterView, screen: Screen | null): string {
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
       node.pid ?? undefined,
     ]),
-    { screen, optional: ['PID', 'APPLIED', 'STORE'] },
+    { optional: ['PID', 'APPLIED', 'STORE', 'UPTIME', 'ADDRESS'] },
   )
 }
 
@@ -90,45 +94,45 @@ export async function rangeList(flags: ClientFlags): Promise<void> {
     if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
   await print(format, {
     json: view.ranges.map(rangeJson),
-    table: (screen) => rangesTable(view.ranges, screen),
+    table: () => rangesTable(view.ranges, format),
     raw: () =>
       tabs(view.ranges.map((range) => [range.id, range.leader?.node, range.leader?.store, range.appliedIndex])),
   })
 }
 
-function firstRangesTable({ ranges }: ClusterView, screen: Screen | null): string {
+function firstRangesTable({ ranges }: ClusterView, format: Format, screen: Screen | null): string {
   const more = ranges.length - STATUS_RANGES_MAX
-  if (!screen || more <= 0) return rangesTable(ranges, screen)
-  return asTyped(
-    `${rangesTable(ranges.slice(0, STATUS_RANGES_MAX), screen)}and ${more} more; see \`base-kv range list\`\n`,
-  )
+  if (!screen || more <= 0) return rangesTable(ranges, format)
+  return asTyped(`${rangesTable(ranges, format, STATUS_RANGES_MAX)}and ${more} more; see \`base-kv range list\`\n`)
 }
 
-function rangesTable(ranges: readonly RangeView[], screen: Screen | null): string {
-  const rows = (showMember: (member: RangeView['voters'][number]) => string, separator: string): Cell[][] =>
-    ranges.map((range) => [
-      range.id,
-      range.leader ? showMember(range.leader) : showRef(range.leader),
-      range.startKey ? showBytesShort(range.startKey) : '(first)',
-      range.endKey ? showBytesShort(range.endKey) : '(last)',
-      formatVersion(range.ver),
-      stateCell(range),
-      range.voters.map(showMember).join(separator),
-      range.learners.map(showMember).join(separator),
-      range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
-      range.isCounting ? 'counting' : range.keys === null ? undefined : showKeys(range.keys),
-      appliedCell(range),
-    ])
+function rangesTable(all: readonly RangeView[], format: Format, rowsMax = all.length): string {
+  const names = namesFor(
+    format,
+    all.map(({ id }) => id),
+  )
+  const ranges = all.slice(0, rowsMax)
+  const rows = ranges.map((range) => [
+    names.range(range.id),
+    range.leader && names.members([range.leader]),
+    range.startKey ? showBytesShort(range.startKey) : '(first)',
+    range.endKey ? showBytesShort(range.endKey) : '(last)',
+    formatVersion(range.ver),
+    stateCell(range),
+    names.members(range.voters),
+    names.members(range.learners),
+    range.sizeBytes === null ? undefined : showBytesCount(range.sizeBytes),
+    range.isCounting ? 'counting' : range.keys === null ? undefined : showKeys(range.keys),
+    appliedCell(range),
+  ])
   // A column that reports a problem is never hidden.
   const isIntact = ranges.every(({ replicas }) => replicas.every(({ damage }) => !damage))
   const isNormal = ranges.every((range) => stateCell(range) === 'Normal')
   return table(
     ['RANGE', 'LEADER', 'START', 'END', 'VER', 'STATE', 'VOTERS', 'LEARNERS', 'SIZE', 'KEYS', 'APPLIED'],
-    rows(({ node, store }) => `${node} ${shortStore(store)}`, ', '),
+    rows,
     {
-      screen,
-      shortRows: rows(({ node, store }) => node || shortStore(store), ' '),
-      optional: ['VER', 'LEARNERS', 'END', ...(isIntact ? ['APPLIED'] : []), ...(isNormal ? ['STATE'] : []), 'KEYS'],
+      optional: ['VER', 'LEARNERS', ...(isIntact ? ['APPLIED'] : []), ...(isNormal ? ['STATE'] : []), 'END', 'KEYS'],
       truncated: ['START', 'END'],
     },
   )
@@ -215,12 +219,18 @@ export async function fetchStores(flags: ClientFlags) {
   return stores.sort((a, b) => (a.node < b.node ? -1 : 1))
 }
 
-export async function landscape(flags: ClientFlags): Promise<void> {
+/** @param service by default, all services */
+export async function landscape(flags: ClientFlags, service?: string): Promise<void> {
   const format = parseFormat(flags.output)
-  const stores = await fetchStores(await bestConnectedFirst(flags))
+  const all = await fetchStores(await bestConnectedFirst(flags))
+  const stores = all.filter(({ name }) => name === (service ?? name))
+  if (service !== undefined && stores.length === 0) {
+    const services = [...new Set(all.map(({ name }) => name))].sort()
+    throw new KvError('NotFound', `no service named "${service}"`, { hint: `services: ${services.join(', ')}` })
+  }
   await print(format, {
     json: { stores },
-    table: (screen) =>
+    table: () =>
       table(
         ['NODE', 'STORE', 'SERVICE', 'ADDRESS', 'STATE', 'EPOCH', 'RANGES', 'LEADS', 'CPU', 'DISK FREE', 'ATTRIBUTES'],
         stores.map((store): Cell[] => [
@@ -238,7 +248,7 @@ export async function landscape(flags: ClientFlags): Promise<void> {
             .map(([name, text]) => `${name}=${text}`)
             .join(', '),
         ]),
-        { screen, optional: ['EPOCH', 'STORE', 'CPU'] },
+        { optional: ['EPOCH', 'STORE', 'CPU', 'ADDRESS', 'ATTRIBUTES'] },
       ),
     raw: () => tabs(stores.map((store) => [store.node, store.store, store.address])),
   })
@@ -267,7 +277,7 @@ export async function members(flags: ClientFlags): Promise<void> {
   list.sort((a, b) => (order(a) < order(b) ? -1 : 1))
   await print(format, {
     json: list,
-    table: (screen) =>
+    table: () =>
       table(
         ['NODE', 'HOST', 'STORE', 'ADDRESS', 'STATE', 'INCARNATION'],
         list.map((one) => [
@@ -278,7 +288,7 @@ export async function members(flags: ClientFlags): Promise<void> {
           one.state,
           one.incarnation,
         ]),
-        { screen, optional: ['HOST', 'INCARNATION'] },
+        { optional: ['HOST', 'INCARNATION', 'STORE'] },
       ),
     raw: () => tabs(list.map((one) => [one.node, one.hostId, one.address, one.state])),
   })

@@ -1,12 +1,14 @@
 /** range transfer, replicas, split, merge. */
-import { KvError } from '@base-kv/base/internal'
-import { chosenRange, type KvClient, parseBytes, type RangeSelector, rangesMeetingAt } from '@base-kv/client/internal'
-import { type ClusterView, clusterView, showRef, type StoreRef } from '@base-kv/health/internal'
+import { compareKeys, KvError, showBytes } from '@base-kv/base/internal'
+import { chosenPair, chosenRange, type KvClient, parseBytes, type RangeSelector } from '@base-kv/client/internal'
+import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { namesFor } from '../output/show-names.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
@@ -55,23 +57,23 @@ export async function split(flags: ClientFlags & { key: string; range?: string; 
     const { left, rightId } = await client.split({
       key,
       ...pinOption(flags.pinFor),
-      ...(flags.range ? { rangeId: flags.range } : {}),
+      ...(flags.range ? { rangeId: await chosenRange(client, { range: flags.range }) } : {}),
     })
+    if (left.endKey && compareKeys(left.endKey, key) !== 0)
+      printWarning(`the service keeps related keys together, so it split the range at "${showBytes(left.endKey)}"`)
     await printRange(client, format, left, rightId)
   })
 }
 
 export async function merge(flags: CopyFlags & { key?: string; left?: string; right?: string }): Promise<void> {
   const format = parseFormat(flags.output)
-  const { key, left: leftId, right: rightId } = flags
-  const isNamed = leftId !== undefined && rightId !== undefined
-  if (isNamed === (key !== undefined)) {
-    throw new KvError('BadRequest', 'merge requires the boundary key or both range IDs', {
-      hint: 'give --key K, or --left ID --right ID',
-    })
-  }
   await withClient(flags, async (client) => {
-    const pair = isNamed ? { leftId, rightId } : await rangesMeetingAt(client, key ?? '')
+    const pair = await chosenPair(client, flags)
+    if (!pair) {
+      throw new KvError('BadRequest', 'merge requires the boundary key or both range IDs', {
+        hint: 'give --key K, or --left ID --right ID',
+      })
+    }
     await printRange(
       client,
       format,
@@ -105,18 +107,21 @@ export async function printRange(
   const left = shown(view, range.id ?? '', { high: range.verHigh ?? 0, low: range.verLow ?? 0 })
   // Both halves of a split begin with the same version.
   const right = rightId === undefined ? undefined : shown(view, rightId, { high: left.verHigh, low: left.verLow })
+  const show = namesFor(format, [...ids, ...view.ranges.map(({ id }) => id)])
   const row = ({ id, verHigh, verLow, state, leader, voters, learners }: ReturnType<typeof shown>) => [
-    id,
+    show.range(id),
     `${verHigh}-${verLow}`,
     state,
-    showRef(leader),
-    refs(voters),
-    refs(learners),
+    leader && show.members([leader]),
+    show.members(voters),
+    show.members(learners),
   ]
   await print(format, {
     json: right ? { ...left, right } : left,
     table: () =>
-      table(['RANGE', 'VER', 'STATE', 'LEADER', 'VOTERS', 'LEARNERS'], [left, ...(right ? [right] : [])].map(row)),
+      table(['RANGE', 'VER', 'STATE', 'LEADER', 'VOTERS', 'LEARNERS'], [left, ...(right ? [right] : [])].map(row), {
+        optional: ['STATE'],
+      }),
     raw: () => `${left.ver}\n`,
   })
 }
@@ -126,5 +131,3 @@ function shown(view: ClusterView, id: string, { high, low }: { readonly high: nu
   const { leader = null, voters = [], learners = [], state = '' } = now ?? {}
   return { id, ver: versionNumber({ high, low }), verHigh: high, verLow: low, state, leader, voters, learners }
 }
-
-const refs = (list: readonly StoreRef[]): string => list.map(showRef).join(', ')

@@ -14,7 +14,7 @@ export async function listNodes(flags: ClientFlags): Promise<void> {
   })
   await print(format, {
     json: nodes,
-    table: (screen) =>
+    table: () =>
       table(
         [
           'NODE',
@@ -27,10 +27,7 @@ export async function listNodes(flags: ClientFlags): Promise<void> {
           ...(hasMachines ? ['MACHINE'] : []),
         ],
         rows,
-        {
-          screen,
-          optional: ['SERVICES'],
-        },
+        { optional: ['SERVICES', 'ADDRESS'] },
       ),
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })

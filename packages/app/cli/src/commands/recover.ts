@@ -1,6 +1,6 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, shortRangeId } from '@base-kv/base/internal'
 import { chosenRange, type KvClient } from '@base-kv/client/internal'
 import {
   clusterView,
@@ -95,7 +95,8 @@ async function recoverAll(
   process.stderr.write(asTyped('This command covers one service. `base-kv status` shows whether others need it too.\n'))
   await print(format, {
     json: { recovered: count, failed },
-    table: () => [`${count} ranges recovered`, ...failed.map(({ id, error }) => `${id}: ${error}`), ''].join('\n'),
+    table: () =>
+      [`${count} ranges recovered`, ...failed.map(({ id, error }) => `${shortRangeId(id)}: ${error}`), ''].join('\n'),
     raw: () => `${count}\n`,
   })
   if (failed.length > 0)
@@ -117,7 +118,7 @@ function warning({ range, survivor, lost }: Recovery): string {
   ])
   const others = replicas.filter(({ store }) => store !== survivor)
   return [
-    `Range ${range.id} will be recovered from one replica.`,
+    `Range ${shortRangeId(range.id)} will be recovered from one replica.`,
     '',
     table(['', 'NODE', 'STORE', 'MEMBER', 'LAST INDEX', 'LAST TERM', 'APPLIED'], rows).trimEnd(),
     '',
@@ -136,7 +137,7 @@ const neverReturn = (lost: readonly StoreRef[]): string =>
     ? `These stores must never rejoin: ${lost.map(showLost).join(', ')}. Wipe them before restarting their nodes.`
     : ''
 
-const showLost = (ref: StoreRef): string => (ref.node === '?' ? ref.store : `${ref.node} (${ref.store})`)
+const showLost = ({ node, store }: StoreRef): string => (node === '?' ? store : `${node} (${shortStore(store)})`)
 const toType = (lost: readonly StoreRef[]): string => lost.map(nodeOrStore).join(',')
 
 async function typed(lost: readonly StoreRef[]): Promise<string[]> {
@@ -147,8 +148,14 @@ async function typed(lost: readonly StoreRef[]): Promise<string[]> {
     })
   }
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
+  // Ctrl-C and Ctrl-D close the interface, which on older Node.js versions leaves the question pending.
+  const closed = new AbortController()
+  terminal.once('close', () => closed.abort())
   try {
-    return names(await terminal.question(`Type their names to continue (${toType(lost)}): `))
+    return names(await terminal.question(`Type their names to continue (${toType(lost)}): `, { signal: closed.signal }))
+  } catch (cause) {
+    process.stderr.write('\n')
+    throw new KvError('Cancelled', 'the recovery was not confirmed', { hint: 'nothing was changed', cause })
   } finally {
     terminal.close()
   }

@@ -44,6 +44,8 @@ export async function upgradeCluster(flags: UpgradeFlags): Promise<number> {
     raw: () => text,
   })
   for (const warning of status.warnings ?? []) printWarning(warning)
+  if (Number(flags.level) < (status.currentLevel ?? 0))
+    printWarning(`the cluster is already past feature level ${flags.level}, and an upgrade cannot be undone`)
   if (!isCurrent(status))
     printWarning(`the contacted node runs an older release, which lacks feature levels above ${status.targetLevel}`)
   return status.blockers.length > 0 ? 1 : 0

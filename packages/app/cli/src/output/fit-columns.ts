@@ -14,7 +14,8 @@ export function wrap(text: string, width: number): string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const joined = `${lines.at(-1)} ${word}`
-    if (lines.length > 0 && stringWidth(joined) <= width) lines[lines.length - 1] = joined
+    if (lines.length > 0 && joined.length <= CODE_UNITS_PER_COLUMN * width && stringWidth(joined) <= width)
+      lines[lines.length - 1] = joined
     else lines.push(word)
   }
   return lines

@@ -17,6 +17,21 @@ export const isTable = (format: Format): boolean => format === 'table' || format
 export const screenFor = (format: Format): Screen | null =>
   format === 'table' && process.stdout.isTTY ? { columns: process.stdout.columns || Infinity } : null
 
+/** The format of the table that `print` is rendering, if any. */
+let rendering: Format | null = null
+
+/** The screen of a table that names none, so that no command can forget to fit its tables. */
+export const currentScreen = (): Screen | null => screenFor(rendering ?? 'table')
+
+async function renderTable(format: Format, answer: Answer): Promise<string> {
+  rendering = format
+  try {
+    return await answer.table(currentScreen())
+  } finally {
+    rendering = null
+  }
+}
+
 /** The same answer in each format; `raw` is bytes for programs. */
 export interface Answer {
   readonly json: unknown
@@ -43,7 +58,7 @@ export async function print(format: Format, answer: Answer): Promise<void> {
   switch (format) {
     case 'table':
     case 'wide':
-      process.stdout.write(escapeOutput((await answer.table(screenFor(format))).replaceAll(HINT_LINE, asTyped)))
+      process.stdout.write(escapeOutput((await renderTable(format, answer)).replaceAll(HINT_LINE, asTyped)))
       return
     case 'json':
       process.stdout.write(jsonText(answer.json) + '\n')

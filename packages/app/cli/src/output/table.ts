@@ -1,19 +1,21 @@
 import stringWidth from 'string-width'
 import { escapeText } from './escape.ts'
 import { fitWidths, truncate, wrap } from './fit-columns.ts'
-import type { Screen } from './print.ts'
+import { currentScreen, type Screen } from './print.ts'
 
 export type Cell = string | number | undefined | null
 type Rows = readonly (readonly Cell[])[]
 
 /** How a table adapts to a screen that is too narrow. Columns are named by their headers. */
 export interface Fit {
-  /** Null leaves the table as it is. */
-  readonly screen: Screen | null
+  /** By default the terminal, unless `-o wide` is given. Null leaves the table as it is. */
+  readonly screen?: Screen | null
   /** Shorter forms of the same rows; tried first. */
   readonly shortRows?: Rows
   /** Columns to hide, in this order. */
   readonly optional?: readonly string[]
+  /** False for a command without `-o wide`, which then does not mention the hidden columns. */
+  readonly hasWide?: boolean
   /** Columns that may end in an ellipsis. The others wrap at spaces, so that IDs stay intact. */
   readonly truncated?: readonly string[]
 }
@@ -24,18 +26,41 @@ const GAP = '  '
 const TRUNCATED_WIDTH_MIN = 12
 const WRAPPED_WIDTH_MIN = 16
 
-/** Aligns columns, two spaces apart. An empty cell shows as `-`; control characters are escaped. */
-export function table(header: readonly string[], rows: Rows, fit?: Fit): string {
-  if (!fit?.screen) return pagedTable(header)(rows)
-  const { screen, shortRows = rows, optional = [] } = fit
+/**
+ * Aligns columns, two spaces apart. An empty cell shows as `-`; control characters are escaped. If the columns cannot be
+ * narrowed enough for the screen, each row becomes a block with one line per column.
+ */
+export function table(header: readonly string[], rows: Rows, fit: Fit = {}): string {
+  const { screen = currentScreen(), shortRows = rows, optional = [], hasWide = true } = fit
+  if (!screen) return pagedTable(header)(rows)
+  const narrowing = { ...fit, screen }
   const fits = (widths: readonly number[]): boolean => sum(widths) + GAP.length * (widths.length - 1) <= screen.columns
-  if (fits(widthsOf(header, rows))) return pagedTable(header, fit)(rows)
+  if (fits(widthsOf(header, rows))) return pagedTable(header, narrowing)(rows)
   const widths = widthsOf(header, shortRows)
   const hidden: string[] = []
   const visible = <T>(cells: readonly T[]): T[] => cells.filter((_, column) => !hidden.includes(header[column] ?? ''))
   for (const name of optional) if (!fits(visible(widths))) hidden.push(name)
-  const text = pagedTable(visible(header), fit)(shortRows.map(visible))
-  return hidden.length === 0 ? text : `${text}(-o wide adds ${hidden.join(', ')})\n`
+  const text = pagedTable(visible(header), narrowing)(shortRows.map(visible))
+  if (rows.length > 0 && text.split('\n').some((line) => width(line) > screen.columns))
+    return shortRows.map((row) => block(header, row, narrowing)).join('\n')
+  if (hidden.length === 0 || !hasWide) return text
+  return `${text}${wrap(`(-o wide adds ${hidden.join(', ')})`, screen.columns).join('\n')}\n`
+}
+
+/** One row, with each non-empty cell beside its header. A word that is still too long stays intact for copying. */
+function block(
+  header: readonly string[],
+  row: readonly Cell[],
+  { screen, truncated }: Fit & { screen: Screen },
+): string {
+  const nameWidth = Math.max(...header.map(width))
+  const room = Math.max(screen.columns - nameWidth - GAP.length, WRAPPED_WIDTH_MIN)
+  const lines = header.map((name, column) => {
+    if ((row[column] ?? '') === '') return ''
+    const cell = cellText(row[column])
+    return alignWrapped([[name], truncated?.includes(name) ? [truncate(cell, room)] : wrap(cell, room)], [nameWidth])
+  })
+  return lines.join('')
 }
 
 /** Returns a function that formats one page of rows at a time. The first page has the header; later ones may widen columns. */
