@@ -8,7 +8,14 @@ const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
 
 /** `3`, `-1`, `0.8` or `10_000`. Like the other parsers, ignores surrounding white space and rejects blank text. */
 export function parseNumber(text: string): number | undefined {
-  return NUMBER.test(text.trim()) ? Number(text.replaceAll('_', '')) : undefined
+  const value = Number(text.replaceAll('_', ''))
+  return NUMBER.test(text.trim()) && Number.isFinite(value) ? value : undefined
+}
+
+/** To whole milliseconds or bytes. Zero often means "off", so no other quantity may become zero. */
+function rounded(value: number): number | undefined {
+  const whole = Math.round(value)
+  return Number.isFinite(whole) && (whole !== 0 || value === 0) ? whole : undefined
 }
 
 /**
@@ -17,13 +24,13 @@ export function parseNumber(text: string): number | undefined {
  */
 export function parseDurationMs(text: string, plainUnit: 'ms' | 's'): number | undefined {
   const plain = parseNumber(text)
-  if (plain !== undefined) return plainUnit === 'ms' ? plain : Math.round(plain * UNIT_MS.s)
+  if (plain !== undefined) return plainUnit === 'ms' ? plain : rounded(plain * UNIT_MS.s)
   const parts = text.trim()
   if (parts === '' || parts.replaceAll(DURATION_PART, '') !== '') return undefined
   let ms = 0
   for (const [, count, unit] of parts.matchAll(DURATION_PART))
     ms += Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS]
-  return Math.round(ms)
+  return rounded(ms)
 }
 
 /** As in Kubernetes, `Mi` and `MiB` are powers of 1024, and `M` and `MB` are powers of 1000. */
@@ -32,7 +39,7 @@ export function parseSizeBytes(text: string): number | undefined {
   if (plain !== undefined) return plain
   const [, count, prefix = ' ', binary] = SIZE.exec(text.trim()) ?? []
   if (count === undefined) return undefined
-  return Math.round(Number(count) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(prefix.toLowerCase()))
+  return rounded(Number(count) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(prefix.toLowerCase()))
 }
 
 export const isDurationName = (name: string): boolean => /(Ms|InMS)$/.test(name)
