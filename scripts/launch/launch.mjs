@@ -75,6 +75,10 @@ export async function launch(name, args) {
     if (!existsSync(join(root, script))) {
       throw new LaunchError(`${script} is missing`, 'run `npm run build`')
     }
+    if (script === cliMain) {
+      const { requireUtf8 } = await import('../../packages/app/cli/dist/startup/require-utf8.js')
+      requireUtf8(args)
+    }
     const parts = run.map((part) => (part === script ? join(root, part) : part))
     // The launcher's commands work on the repository; `base-kv` works where the user stands.
     if (name !== 'base-kv' && name !== 'start' && name !== 'tour') process.chdir(root)

@@ -1,5 +1,5 @@
 /** The bundle and the code cache with which an installed package runs `get`, `put` and the other key commands. */
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -71,6 +71,12 @@ test.each([
   const [bundled, modules] = await Promise.all([baseKv(line), runScript('dist/app/cli/main.mjs', line)])
   expect(bundled).toEqual(modules)
   expect(bundled.code).toBe(code)
+})
+
+test.each(['get', 'import', 'node start --config'])('%s refuses an argument that is not UTF-8', (line) => {
+  const args = ['-c', `"$@" ${line} $'\\xfc'`, 'bash', process.execPath, join(installed, 'bin/base-kv.mjs')]
+  const { status, stderr } = spawnSync('bash', args, { env: cluster.environment, encoding: 'utf8' })
+  expect([status, stderr]).toEqual([2, expect.stringContaining('is not valid UTF-8')])
 })
 
 test('other commands do not run from the bundle, even if an argument is the name of one that does', async () => {

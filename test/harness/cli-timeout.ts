@@ -11,6 +11,8 @@ export function withLongTimeout(args: readonly string[]): readonly string[] {
     command = child
     words++
   }
-  const isShort = command.options.some(({ long, defaultValue }) => long === '--timeout' && defaultValue === '5s')
+  const isShort = command.options.some(
+    ({ long, defaultValue }) => long === '--timeout' && ['5s', '500ms'].includes(defaultValue),
+  )
   return isShort && !args.includes('--timeout') ? args.toSpliced(words, 0, '--timeout', '30s') : args
 }

@@ -1,7 +1,7 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
 import type { AnyClientOptions, CurrentClient } from '@base-kv/client/internal'
-import { type Command, Option } from 'commander'
+import { Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
 import { clientCredentials, type CredentialFlags } from './security/client-credentials.ts'
@@ -21,7 +21,7 @@ const DEFAULT_TIMEOUT = '5s'
 export function addOutputOption(command: Command): Command {
   return command.option(
     '-o, --output <format>',
-    'table, wide, json, yaml or raw (default: BASE_KV_OUTPUT, else table on a terminal, else json)',
+    'table, wide, json, yaml or raw (default: BASE_KV_OUTPUT if it is set; otherwise table on a terminal and json in a pipe)',
   )
 }
 
@@ -32,7 +32,7 @@ export function addClientOptions(
   const own = command.options.length
   addOutputOption(command).option(
     '--endpoints <list>',
-    `comma-separated host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
+    `comma-separated addresses of nodes, each as host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
   )
   if (withStore) {
     const service = new Option('--service <name>', 'service name').default('kv.store')
@@ -45,12 +45,15 @@ export function addClientOptions(
     .option('--tls-key <file>', 'client private key (default: BASE_KV_TLS_KEY)')
     .option(
       '--tls-passphrase-file <file>',
-      'file with the passphrase of that key (default: BASE_KV_TLS_PASSPHRASE_FILE)',
+      'file with the passphrase of the private key (default: BASE_KV_TLS_PASSPHRASE_FILE)',
     )
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
   for (const option of command.options.slice(own)) option.helpGroup('Client options:')
   return command
 }
+
+export const isClientOption = ({ flags }: Option): boolean =>
+  addClientOptions(new Command()).options.some((option) => option.flags === flags)
 
 /** From 1 ms to one day; a plain number means seconds. @throws KvError BadRequest */
 export function parseDuration(text = DEFAULT_TIMEOUT): number {

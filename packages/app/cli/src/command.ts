@@ -1,5 +1,5 @@
 /** Helpers for defining commands. */
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { Command, Option } from 'commander'
 import { KvError, parseNumber } from '@base-kv/base/internal'
 import { fitExamples } from './help.ts'
 
@@ -19,6 +19,15 @@ export function command(name: string, about: string): Command {
 export const subcommand = (parent: Command, word: string): Command | undefined =>
   parent.commands.find((child) => child.name() === word || child.aliases().includes(word))
 
+/** The commands that the leading arguments name. */
+export function commandPath(parent: Command, args: readonly string[]): Command[] {
+  const child = subcommand(parent, args[0] ?? '')
+  return child ? [child, ...commandPath(child, args.slice(1))] : []
+}
+
+/** `file` for `--config <file>`; empty for a switch. */
+export const placeholderOf = ({ flags }: Option): string => /[<[](.*)[>\]]/.exec(flags)?.[1] ?? ''
+
 /** Appends examples to a command's help. Every command has some. */
 export function withExamples(target: Command, ...lines: string[]): Command {
   return target.addHelpText('after', (context) => `\nExamples:\n${fitExamples(lines, context)}`)
@@ -35,21 +44,15 @@ export function addRenamedOption(target: Command, option: Option, formerFlags: s
   return target
 }
 
-/** For every command that decodes the prefixes `hex:` and `base64:`. */
-/** Commander would keep the last of two values, and the command would act on other keys than were meant. */
-export function once(value: string, earlier: string | undefined): string {
-  if (earlier !== undefined && earlier !== value) throw new InvalidArgumentError('it may be given only once')
-  return value
-}
-
 export const withSpan = (target: Command): Command =>
   target
-    .option('--start <key>', 'start key, inclusive', once)
-    .option('--end <key>', 'end key, exclusive', once)
-    .option('--prefix <key>', 'only keys with this prefix', once)
+    .option('--start <key>', 'start key, inclusive')
+    .option('--end <key>', 'end key, exclusive')
+    .option('--prefix <key>', 'only keys that start with these bytes')
 
+/** For every command that decodes the prefixes `hex:` and `base64:`. */
 export const withLiteral = (target: Command, what = 'keys and values'): Command =>
-  target.option('--literal', `take ${what} as text, even after hex: or base64:`)
+  target.option('--literal', `do not decode a hex: or base64: prefix in ${what}`)
 
 /** @throws KvError BadRequest */
 export function whole(text: string, flag: string, least: number, most: number): number {

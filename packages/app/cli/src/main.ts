@@ -1,20 +1,19 @@
 /** The entry point of the `base-kv` process. */
 import { KvError } from '@base-kv/base/internal'
 import { printError } from './output/print-error.ts'
+import { handleOutputErrors } from './output/standard-output.ts'
 import { runCli } from './run-cli.ts'
-
-// A reader that has seen enough (`base-kv scan | head`) is no error.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(0)
-  const isFull = error.code === 'ENOSPC' || error.code === 'EDQUOT'
-  const failure = new KvError(isFull ? 'NoSpace' : 'InternalError', `cannot write to standard output (${error.code})`, {
-    hint: `the output is incomplete; ${isFull ? 'free disk space, or redirect' : 'redirect'} it elsewhere`,
-  })
-  process.exit(printError(failure))
-})
+import { requireUtf8 } from './startup/require-utf8.ts'
 
 async function main(): Promise<void> {
-  const exitCode = await runCli(process.argv.slice(2))
+  const args = process.argv.slice(2)
+  requireUtf8(args)
+  handleOutputErrors()
+  // Node.js exits with 0 if a command waits for something that can no longer happen, such as an answer to a closed prompt.
+  process.once('beforeExit', () => {
+    process.exitCode = printError(new KvError('Cancelled', 'the command ended before it was complete'))
+  })
+  const exitCode = await runCli(args)
   // Output may still be buffered for a slow reader.
   await Promise.all(
     [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),

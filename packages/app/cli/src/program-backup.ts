@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander'
 import { addClientOptions, addOutputOption } from './client-options.ts'
-import { addRenamedOption, command, once, withExamples, withLiteral, withSpan } from './command.ts'
+import { addRenamedOption, command, withExamples, withLiteral, withSpan } from './command.ts'
 
 const actions = () => import('./commands/backup.ts')
 
-const SOURCE = 'backup directory, file with a backup stream, or - for standard input'
+const SOURCE = 'a backup directory, a file written by `backup create -`, or - for standard input'
 
 const addNames = (list: string, earlier: readonly string[] = []): string[] => [...earlier, ...list.split(',')]
 
@@ -13,7 +13,10 @@ export function addBackupCommands(root: Command): void {
   const services = new Option('--service <names>', 'back up only these services, comma-separated or repeated')
   addRenamedOption(create, services.argParser(addNames), '--store <names>', 'store')
     .argument('<dir>', 'new or empty directory on this machine, or - for standard output')
-    .option('--allow-partial', 'after the timeout, leave out the keys that have no reachable leader')
+    .option(
+      '--allow-partial',
+      'if a range still has no reachable leader at the timeout, leave out its keys instead of failing',
+    )
     .action(async (directory: string, flags) => (await actions()).create(directory, flags))
   addClientOptions(create, { withStore: false, timeout: '30s' })
   const verify = addOutputOption(command('verify', 'Check that a backup is complete and intact'))
@@ -41,11 +44,13 @@ export function addBackupCommands(root: Command): void {
 }
 
 function restoreCommand(): Command {
-  const restore = addOutputOption(command('restore', "Build the data directory of a new cluster's node from a backup"))
+  const restore = addOutputOption(
+    command('restore', 'Restore a backup into the data directory of a node, to start a new cluster'),
+  )
     .argument('<dir>', SOURCE)
-    .option('--config <file>', 'configuration of that node, as for `node start`; its dataDir must be empty')
+    .option('--config <file>', 'configuration file of the node, as for `node start`; its dataDir must be empty')
     .option('--nodes <names>', 'divide the data among these nodes, comma-separated; run the command on each', addNames)
-    .option('--id <seconds>', 'with --nodes: the output of one `date +%s`, the same on every node', once)
+    .option('--id <seconds>', 'required with --nodes: run `date +%s` once, and give that number on every node')
     .action(async (directory: string, flags) => (await actions()).restore(directory, flags))
   return withExamples(
     restore,

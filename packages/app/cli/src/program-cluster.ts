@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { addOutputOption } from './client-options.ts'
 import { command, type ExitSlot, OPERATIONS, PLAYGROUND, withExamples, whole } from './command.ts'
+import { endWhenReaderLeaves } from './output/standard-output.ts'
 import { upgradeCommand } from './program-upgrade.ts'
 
 const say = (text: string): void => void process.stdout.write(text)
@@ -10,7 +11,7 @@ const NODE = 'node name (n1, n2, …), broker name (b1, b2, …) or "leader"'
 export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   const cluster = command(
     'cluster',
-    'Start, break and stop a cluster on this machine; upgrade and recover are for any cluster',
+    'Start, break and stop a cluster on this machine; the subcommands upgrade and recover work on any cluster',
   ).commandsGroup(PLAYGROUND)
   withExamples(
     cluster,
@@ -28,16 +29,16 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   const control = () => import('./cluster/control.ts')
 
   const up = withData(command('up', 'Start a local cluster, unless it is already running'))
-    .option('--nodes <n>', 'number of nodes (default: the saved value, else 3)')
+    .option('--nodes <n>', 'number of nodes (default: as in the last run, or 3)')
     .option(
       '--base-port <port>',
-      'node i uses port+i for gRPC and port+390+i for HTTP (default: the saved value, else 7700)',
+      'node i uses port+i for gRPC and port+390+i for HTTP (default: as in the last run, or 7700)',
     )
-    .option('--mqtt', 'add an MQTT broker for each node, also to a running cluster (default: the saved brokers)')
-    .option('--no-mqtt', 'start without the saved brokers')
+    .option('--mqtt', 'add an MQTT broker for each node, even if the cluster is already running')
+    .option('--no-mqtt', 'do not restart the brokers of the last run')
     .option(
       '--mqtt-port <port>',
-      'port of the first broker; implies --mqtt (default: the saved value, else 1883, or --base-port + 71)',
+      'port of the first broker; implies --mqtt (default: as in the last run, or 1883; with another --base-port, that port + 71)',
     )
     .option('--detach', 'run in the background; return when every node is ready')
     .option('--fresh', 'delete all data of this cluster first')
@@ -73,7 +74,9 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   withExamples(down, 'cluster down', 'cluster down --data /tmp/other')
 
   const status = withData(
-    addOutputOption(command('status', 'Show the state and last exit of each node and broker, and leadership')),
+    addOutputOption(
+      command('status', 'Show which nodes and brokers are running, which nodes lead, and why any have stopped'),
+    ),
   )
   status.action(async (flags) => {
     const { clusterStatus } = await import('./commands/cluster-status.ts')
@@ -104,11 +107,14 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
       const { logs } = await import('./cluster/logs.ts')
       const lines = whole(flags.lines, '--lines', 0, 1_000_000)
       const { follow = false, json = false } = flags
+      endWhenReaderLeaves()
       await logs({ folder: await folder(flags), target, lines, follow, json }, say)
     })
   withExamples(logs, 'cluster logs n1', 'cluster logs n1 --follow', 'cluster logs n1 -n 1000 --json')
 
-  const add = withData(command('add', 'Add a node to the local cluster, and a broker if it has brokers'))
+  const add = withData(
+    command('add', 'Add a node to the local cluster; if the cluster has brokers, the node gets one too'),
+  )
     .argument('[node]', 'node name; must be the next in sequence, such as n4')
     .action(async (node: string | undefined, flags) => (await control()).add(await folder(flags), node, say))
   withExamples(add, 'cluster add', 'cluster add n4')

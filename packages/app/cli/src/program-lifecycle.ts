@@ -13,7 +13,7 @@ export function addLifecycleCommands(
       .argument('[names...]', 'node names')
       .option(
         '--machine <name>',
-        'all nodes with this node.machine, instead of names; may be repeated',
+        'instead of names, select all nodes whose setting node.machine has this value; may be repeated',
         (name: string, earlier?: string) => (earlier === undefined ? name : `${earlier},${name}`),
       )
   const changes = [
@@ -46,11 +46,17 @@ export function addLifecycleCommands(
   groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
 
   const recover = command('recover', 'Recover all services after the permanent loss of a majority (may lose writes)')
-    .option('--lost <names>', 'comma-separated nodes whose data is permanently lost; corrupt replicas need no naming')
-    .option('--recreate <services>', 're-create the keys of these services that have no surviving replica, as empty')
+    .option(
+      '--lost <names>',
+      'comma-separated nodes whose data is permanently lost; do not list a running node that only has corrupt replicas',
+    )
+    .option(
+      '--recreate <services>',
+      'in these services, replace each range that has no surviving replica with an empty one',
+    )
     .option('--retire <services>', 'forget these services, which no running node hosts any more')
     .option('--dry-run', 'show the plan and change nothing')
-    .option('--accept-data-loss', 'confirm that writes which only the lost nodes had are lost')
+    .option('--accept-data-loss', 'accept the loss of any writes that only the lost nodes had')
     .action(async (flags) => (await import('./commands/cluster-recover.ts')).recoverCluster(flags))
   withExamples(
     recover,

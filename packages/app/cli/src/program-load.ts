@@ -6,7 +6,7 @@ import { command, type ExitSlot, withExamples } from './command.ts'
 export function loadCommand(slot: ExitSlot): Command {
   const load = command(
     'load',
-    'Run a key-value or MQTT workload; it is rate-limited, for watching the balancers of any cluster',
+    'Run a key-value or MQTT workload; it runs at a fixed rate, so that you can watch the balancers react',
   )
     .option('--pattern <name>', 'distribution of keys or topics: uniform, zipfian, sequential or hotspot', 'uniform')
     .option('--rate <n>', 'operations per second (default: 3000, or 300 with --mqtt)')
@@ -14,13 +14,13 @@ export function loadCommand(slot: ExitSlot): Command {
     .option('--keys <n>', 'number of distinct keys', '100000')
     .option('--reads <percent>', 'share of operations that are reads', '50')
     .option('--value-size <bytes>', 'size of each value or payload, such as 100 or 4KiB', '100')
-    .option('--concurrency <n>', 'most operations in flight', '256')
-    .option('--move-every <time>', 'how often the hot spot moves', '30s')
+    .option('--concurrency <n>', 'maximum number of operations in flight (default: 256, or fewer with large values)')
+    .option('--move-every <time>', 'with --pattern hotspot: how often the hot spot moves', '30s')
     .option(
       '--prefix <text>',
-      'key or topic prefix; refused if it holds other keys (default: base-kv-load/, in each range of `cluster up --ranges`)',
+      'prefix of the generated keys, which no other key may have (default: base-kv-load/). With --mqtt, topics start with PREFIX/base-kv-load/',
     )
-    .option('--clean', 'delete what earlier runs have left instead of running')
+    .option('--clean', 'only delete the data of earlier runs')
     .addOption(
       new Option(
         '--mqtt [brokers]',

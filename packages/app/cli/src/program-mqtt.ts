@@ -18,7 +18,7 @@ const START_FLAGS = [
   ['--tls-ca <file>', 'tls.ca', "the cluster's CA certificate; enables TLS to the nodes"],
   ['--tls-cert <file>', 'tls.cert', 'client certificate for the cluster'],
   ['--tls-key <file>', 'tls.key', 'client private key for the cluster'],
-  ['--tls-passphrase-file <file>', 'tls.passphraseFile', 'file with the passphrase of that key'],
+  ['--tls-passphrase-file <file>', 'tls.passphraseFile', 'file with the passphrase of the client private key'],
   ['--token-file <file>', 'tokenFile', 'file with a bearer token for the cluster'],
 ] as const
 
@@ -60,7 +60,11 @@ export function mqttCommand(): Command {
     .requiredOption('--users <file>', 'users file; created if missing')
     .option('--publish <filter>', 'topics that the user may publish to; repeatable', repeated)
     .option('--subscribe <filter>', 'topics that the user may receive; repeatable', repeated)
-    .option('--client-id <id>', 'client ID, or a prefix followed by *, to reserve for the user; repeatable', repeated)
+    .option(
+      '--client-id <id>',
+      'reserve this client ID for the user; a final * matches any ending; repeatable',
+      repeated,
+    )
     .action(async (name: string, flags) => (await users()).addUser(name, flags))
   const remove = command('remove-user', 'Remove a user from a users file; exit code 3 if not found')
     .argument('<name>', 'MQTT user name')

@@ -10,7 +10,10 @@ export function addNodeCommands(
   const node = command('node', 'Run, list, drain or remove nodes')
   const start = command('start', 'Run a node, or all nodes of this machine, in the foreground; SIGTERM drains them')
     .option('--config <file>', 'YAML configuration file; BASE_KV_* environment variables override it')
-    .option('--processes <n>', 'number of nodes, or auto for one per two cores (default: node.processes, else 1)')
+    .option(
+      '--processes <n>',
+      'number of nodes, or auto to run one node for every two cores (default: node.processes, else 1)',
+    )
     .action(async (flags) => {
       const { startNodeCommand } = await import('./commands/node-start.ts')
       slot.exitCode = await startNodeCommand(flags)
@@ -24,7 +27,7 @@ export function addNodeCommands(
   withExamples(check, 'node check --config n1.yaml', 'node check --config n1.yaml --strict -o yaml')
   const salvage = command(
     'salvage',
-    'Print the intact keys of a corrupt kv.store database for `import`; exit code 1 if any are lost',
+    'Print the intact keys of a corrupt kv.store database, in the format that `import` reads; exit code 1 if any keys are lost',
   )
     .argument('<directory>', 'quarantined database; it is not modified')
     .action(async (directory: string) => {

@@ -26,7 +26,7 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
   const version = command('version', 'Show the versions of the CLI, Node.js and reachable nodes').action(
     async (flags) => (await import('./commands/version.ts')).version(flags),
   )
-  root.addCommand(addClientOptions(withExamples(version, 'version', 'version -o json')))
+  root.addCommand(addClientOptions(withExamples(version, 'version', 'version -o json'), { timeout: '500ms' }))
 
   const completion = command('completion', 'Print a shell completion script')
     .addArgument(new Argument('<shell>', 'the shell').choices(['bash', 'zsh', 'fish']))
@@ -40,6 +40,14 @@ export function addToolCommands(root: Command, slot: ExitSlot): void {
     'completion fish > ~/.config/fish/completions/base-kv.fish',
   )
   root.addCommand(completion)
+
+  const names = command('complete-names', 'Print the node or balancer names that complete a command line')
+    .argument('<words...>', 'the command line, after --')
+    .action(async (words: string[]) => {
+      const found = await (await import('./completion/names.ts')).completeNames(root, words)
+      process.stdout.write(found.map((name) => `${name}\n`).join(''))
+    })
+  root.addCommand(withExamples(names, 'complete-names -- node drain n'), { hidden: true })
 
   for (const [name, about, example] of [
     ['bench', 'Measure throughput and latency (as npm run bench)', 'bench --only ours'],

@@ -1,11 +1,13 @@
 import { type Command, CommanderError } from 'commander'
-import { subcommand } from './command.ts'
+import { KvError } from '@base-kv/base/internal'
+import { checkArguments } from './arguments/check-arguments.ts'
+import { commandPath } from './command.ts'
 import { moveLeadingOptions } from './leading-options.ts'
 import { escapeControls } from './output/escape.ts'
 import { printError } from './output/print-error.ts'
 import { program } from './program.ts'
 import { asTyped } from './program-name.ts'
-import { habitHint } from './usage-hints.ts'
+import { habitHint, helpAsArgumentHint } from './usage-hints.ts'
 
 /** Runs one command line. @returns the exit code of the process */
 export async function runCli(typed: readonly string[]): Promise<number> {
@@ -18,6 +20,7 @@ export async function runCli(typed: readonly string[]): Promise<number> {
     const [first, ...words] = args
     if (first === 'help' && words.length > 1 && commandPath(root, words).length === words.length)
       args = [...words, '--help']
+    checkArguments(root, commandPath(root, args).at(-1) ?? root, args)
     await root.parseAsync(args, { from: 'user' })
     return answer.exitCode
   } catch (thrown) {
@@ -28,8 +31,12 @@ export async function runCli(typed: readonly string[]): Promise<number> {
 
 /** Commander stops with an "error" also after it printed a help text or the version; those are fine. */
 function usageFailed(error: CommanderError, root: Command, args: readonly string[]): number {
-  if (error.exitCode === 0) return 0
   const path = commandPath(root, args)
+  if (error.exitCode === 0) {
+    const hint = helpAsArgumentHint(path.at(-1) ?? root)
+    if (hint === undefined) return 0
+    return printError(new KvError('BadRequest', 'the help was printed, and the command was not run', { hint }))
+  }
   const words = path.map((command) => command.name())
   if (error.code === 'commander.help') {
     // Help was shown because a subcommand is missing, or was requested for an unknown command.
@@ -49,10 +56,4 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
     (guess ? `did you mean ${guess}?` : `see \`base-kv ${[...words, '--help'].join(' ')}\``)
   process.stderr.write(`error BAD_REQUEST: ${escapeControls(what)}; ${asTyped(hint)}\n`)
   return 2
-}
-
-/** The commands that the leading arguments name. */
-function commandPath(parent: Command, args: readonly string[]): Command[] {
-  const child = subcommand(parent, args[0] ?? '')
-  return child ? [child, ...commandPath(child, args.slice(1))] : []
 }

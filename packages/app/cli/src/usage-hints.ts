@@ -1,5 +1,7 @@
 /** Hints for usage errors that come from the habits of other tools. */
-import type { Command, CommanderError } from 'commander'
+import { Command, type CommanderError } from 'commander'
+import { separatorHint } from './arguments/child-command.ts'
+import { addClientOptions } from './client-options.ts'
 import { subcommand } from './command.ts'
 import { pathOf } from './help.ts'
 
@@ -28,30 +30,113 @@ function inGroups(root: Command, word: string): readonly string[] {
   return INTENTS.get(word) ?? groups.flatMap((group) => subcommand(group, word) ?? []).map(pathOf)
 }
 
+/** Commands of etcdctl and consul that have another name here. */
+const FOREIGN_COMMANDS: ReadonlyMap<string, string> = new Map([
+  ['kv', 'leave out kv, as in `base-kv get KEY`'],
+  ['endpoint', 'did you mean `base-kv status`?'],
+  ['alarm', 'did you mean `base-kv status`?'],
+  ['snapshot', 'did you mean `base-kv backup create` or `base-kv backup restore`?'],
+  ['lease', 'a lease is a key with a TTL: see --ttl and --lease in `base-kv put --help`, and `base-kv renew`'],
+  ['defrag', 'did you mean `base-kv range compact`?'],
+  ['move-leader', 'did you mean `base-kv range transfer`?'],
+])
+
+const READ_PREFIX = 'to read a prefix, use `base-kv scan --prefix KEY`'
+
+/** Options of etcdctl and consul. Each pattern matches the command's name and the option without its dashes. */
+const FOREIGN_OPTIONS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:get (?:prefix|recurse|limit)|scan recurse)$/, READ_PREFIX],
+  [/^(?:get|scan) keys(?:-only)?$/, 'to list keys, use `base-kv scan --prefix KEY --keys-only`'],
+  [/^(?:get|scan) count-only$/, 'to count keys, use `base-kv scan --prefix KEY --count`'],
+  [/^(?:get|scan) from-key$/, 'use `base-kv scan --start KEY`'],
+  [/^(?:get|scan) detailed$/, 'use --metadata'],
+  [/^(?:get|scan) stale$/, 'use --consistency stale'],
+  [/^get print-value-only$/, 'leave it out, because get prints only the value'],
+  [/^del recurse$/, 'use `base-kv del --prefix KEY/`; without the slash, it also deletes keys such as KEY2'],
+  [/^del from-key$/, 'use `base-kv del --start KEY`'],
+  [/^put (?:cas|modify-index)$/, 'use `base-kv cas` to compare the value, or `base-kv txn` to compare the revision'],
+  [/^put base64$/, 'write the value as base64:DATA'],
+  [/^watch rev$/, 'to resume a watch, give the cursor of an event with --cursor'],
+]
+
+/** The same for client options, which are suggested if the command has them. */
+const FOREIGN_CLIENT_OPTIONS: readonly (readonly [RegExp, string])[] = [
+  [/^http-addr$/, '--endpoints'],
+  [/^(?:cacert|ca-file)$/, '--tls-ca'],
+  [/^(?:cert|client-cert)$/, '--tls-cert'],
+  [/^client-key$/, '--tls-key'],
+  [/^token$/, '--token-file'],
+  [/^(?:command|dial)-timeout$/, '--timeout'],
+]
+
+const EXCESS_ARGUMENTS: ReadonlyMap<string, string> = new Map([
+  ['scan', 'to list a prefix, use `base-kv scan --prefix KEY`'],
+  ['export', 'to export a prefix, use `base-kv export --prefix KEY`'],
+  ['get', 'to read several keys, use `base-kv scan --start KEY --end KEY`'],
+  ['del', 'give one key, or use --prefix, --start or --end'],
+])
+
 /** @param rest the arguments after the name of `command` */
 export function habitHint(
   { code, message }: CommanderError,
   command: Command,
   rest: readonly string[],
 ): string | undefined {
-  const [first = ''] = rest
-  if (code === 'commander.unknownCommand') {
-    if (command.name() === 'node' && first === 'status') return 'did you mean `base-kv node list`?'
-    const meant = SYNONYMS.find((words) => words.includes(first))?.find((word) => subcommand(command, word))
-    if (meant) return `did you mean ${meant}?`
-    const paths = command.parent ? [] : inGroups(command, first)
-    return paths.length === 0 ? undefined : `did you mean ${paths.map((path) => `\`base-kv ${path}\``).join(' or ')}?`
+  switch (code) {
+    case 'commander.unknownCommand':
+      return commandHint(command, rest[0] ?? '')
+    case 'commander.unknownOption':
+      return optionHint(command, message)
+    case 'commander.excessArguments':
+      return EXCESS_ARGUMENTS.get(pathOf(command))
+    case 'commander.optionMissingArgument':
+      return message.includes("'--prefix ") ? 'the prefix follows the option, as in --prefix user/' : undefined
+    default:
+      return undefined
   }
-  const name = command.parent?.parent ? undefined : command.name()
-  if (code === 'commander.excessArguments' && name === 'scan')
-    return 'to list a prefix, use `base-kv scan --prefix KEY`'
-  if (code !== 'commander.unknownOption') return undefined
-  const format = /'--(json|yaml|raw|wide)'/.exec(message)?.[1]
-  if (format && command.options.some(({ long }) => long === '--output')) return `use -o ${format}`
-  if (name === 'get' && message.includes("'--prefix")) return 'to read a prefix, use `base-kv scan --prefix KEY`'
-  if (message.includes('(Did you mean ')) return undefined
-  if (name === 'lock' || name === 'elect') return `put -- before the command: \`base-kv ${name} NAME -- COMMAND\``
-  // Anything else that looks like an option was probably meant as one.
-  if (command.registeredArguments.length === 0 || /'--[a-z][a-z-]*['=]/.test(message)) return undefined
-  return `put -- before an argument that starts with a dash, or see \`base-kv ${pathOf(command)} --help\``
+}
+
+function commandHint(parent: Command, word: string): string | undefined {
+  if (parent.name() === 'node' && word === 'status') return 'did you mean `base-kv node list`?'
+  const meant = SYNONYMS.find((words) => words.includes(word))?.find((one) => subcommand(parent, one))
+  if (meant) return `did you mean ${meant}?`
+  if (parent.parent) return undefined
+  const paths = inGroups(parent, word).map((path) => `\`base-kv ${path}\``)
+  return paths.length === 0 ? FOREIGN_COMMANDS.get(word) : `did you mean ${paths.join(' or ')}?`
+}
+
+function optionHint(command: Command, message: string): string | undefined {
+  const path = pathOf(command)
+  const [, dashes, name = ''] = /^[^']*'(--?)([a-z][a-z\d-]*)['=]/.exec(message) ?? []
+  // Client options may precede a subcommand.
+  const { options } = command.commands.length > 0 ? addClientOptions(new Command()) : command
+  const has = (flag: string): boolean => options.some(({ long }) => long === flag)
+  const runsCommand = path === 'lock' || path === 'elect'
+  // The option follows a word other than the name, so it probably belongs to the command.
+  const followsCommand = runsCommand && command.args[1]?.startsWith('-') === false
+  const hasGuess = message.includes('(Did you mean ')
+  if (followsCommand && !hasGuess) return separatorHint(path)
+  if (dashes === '-' && has(`--${name}`)) return `use two dashes: --${name}`
+  if (has('--output') && /^(?:json|yaml|raw|wide)$/.test(name)) return `use -o ${name}`
+  if (has('--output') && /^(?:w|wjson|write-out|format)$/.test(name)) return 'choose the format with -o, as in -o json'
+  const foreign = FOREIGN_OPTIONS.find(([pattern]) => pattern.test(`${path} ${name}`))
+  if (foreign) return foreign[1]
+  const renamed = FOREIGN_CLIENT_OPTIONS.find(([pattern, flag]) => pattern.test(name) && has(flag))
+  if (renamed) return `use ${renamed[1]}`
+  if (hasGuess) return undefined
+  if (runsCommand) return separatorHint(path)
+  // It can have been meant as an argument only if the command still lacks one.
+  const operands = command.args.findIndex((word) => /^-\D/.test(word))
+  if (dashes === '--' || operands >= command.registeredArguments.length) return undefined
+  return `put -- before an argument that starts with a dash, or see \`base-kv ${path} --help\``
+}
+
+/**
+ * `put key -h` and `lock name df -h` print the help, which a script must not take for success.
+ * @returns a hint if the request for help was probably meant as an argument
+ */
+export function helpAsArgumentHint(command: Command): string | undefined {
+  const at = command.args.findIndex((word) => word === '-h' || word === '--help')
+  if (command.name() === 'lock' && at > 1) return separatorHint('lock')
+  return command.name() === 'put' && at === 1 ? 'put -- before a value that starts with a dash' : undefined
 }

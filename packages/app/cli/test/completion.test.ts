@@ -17,6 +17,7 @@ const DRIVERS: Readonly<Record<Shell, readonly string[]>> = {
     `source ./_base-kv
     read -ra COMP_WORDS <<< "$LINE"
     [[ $LINE == *' ' ]] && COMP_WORDS+=('')
+    COMP_LINE=$LINE COMP_POINT=\${#LINE}
     COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
     $(complete -p base-kv | cut -d ' ' -f 3)
     printf '%s\\n' "\${COMPREPLY[@]}"`,
@@ -65,7 +66,22 @@ const CASES: readonly (readonly [string, readonly string[]])[] = [
   ['base-kv scan --s', ['--service', '--snapshot', '--start']],
   ['base-kv inb', []],
   ['base-kv inbox l', ['list']],
+  ['base-kv scan --service in', ['inbox.store']],
+  ['base-kv --endpoints a:1 node drain ', ['n1', 'n2']],
+  ['base-kv range replicas --voters n1,', ['n1,n2']],
+  ['base-kv balancer disable ra', ['range-split']],
+  ['base-kv cluster kill le', ['leader']],
 ]
+
+/** Stands in for the program, and answers only if it gets exactly the typed words. */
+const PROGRAM = `#!/bin/sh
+case "$*" in
+  'complete-names -- --endpoints a:1 node drain ') echo n1; echo n2 ;;
+  'complete-names -- range replicas --voters n1,') echo n1,n2 ;;
+  'complete-names -- balancer disable ra') echo range-split ;;
+  'complete-names -- cluster kill le') echo n1; echo leader ;;
+esac
+`
 
 for (const shell of ['bash', 'zsh', 'fish'] as const) {
   const isInstalled = spawnSync(shell, ['--version']).status === 0
@@ -76,8 +92,9 @@ for (const shell of ['bash', 'zsh', 'fish'] as const) {
     () => {
       writeFileSync(join(directory, '_base-kv'), completionScript(shell, program({ exitCode: 0 })))
       writeFileSync(join(directory, 'record.zsh'), RECORD_ZSH)
+      writeFileSync(join(directory, 'base-kv'), PROGRAM, { mode: 0o755 })
       for (const [line, expected] of CASES) {
-        const env = { PATH: process.env.PATH, HOME: directory, TERM: 'xterm', LINE: line }
+        const env = { PATH: `${directory}:${process.env.PATH}`, HOME: directory, TERM: 'xterm', LINE: line }
         const { stdout, stderr } = spawnSync(shell, DRIVERS[shell], {
           cwd: directory,
           env,

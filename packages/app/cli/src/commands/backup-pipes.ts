@@ -13,7 +13,7 @@ export function takeStandardOutput(signal: AbortSignal): (bytes: Uint8Array) => 
       hint: 'pipe it to another program, or redirect it to a file',
     })
   }
-  // Other commands exit with 0 when their reader goes away. Here that is a failed backup, which the write reports.
+  // The write reports an error, so that the backup is cancelled on the nodes before the process exits.
   process.stdout.removeAllListeners('error').on('error', () => {})
   return (bytes) =>
     new Promise((resolve, reject) => {

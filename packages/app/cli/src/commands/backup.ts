@@ -16,7 +16,7 @@ import { openChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput } from '../output/escape.ts'
-import { type Answer, parseFormat, print } from '../output/print.ts'
+import { type Answer, parseFormat, print, yamlText } from '../output/print.ts'
 import { printError } from '../output/print-error.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
@@ -47,7 +47,7 @@ export async function create(directory: string, { store, allowPartial, ...flags 
   const format = parseFormat(flags.output)
   const options = { endpoints, timeoutMs: parseDuration(flags.timeout), services, allowPartial }
   const isStream = directory === '-'
-  const manifest = await interruptibly(directory, (signal) => {
+  const manifest = await interruptibly((signal) => {
     const dial = (address: string): ReturnType<typeof openChannel> => openChannel(address, credentials)
     const deps = { openChannel: dial, progress: progress('received', signal), signal, onUnrecorded }
     return isStream
@@ -61,13 +61,14 @@ export async function create(directory: string, { store, allowPartial, ...flags 
   const summary = summaryOf(manifest, directory, `backup written to ${isStream ? 'standard output' : directory}`)
   if (!isStream) await print(format, summary)
   // Standard output has the backup.
+  else if (flags.output === 'yaml') process.stderr.write(await yamlText(summary.json))
   else process.stderr.write(flags.output === 'json' ? jsonLine(summary.json) : escapeOutput(summary.table()))
   warnOfGaps(manifest)
 }
 
 export async function verify(directory: string, flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const manifest = await interruptibly(directory, (signal) =>
+  const manifest = await interruptibly((signal) =>
     verifyBackup(sourceOf(directory, signal), progress('verified', signal)),
   )
   await print(format, summaryOf(manifest, directory, 'the backup is intact'))
@@ -86,7 +87,7 @@ export async function restore(directory: string, flags: RestoreFlags): Promise<v
   })
   let loadedBytes = 0
   const load = (bytes: number): void => void (loadedBytes += bytes)
-  const manifest = await interruptibly(directory, (signal) =>
+  const manifest = await interruptibly((signal) =>
     restoreNode(sourceOf(directory, signal), config, { verify: progress('read', signal), load }, cluster),
   )
   const outcome = cluster
@@ -119,7 +120,7 @@ export async function exportKeys(directory: string, flags: SpanFlags): Promise<v
   const { span } = checkScan(spanOf(flags))
   const { exportBackup } = await import('@base-kv/daemon/internal')
   let count = 0
-  const manifest = await interruptibly(directory, (signal) =>
+  const manifest = await interruptibly((signal) =>
     exportBackup(sourceOf(directory, signal), span, {
       progress: progress('read', signal),
       write(keys) {
@@ -145,8 +146,7 @@ const atPlace = (place: string, thrown: unknown): unknown =>
     : thrown
 
 /** Runs `work`, and lets it clean up after SIGINT or SIGTERM. */
-async function interruptibly(directory: string, work: (signal: AbortSignal) => Promise<Manifest>): Promise<Manifest> {
-  if (directory === '') throw new KvError('BadRequest', 'the directory name is empty', { hint: 'give a path' })
+async function interruptibly(work: (signal: AbortSignal) => Promise<Manifest>): Promise<Manifest> {
   // Backups and data directories are private to their owner.
   process.umask(0o077)
   const interrupt = new AbortController()

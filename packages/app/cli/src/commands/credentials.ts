@@ -8,7 +8,8 @@ import { hashToken } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
 import { whole } from '../command.ts'
 import { parseFormat, print } from '../output/print.ts'
-import { issueCertificate, type KeyPair } from '../security/issue-certificate.ts'
+import { printWarning } from '../output/print-warning.ts'
+import { DAY_MS, issueCertificate, type KeyPair } from '../security/issue-certificate.ts'
 import { writeAtomically } from '../security/write-atomically.ts'
 
 const NAME = /^\w[\w.@-]{0,63}$/
@@ -67,11 +68,14 @@ export async function createToken(file: string): Promise<void> {
 async function create(file: string, subject: { name: string; hosts?: string[] }, flags: CertFlags, issuer?: KeyPair) {
   const format = parseFormat(flags.output)
   const days = whole(flags.days, '--days', 1, DAYS_MAX)
-  const { cert, key } = await issueCertificate({ ...subject, days, nowMs: Date.now() }, issuer)
+  const nowMs = Date.now()
+  const { cert, key } = await issueCertificate({ ...subject, days, nowMs }, issuer)
   const paths = pathsOf(file, flags)
   await writeAtomically(paths.key, key, 0o600)
   await writeAtomically(paths.cert, cert, 0o644)
   const expires = new Date(new X509Certificate(cert).validTo).toISOString()
+  if (Math.round((Date.parse(expires) - nowMs) / DAY_MS) < days)
+    printWarning(`the certificate is valid for less than ${days} days, because its CA expires at ${expires}`)
   await print(format, {
     json: { ...subject, ...paths, expires },
     table: () => `wrote ${paths.cert} and ${paths.key}, valid until ${expires}\n`,

@@ -1,5 +1,5 @@
 /** put, get, del, cas, increment, renew. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { type Consistency, type CurrentClient, type KeyAt, type KvClient, showText } from '@base-kv/client/internal'
@@ -52,11 +52,17 @@ export async function put(
     const lease = flags.lease === undefined ? undefined : await currentLease(client, flags.lease, flags)
     await client.put(keyBytes, valueBytes, { ttlMs, lease })
   })
+  if (value?.startsWith('@') && !flags.literal && looksLikeFile(value.slice(1)))
+    printWarning(`the text "${value}" was stored; to store the contents of a file, use --file ${value.slice(1)}`)
   // Only for a person: a script that writes binary data would be warned on every call.
   if (process.stderr.isTTY && !flags.literal && /^(?:hex|base64):/.test(value ?? ''))
     printWarning(`the value was decoded to ${valueBytes.length} bytes; add --literal to store it as typed`)
   await print(format, done)
 }
+
+/** In consul and curl, `@name` reads a file. A value such as `@alice` is ordinary text. */
+const looksLikeFile = (name: string): boolean =>
+  existsSync(name) || /^(?:-$|[.~]{0,2}\/)|^\S+\.(?:json|ya?ml|txt|conf|pem)$/.test(name)
 
 const notOneValue = (): KvError =>
   new KvError('BadRequest', 'put requires exactly one value', {

@@ -1,7 +1,9 @@
 /** Flags and output that the data commands share. */
-import { KvError, limits, parseDurationMs, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
-import { type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client/internal'
+import { compareKeys, KvError, limits, parseDurationMs, refuseDuplicateFields, toKvError } from '@base-kv/base/internal'
+import { checkScan, type KeyMetadata, type KeySpan, parseBytes, showText } from '@base-kv/client/internal'
 import { escapeOutput } from '../output/escape.ts'
+import { printWarning } from '../output/print-warning.ts'
+import { outputFailure } from '../output/standard-output.ts'
 
 export interface LiteralFlag {
   readonly literal?: boolean
@@ -24,11 +26,20 @@ export interface SpanFlags extends LiteralFlag {
   readonly end?: string
 }
 
-export const spanOf = ({ prefix, start, end, ...flags }: SpanFlags): KeySpan => ({
-  ...(prefix !== undefined && { prefix: bytesOf(prefix, flags) }),
-  ...(start !== undefined && { start: bytesOf(start, flags) }),
-  ...(end !== undefined && { end: bytesOf(end, flags) }),
-})
+/** Warns if no key can match, as with swapped bounds or with `--end "$UNSET"`. */
+export function spanOf({ prefix, start, end, ...flags }: SpanFlags): KeySpan {
+  const given = {
+    ...(prefix !== undefined && { prefix: bytesOf(prefix, flags) }),
+    ...(start !== undefined && { start: bytesOf(start, flags) }),
+    ...(end !== undefined && { end: bytesOf(end, flags) }),
+  }
+  const { span } = checkScan(given)
+  if (span.end && compareKeys(span.start ?? new Uint8Array(), span.end) >= 0) {
+    const rule = prefix === undefined ? '--end must sort after --start' : '--start and --end exclude the whole prefix'
+    printWarning(`no key can match: ${end === '' ? '--end is empty' : rule}`)
+  }
+  return given
+}
 
 export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
 
@@ -57,9 +68,11 @@ export const metadataCells = ({ revision, ttlMs, lease }: Partial<KeyMetadata>):
 
 export const jsonLine = (json: unknown): string => `${escapeOutput(JSON.stringify(json))}\n`
 
-/** Resolves once the reader of standard output has room for more. */
+/** Resolves once the reader of standard output has room for more, and rejects if it has exited. */
 export const writeOut = (output: string | Uint8Array): Promise<void> =>
-  new Promise((resolve, reject) => process.stdout.write(output, (error) => (error ? reject(error) : resolve())))
+  new Promise((resolve, reject) =>
+    process.stdout.write(output, (error) => (error ? reject(outputFailure(error)) : resolve())),
+  )
 
 /** Like `bytesOf`, for a JSON field, which may have any type. @throws KvError BadRequest */
 export function bytesField(value: unknown, name: string, flags: LiteralFlag): Uint8Array {

@@ -1,12 +1,13 @@
 /** `lock NAME -- COMMAND` and `elect NAME`. */
 import { once } from 'node:events'
 import { hostname } from 'node:os'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, parseDurationMs, toKvError } from '@base-kv/base/internal'
 import { type Bytes, type Leader, type Lock, showText, type WatchStatus } from '@base-kv/client/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { runHolding, say } from '../lock/run-holding.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { asTyped } from '../program-name.ts'
 import { reading, withKeys } from './data.ts'
 import { bytesOf, jsonLine, type LiteralFlag, parseTtl, writeOut } from './key-flags.ts'
@@ -51,6 +52,7 @@ export async function elect(
       throw new KvError('BadRequest', '--observe takes no value, command or --wait', {
         hint: 'campaign without --observe',
       })
+    endWhenReaderLeaves()
     return withKeys(flags, (client) =>
       reading(async () => {
         for await (const leader of client.elect(bytesOf(name, flags)).observe({ onStatus })) await show(leader)
@@ -85,7 +87,8 @@ function holding(
 ): Promise<number> {
   const key = bytesOf(name, flags)
   const options = { ttlMs: parseTtl(flags.ttl), value }
-  const waitMs = flags.wait === undefined ? undefined : /^0(m?s)?$/.test(flags.wait) ? 0 : parseDuration(flags.wait)
+  const waitMs =
+    flags.wait === undefined ? undefined : parseDurationMs(flags.wait, 's') === 0 ? 0 : parseDuration(flags.wait)
   return withKeys(flags, async (client) => {
     const wait = async (): Promise<Lock | undefined> => {
       const notice = setTimeout(() => process.stderr.isTTY && say(`waiting for lock "${name}"`), 500)

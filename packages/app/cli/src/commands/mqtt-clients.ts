@@ -1,5 +1,4 @@
 /** mqtt client show and mqtt client disconnect. */
-import { KvError } from '@base-kv/base/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
@@ -14,7 +13,7 @@ interface Flags extends ClientFlags {
 
 export async function clientShow(client: string, flags: Flags): Promise<void> {
   const format = parseFormat(flags.output)
-  const found = await callAdmin(flags, { path: '/mqtt/client', query: queryOf(client, flags) })
+  const found = await callAdmin(flags, { path: '/mqtt/client', query: { client, tenant: flags.tenant } })
   const rows = found.subscriptions.map(({ filter, qos }) => [filter, qos])
   await print(format, {
     json: found,
@@ -25,19 +24,13 @@ export async function clientShow(client: string, flags: Flags): Promise<void> {
 
 export async function clientDisconnect(client: string, flags: Flags): Promise<void> {
   const format = parseFormat(flags.output)
-  const query = queryOf(client, flags)
+  const query = { client, tenant: flags.tenant }
   const found = await callAdmin<MqttClient>(flags, { method: 'DELETE', path: '/mqtt/client/connection', query })
   await print(format, {
     json: found,
     table: () => `${escapeControls(`disconnected ${client} from broker ${found.broker}`)}\n`,
     raw: () => '',
   })
-}
-
-function queryOf(client: string, { tenant }: Flags): { client: string; tenant: string } {
-  if (client === '')
-    throw new KvError('BadRequest', 'the client ID is empty', { hint: 'give the ID that the client sends in CONNECT' })
-  return { client, tenant }
 }
 
 function factsOf({ client, broker, state, session, connection, subscriptionCount, queue }: MqttClient): string {

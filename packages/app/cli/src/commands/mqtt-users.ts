@@ -48,7 +48,10 @@ async function editFile(file: string, { mayCreate }: { mayCreate: boolean }, edi
     const changed = edit(text)
     await writeAtomically(path, changed, before ? before.mode & 0o777 : 0o600)
     // A broker that runs as another user must still be able to read a file that root has edited.
-    if (before) await chown(path, before.uid, before.gid).catch(() => {})
+    if (before)
+      await chown(path, before.uid, before.gid).catch(() =>
+        printWarning(`the owner or group of ${file} has changed; check that the brokers can read it`),
+      )
     for (const warning of usersWarnings(changed, file)) printWarning(warning)
   })
 }

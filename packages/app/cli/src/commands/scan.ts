@@ -1,6 +1,7 @@
 import { KvError, parseNumber } from '@base-kv/base/internal'
 import { type KeyValue, type ScanRange, showText } from '@base-kv/client/internal'
 import { jsonText, parseFormat, print, rawOutput, screenFor, yamlText } from '../output/print.ts'
+import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { pagedTable } from '../output/table.ts'
 import { parseConsistency, type ReadFlags, reading, withKeys } from './data.ts'
 import { METADATA_COLUMNS, metadataCells, showMetadata, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
@@ -33,6 +34,7 @@ export async function scan(flags: ScanFlags): Promise<void> {
       raw: () => `${count}\n`,
     })
   }
+  endWhenReaderLeaves()
   const show = (item: KeyValue) => ({ ...showPair(item), ...(metadata && showMetadata(item)) })
   const showPair = ({ key, value }: KeyValue) => ({
     key: showText(key),

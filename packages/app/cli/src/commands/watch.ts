@@ -4,6 +4,7 @@ import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { escapeOutput, escapeText } from '../output/escape.ts'
 import { type Format, parseFormat, rawOutput, yamlText } from '../output/print.ts'
+import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { withKeys } from './data.ts'
 import { bytesOf, hasSpan, jsonLine, parseTtl, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
@@ -25,6 +26,7 @@ export async function watch(key: string | undefined, flags: WatchFlags): Promise
   const span = key === undefined ? spanOf(flags) : { key: bytesOf(key, flags) }
   const keepMs = flags.keep === undefined ? undefined : parseTtl(flags.keep, '--keep')
   let left = flags.limit === undefined ? Infinity : whole(flags.limit, '--limit', 1, 0xffff_ffff)
+  endWhenReaderLeaves()
   await withKeys(flags, async (client) => {
     const { initial, boundaries, cursor } = flags
     const opened = client.watch(span, { initial, boundaries, cursor, keepMs, onStatus: printStatus })

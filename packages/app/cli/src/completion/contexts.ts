@@ -1,8 +1,11 @@
 /** What can be completed after each command, read from the commander program. */
 import { Command, type Option } from 'commander'
+import { hostedStores } from '@base-kv/config/internal'
 import { addClientOptions } from '../client-options.ts'
+import { placeholderOf } from '../command.ts'
 import { keyPatterns } from '../load/key-patterns.ts'
 import { formats } from '../output/print.ts'
+import { namesOfArgument, namesOfOption } from './name-kinds.ts'
 
 export interface Candidate {
   readonly word: string
@@ -13,8 +16,8 @@ export interface OptionCandidate {
   /** Such as `-o` and `--output`. */
   readonly names: readonly string[]
   readonly description: string
-  /** The words that its value may be; null if it takes no value. */
-  readonly values: readonly string[] | 'path' | null
+  /** The words that its value may be, `names` if the cluster knows them, or null if it takes no value. */
+  readonly values: readonly string[] | 'path' | 'names' | null
 }
 
 export interface Context {
@@ -23,6 +26,7 @@ export interface Context {
   /** Subcommands, or the choices of an argument. */
   readonly words: readonly Candidate[]
   readonly takesPath: boolean
+  readonly takesNames: boolean
   readonly options: readonly OptionCandidate[]
 }
 
@@ -30,6 +34,9 @@ export interface Context {
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   '--output': formats,
   '--consistency': ['linearizable', 'lease', 'stale'],
+  '--service': hostedStores,
+  '--recreate': hostedStores,
+  '--retire': hostedStores,
   '--kind': ['split', 'leader'],
   '--pattern': Object.keys(keyPatterns),
 }
@@ -46,6 +53,7 @@ export function contextsOf(command: Command, path: string = command.name()): Con
       ...(command.registeredArguments[0]?.argChoices ?? []).map((word) => ({ word, description: '' })),
     ],
     takesPath: command.registeredArguments.some((argument) => PATH_PLACEHOLDER.test(argument.name())),
+    takesNames: namesOfArgument(command) !== undefined,
     options: [...help.visibleOptions(command), ...leading].map(optionCandidate),
   }
   // A hidden command is not offered, but what follows it is completed.
@@ -55,11 +63,13 @@ export function contextsOf(command: Command, path: string = command.name()): Con
   return [context, ...below]
 }
 
-function optionCandidate({ short, long, flags, description, required }: Option): OptionCandidate {
-  const isPath = PATH_PLACEHOLDER.test(/<(.*)>/.exec(flags)?.[1] ?? '')
+function optionCandidate(option: Option): OptionCandidate {
+  const { short, long, description, required, argChoices } = option
+  const isPath = PATH_PLACEHOLDER.test(placeholderOf(option))
+  const words = namesOfOption(option) ? 'names' : (argChoices ?? VALUES[long ?? ''] ?? [])
   return {
     names: [short, long].filter((name) => name !== undefined),
     description,
-    values: !required ? null : isPath ? 'path' : (VALUES[long ?? ''] ?? []),
+    values: !required ? null : isPath ? 'path' : words,
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Completion scripts. Each finds the command path in the words before the cursor, skipping options and their values, and
- * looks up the candidates in a generated table, so that completing starts no process.
+ * looks up the candidates in a generated table. Only for the names of nodes and balancers does it start a process.
  */
 import type { Command } from 'commander'
-import { type Candidate, type Context, contextsOf } from './contexts.ts'
+import { type Candidate, type Context, contextsOf, type OptionCandidate } from './contexts.ts'
 
 export type Shell = 'bash' | 'zsh' | 'fish'
 
@@ -21,12 +21,12 @@ const optionWords = ({ options }: Context): Candidate[] =>
 function lookupFunction(contexts: readonly Context[], show: (candidate: Candidate) => string): string {
   const list = (candidates: readonly Candidate[]): string => `(${candidates.map(show).map(quote).join(' ')})`
   const branches = contexts.flatMap((context) => [
-    `${quote(context.path)}) items=${list(context.words)} flags=${list(optionWords(context))} files=${Number(context.takesPath)}`,
+    `${quote(context.path)}) items=${list(context.words)} flags=${list(optionWords(context))} files=${Number(context.takesPath)} names=${Number(context.takesNames)}`,
     ...context.options.flatMap(({ names, values }) => {
       if (values === null) return []
-      const words = values === 'path' ? [] : values.map((word) => ({ word, description: '' }))
+      const words = typeof values === 'string' ? [] : values.map((word) => ({ word, description: '' }))
       const patterns = names.map((name) => quote(`${context.path} ${name}`)).join('|')
-      return `${patterns}) items=${list(words)} flags=() files=${Number(values === 'path')}`
+      return `${patterns}) items=${list(words)} flags=() files=${Number(values === 'path')} names=${Number(values === 'names')}`
     }),
   ])
   return `_base_kv_lookup() {
@@ -38,7 +38,7 @@ ${branches.map((branch) => `    ${branch} ;;`).join('\n')}
 }
 
 /** For bash and zsh. Sets the candidates for the word after `typed`. */
-const RESOLVE = `local context=base-kv option= word files=0
+const RESOLVE = `local context=base-kv option= word files=0 names=0
   local -a items flags
   for word in "\${typed[@]}"; do
     if [[ -n $option ]]; then
@@ -64,6 +64,14 @@ _base_kv() {
     items=("\${flags[@]}")
   elif ((files)); then
     compopt -o default 2> /dev/null
+  elif ((names)); then
+    # COMP_WORDS is also split at the colon of an address.
+    local line=\${COMP_LINE:0:COMP_POINT}
+    read -ra typed <<< "$line"
+    [[ $line == *' ' ]] && typed+=('')
+    while read -r word; do items+=("$word"); done < <(
+      "\${typed[0]/#\\~/$HOME}" complete-names -- "\${typed[@]:1}" 2> /dev/null
+    )
   fi
   for word in "\${items[@]}"; do
     [[ $word == "$current"* ]] && COMPREPLY+=("$word")
@@ -86,6 +94,7 @@ _base-kv() {
   elif ((files)); then
     _files
   else
+    ((names)) && items=(\${(f)"$(\${words[1]/#\\~/$HOME} complete-names -- "\${typed[@]}" "$PREFIX" 2> /dev/null)"})
     _describe argument items
   fi
 }
@@ -94,18 +103,25 @@ _base-kv() {
 if [[ $funcstack[1] == _base-kv ]]; then _base-kv "$@"; else compdef _base-kv base-kv; fi
 `
 
+const FISH_NAMES = quote('(__base_kv_names)')
+
+function fishValues(values: OptionCandidate['values']): string {
+  if (values === null) return ''
+  return values === 'path' ? ' -r -F' : ` -x -a ${values === 'names' ? FISH_NAMES : quote(values.join(' '))}`
+}
+
 function fish(contexts: readonly Context[]): string {
   const valued = new Set(
     contexts.flatMap(({ options }) => options.flatMap(({ names, values }) => (values ? names : []))),
   )
-  const rules = contexts.flatMap(({ path, words, takesPath, options }) =>
+  const rules = contexts.flatMap(({ path, words, takesPath, takesNames, options }) =>
     [
       ...words.map(({ word, description }) => `-a ${word} -d ${quote(brief(description))}`),
       ...(takesPath ? ['-F'] : []),
+      ...(takesNames ? [`-a ${FISH_NAMES}`] : []),
       ...options.map(({ names, description, values }) => {
         const flags = names.map((name) => name.replace(/^--/, '-l ').replace(/^-(?=\w$)/, '-s ')).join(' ')
-        const value = values === null ? '' : values === 'path' ? ' -r -F' : ` -x -a ${quote(values.join(' '))}`
-        return `${flags}${value} -d ${quote(brief(description))}`
+        return `${flags}${fishValues(values)} -d ${quote(brief(description))}`
       }),
     ].map((rule) => `complete -c base-kv -n "__base_kv_at '${path}'" ${rule}`),
   )
@@ -123,6 +139,13 @@ function __base_kv_at
         end
     end
     test $context = $argv[1]
+end
+
+function __base_kv_names
+    set -l typed (commandline -opc)
+    set -l current (commandline -ct)
+    set -l program (string replace -r '^~' $HOME -- $typed[1])
+    type -q $program; and $program complete-names -- $typed[2..] "$current" 2> /dev/null
 end
 
 complete -c base-kv -f

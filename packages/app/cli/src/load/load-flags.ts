@@ -1,15 +1,18 @@
 /** The options that the key-value and MQTT workloads share. */
-import { KvError, parseSizeBytes } from '@base-kv/base/internal'
+import { formatSize, KvError, parseSizeBytes } from '@base-kv/base/internal'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { whole } from '../command.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { type KeyPicker, keyPatterns } from './key-patterns.ts'
 import type { WorkloadOptions } from './workload.ts'
 
 export const DEFAULT_PREFIX = 'base-kv-load/'
+const DEFAULT_CONCURRENCY = 256
 const IN_FLIGHT_BYTES_MAX = 16 * 1_048_576
 
 export type LoadFlags = ClientFlags &
-  Record<'pattern' | 'duration' | 'valueSize' | 'concurrency' | 'moveEvery', string> & {
+  Record<'pattern' | 'duration' | 'valueSize' | 'moveEvery', string> & {
+    readonly concurrency?: string
     readonly rate?: string
     readonly prefix?: string
     readonly clean?: boolean
@@ -28,8 +31,6 @@ export function parseLoadFlags(flags: LoadFlags, keys: number, defaultRate: numb
       hint: `use one of ${Object.keys(keyPatterns).join(', ')}`,
     })
   }
-  if (flags.prefix === '')
-    throw new KvError('BadRequest', '--prefix must not be empty', { hint: 'omit it to use the default' })
   const valueBytes = whole(String(parseSizeBytes(flags.valueSize) ?? flags.valueSize), '--value-size', 0, 1_048_576)
   return {
     prefix: flags.prefix ?? DEFAULT_PREFIX,
@@ -41,9 +42,14 @@ export function parseLoadFlags(flags: LoadFlags, keys: number, defaultRate: numb
     rate: flags.rate === undefined ? defaultRate : whole(flags.rate, '--rate', 1, 1e6),
     durationMs: parseDuration(flags.duration),
     valueBytes,
-    concurrency: Math.min(
-      whole(flags.concurrency, '--concurrency', 1, 4_096),
-      Math.floor(IN_FLIGHT_BYTES_MAX / valueBytes),
-    ),
+    concurrency: concurrencyOf(flags.concurrency, valueBytes),
   }
+}
+
+function concurrencyOf(flag: string | undefined, valueBytes: number): number {
+  const most = Math.floor(IN_FLIGHT_BYTES_MAX / valueBytes)
+  const requested = flag === undefined ? DEFAULT_CONCURRENCY : whole(flag, '--concurrency', 1, 4_096)
+  if (flag !== undefined && requested > most)
+    printWarning(`--concurrency is lowered to ${most}, to keep at most ${formatSize(IN_FLIGHT_BYTES_MAX)} in flight`)
+  return Math.min(requested, most)
 }

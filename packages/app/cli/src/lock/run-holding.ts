@@ -48,6 +48,10 @@ export async function runHolding(
     BASE_KV_LOCK_TOKEN: String(lock.token),
     [marker]: '1',
   }
+  for (const [name, value] of Object.entries(process.env)) {
+    if (value?.includes('\ufffd') && !/^(?:BASE_KV|npm)_/.test(name))
+      say(`warning: the command gets the variable ${name} with U+FFFD in place of any bytes that are not UTF-8`)
+  }
   // A session of its own identifies all descendants, but would take the terminal away from an interactive command.
   const detached = !hasTerminal()
   const group = detached ? null : new GroupSignals()

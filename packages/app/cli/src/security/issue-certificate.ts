@@ -6,7 +6,7 @@ import { KvError } from '@base-kv/base/internal'
 import { canonicalHost } from '@base-kv/rpc/internal'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
-const DAY_MS = 24 * 3_600_000
+export const DAY_MS = 24 * 3_600_000
 /** Certificates are backdated, for hosts whose clocks are slow. */
 const BACKDATE_MS = 3_600_000
 

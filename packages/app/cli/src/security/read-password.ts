@@ -41,6 +41,10 @@ async function prompt(): Promise<Buffer> {
     const line = await lines.next()
     process.stderr.write('\n')
     if (line.done) throw new KvError('Cancelled', 'interrupted', { hint: 'nothing was changed' })
+    if (line.value.includes('\ufffd'))
+      throw new KvError('BadRequest', 'the terminal did not send UTF-8', {
+        hint: 'pipe the password to standard input',
+      })
     return line.value
   }
   try {
