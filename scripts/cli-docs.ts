@@ -108,14 +108,14 @@ npm script runs it. It does the same on systems other than Linux. In a key or va
 
 A full range ID has up to 39 characters. Tables and messages show a short form, such as \`r0\` or \`r09551615\`, which consists of
 \`r\` and the last digits of the ID. Every option that takes a range ID accepts both forms. Use the full ID in scripts; the
-\`json\`, \`yaml\` and \`raw\` formats print it.
+\`wide\`, \`json\`, \`yaml\` and \`raw\` formats print it.
 
 ## Output
 
 | Format | Content |
 |---|---|
-| \`table\` | On a terminal, the table is made to fit: some columns are hidden, text wraps, and long values end in \`…\`. In a pipe, nothing is left out. |
-| \`wide\` | The complete table, also on a terminal |
+| \`table\` | On a terminal, the table is made to fit: some columns are hidden, text wraps, and long values end in \`…\`. If that is not enough, each row is printed as a block of lines. A pipe gets all columns. |
+| \`wide\` | All columns, even on a terminal, with full range IDs |
 | \`json\`, \`yaml\` | All fields |
 | \`raw\` | Unformatted lines; in a pipe, keys and values are the exact bytes |
 
