@@ -57,3 +57,12 @@ test('--service selects the stores of landscape, and members says that it has no
   expect(await run(c, 'members')).toMatchObject({ code: 0, stderr: '' })
   expect((await run(c, 'members --service kv.store')).stderr).toContain('has no effect')
 })
+
+test('range compact fails for an unreachable node, and names it', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  c.named('n2').crash()
+  expect(await run(c, 'range compact -o table')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('node n2: '),
+  })
+})

@@ -1,5 +1,6 @@
 /** `base-kv range …` against a scripted cluster: refusals with their messages and exit codes, and recovery. */
-import { describe, expect } from '@jest/globals'
+import { PassThrough } from 'node:stream'
+import { describe, expect, jest } from '@jest/globals'
 import { versionNumber } from '@base-kv/landscape/internal'
 import {
   ClientLoad,
@@ -12,8 +13,9 @@ import {
   text,
   voters,
 } from '@base-kv/sim/nodes'
+import { PinBook } from '@base-kv/steering/internal'
 import { until } from '@base-kv/test-kit/internal'
-import { ok, preSplit, run } from './simulated-cli.ts'
+import { ok, preSplit, run, start } from './simulated-cli.ts'
 
 async function startSplitAt(...keys: string[]) {
   const c = await startNodes(3, { settings: noBalancers })
@@ -116,6 +118,18 @@ test('a split that times out during a membership change gives that as the reason
   await ok(c, 'range split --key c')
 })
 
+test('a split or transfer fails if the pin that it was asked for is not stored', async () => {
+  const c = await startSplitAt()
+  using _ = jest.spyOn(PinBook.prototype, 'set').mockRejectedValue(new Error('too many pins'))
+  for (const change of [`transfer --to ${c.follower(await c.leader()).name}`, 'split --key m']) {
+    expect(await run(c, `range ${change} --pin-for 1h`)).toMatchObject({
+      code: 75,
+      stderr: expect.stringContaining('but the requested pin may be missing: too many pins'),
+    })
+  }
+  await ok(c, 'range split --key t')
+})
+
 describe('range recover', () => {
   test('needs the lost stores named and is durable; if they return, they neither lead nor serve old data', async () => {
     // The former members still hold the range at its old version.
@@ -170,6 +184,15 @@ describe('range recover', () => {
     await load.progress()
     await load.stop()
     expect((await Promise.all(keys.map((key) => c.client.get(key)))).map(text)).toEqual(keys)
+  })
+
+  test('is cancelled if the input ends at the prompt', async () => {
+    const c = await startSplitAt()
+    for (const node of c.others(c.named('n1'))) node.crash()
+    await untilLeaderless(c)
+    const { result } = start(c, 'range recover --range r0 --node n1 --accept-data-loss')
+    Object.defineProperty(process, 'stdin', { value: Object.assign(new PassThrough().end(), { isTTY: true }) })
+    expect(await result).toMatchObject({ code: 130, stderr: expect.stringContaining('nothing was changed') })
   })
 
   test('--all recovers every range without a quorum, and the lost stores are named once', async () => {

@@ -68,6 +68,7 @@ class Leader implements ReplicaChangeHost {
     return { ok: true, index: logIndex(this.index), term: 1 as never }
   }
 
+  nodeOf = (store: string) => `n${store.at(-1)}`
   isGone({ store }: Member): boolean {
     return this.gone.has(store)
   }
@@ -123,7 +124,7 @@ describe('a change of replicas', () => {
     const leader = new Leader()
     leader.gone.add(D)
     await expect(changeReplicas(leader, { voters: [A, B, C, D], learners: [] })).rejects.toMatchObject({
-      message: expect.stringContaining(D),
+      message: expect.stringContaining('node n4 cannot hold'),
     })
     expect(leader.ms).toBe(0)
     expect(leader.learners).toEqual([])
@@ -136,7 +137,7 @@ describe('a change of replicas', () => {
     leader.result = () =>
       leader.learners.includes(D) && ++refusals < 4 ? { ok: false, reason: 'termNotCommitted' } : null
     await expect(changeReplicas(leader, { voters: [A, B, C, D], learners: [] })).rejects.toMatchObject({
-      message: expect.stringContaining(D),
+      message: expect.stringContaining('node n4 cannot hold'),
     })
     expect([refusals, leader.learners]).toEqual([4, []])
   })

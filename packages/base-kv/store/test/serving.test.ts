@@ -1,6 +1,7 @@
 import { describe, expect } from '@jest/globals'
 import { limits } from '@base-kv/base/internal'
 import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'
+import { shortStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
   commands,
@@ -181,7 +182,7 @@ describe('reads', () => {
     await until('the follower knows the leader', () => follower.range.leader === leader.id)
     await expect(getAt(follower, 'k')).rejects.toMatchObject({
       code: 'TryLater',
-      message: expect.stringContaining(leader.id),
+      message: expect.stringContaining(shortStore(leader.id)),
     })
     expect(await getAt(follower, 'k', 'stale')).toBe('v')
   })

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals'
-import { landscapeOf, LATEST_LEVEL, upgradeStatus } from '@base-kv/landscape/internal'
+import { landscapeOf, LATEST_LEVEL, shortStore, upgradeStatus } from '@base-kv/landscape/internal'
 import {
   changeReplicas,
   get,
@@ -41,7 +41,9 @@ test('one old learner keeps a range at level 1; the upgrade then completes by it
   await changeReplicas(c, [leader], [learner])
   expect(statusOf(c.nodes)).toMatchObject({ started: false, done: false, blockers: [] })
   expect(statusOf(c.nodes, learner).blockers).toEqual(['node b runs an older release'])
-  expect(statusOf([leader]).blockers).toEqual([expect.stringContaining(learner.id)])
+  expect(statusOf([leader]).blockers).toEqual([
+    expect.stringContaining(`store ${shortStore(learner.id)} holds replicas`),
+  ])
   await Promise.all([actOld(c, learner), leader.store.enableLevel(2)])
   await put(c, 'a', '1')
   expect([leader.range.level, learner.store.level]).toEqual([1, 1])

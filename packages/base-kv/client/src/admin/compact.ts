@@ -42,11 +42,13 @@ export async function compactStores(
     })
   }
   const request = v1.CompactRequest.encode({ rangeId: rangeId ?? '' }).finish()
+  const peers = description.nodes.flatMap((one) => one.peers ?? [])
   const results = await Promise.all(
     selected.map(async ({ address, store, error }): Promise<NodeCompaction[]> => {
       const name = store?.node ?? address
       try {
-        if (error) throw error
+        const peer = peers.find((one) => one.address === address)
+        if (error) throw peer ? new KvError(error.code, `node ${peer.node}: ${error.message}`) : error
         const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Compact', request, timeoutMs)
         const { bytesBefore, bytesAfter } = v1.CompactReply.decode(reply)
         return [{ node: name, bytesBefore, bytesAfter, error: null }]

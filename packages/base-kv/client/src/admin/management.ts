@@ -222,11 +222,11 @@ function unanswered(error: KvError, refusal: KvError | null): KvError {
  * for management errors, which never quote keys.
  */
 export function inNodeNames(error: KvError, description: ClusterDescription): KvError {
-  let { message } = error
-  for (const [id, node] of storeNames(description)) {
-    for (const unnamed of [`store ${id}`, storeLabel(id, null)])
-      message = message.replaceAll(unnamed, () => storeLabel(id, node))
-  }
+  const stores = [...storeNames(description)]
+  const message = error.message.replaceAll(/\bstore ([\da-f]{8}[\da-f-]*)/g, (unnamed, prefix: string) => {
+    const [store, another] = stores.filter(([id]) => id.startsWith(prefix))
+    return store && !another ? storeLabel(...store) : unnamed
+  })
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 
