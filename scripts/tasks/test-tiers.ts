@@ -13,6 +13,7 @@ export const EXEMPT_FILE = 'packages/testing/sim/test/nodes.test.ts'
 export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'interruptions']),
   ...filesIn('packages/app/cli/test', [
+    'planned-changes',
     'balancer-control',
     'can-stop',
     'cluster-recover',

@@ -1,6 +1,7 @@
 /** Computes a cluster's health from an observation. Pure. */
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
+import { isChanging, withReshapedReplicas } from './changing-ranges.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -16,6 +17,7 @@ import {
   hasReplica,
   isAvailable,
   type ServiceSurvey,
+  showRange,
   showSpan,
   spareVoters,
   type SurveyedRange,
@@ -61,6 +63,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
 const CORRUPT_HINT =
   'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage`; then run `base-kv cluster recover --dry-run`'
 const STALLED_HINT = 'repair the disk or the network of those nodes, or wait while they catch up'
+const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
@@ -74,23 +77,19 @@ export const healthProblem = (
   details: Partial<HealthProblem> = {},
 ): HealthProblem => ({ code, severity: healthSeverities[code], message, hint: hints[code], ...details })
 
-export const assessHealth = (observation: ClusterObservation): ClusterHealth =>
-  assessReports(observation, () => new Set())
-
-/** @param awaitedIn the ranges of a service that seem unavailable only because their reports are still arriving */
-export function assessReports(
-  observation: ClusterObservation,
-  awaitedIn: (survey: ServiceSurvey) => ReadonlySet<string>,
-): ClusterHealth {
-  const surveys = surveyServices(observation)
+export function assessHealth(observation: ClusterObservation): ClusterHealth {
+  const isServed = ({ name }: ServiceSurvey): boolean => observation.servedServices?.has(name) ?? false
+  const surveys = surveyServices(observation).map((survey) =>
+    isServed(survey) ? withReshapedReplicas(survey) : survey,
+  )
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
   const assessed = surveys.map((survey) =>
     assessService(
       survey,
       observation.votersPerRange?.get(survey.name) ?? null,
-      (id) => names.get(id) ?? id,
-      awaitedIn(survey),
+      (id) => names.get(id) ?? `store ${id.slice(0, 8)}`,
+      isServed(survey),
     ),
   )
   const machines = machinesOf(observation)
@@ -129,7 +128,7 @@ function assessService(
   survey: ServiceSurvey,
   votersPerRange: number | null,
   nameOf: (store: string) => string,
-  awaited: ReadonlySet<string>,
+  isServed: boolean,
 ): { service: ServiceHealth; problems: HealthProblem[] } {
   const { name, epoch, ranges, stores } = survey
   const target = targetVoters(survey, votersPerRange)
@@ -143,10 +142,10 @@ function assessService(
     ...survey.foreign.map((store) =>
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, nameOf, isAwaited: awaited.has(range.id) })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, nameOf, isServed })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
-      const message = `range ${range.id} (${showSpan(range.boundary)}) rejects writes: its quorum needs a voter that is low on disk space`
+      const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
       return healthProblem('LowDisk', message, { range: range.id, ...keysOf(range.boundary) })
     }),
   ]
@@ -169,15 +168,11 @@ function assessService(
 function rangeProblems(
   range: SurveyedRange,
   survey: ServiceSurvey,
-  {
-    target,
-    nameOf,
-    isAwaited,
-  }: { readonly target: number; nameOf(store: string): string; readonly isAwaited: boolean },
+  { target, nameOf, isServed }: { readonly target: number; nameOf(store: string): string; readonly isServed: boolean },
 ): HealthProblem[] {
   const problems: HealthProblem[] = []
   const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
-    const message = `range ${range.id} (${showSpan(range.boundary)}) ${text}`
+    const message = `${showRange(survey, range)} ${text}`
     problems.push(healthProblem(code, message, { range: range.id, ...keysOf(range.boundary), ...details }))
   }
   const voters = [...new Set(range.voterSets.flat())]
@@ -190,11 +185,8 @@ function rangeProblems(
   if (isCorrupt) add('RangeUnavailable', 'has no quorum: every reachable replica is corrupt', { hint: CORRUPT_HINT })
   else if (isSplit)
     add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
-  else if (isAwaited)
-    add('RangeUnavailable', 'is changing, and has not reported its leader yet', {
-      severity: 'warning',
-      hint: ELECTION_HINT,
-    })
+  else if (isServed && isChanging(range, survey))
+    add('RangeUnavailable', 'is changing its leader', { severity: 'info', hint: CHANGING_HINT })
   else if (!isAvailable(range) && missing.length === 0)
     add('RangeUnavailable', 'has no leader', { hint: ELECTION_HINT })
   else if (!isAvailable(range)) {
@@ -216,11 +208,12 @@ function rangeProblems(
   return problems
 }
 
-function machineProblems({ name: service, ranges }: ServiceSurvey, machines: Machines): HealthProblem[] {
+function machineProblems(survey: ServiceSurvey, machines: Machines): HealthProblem[] {
+  const { name: service, ranges } = survey
   return ranges.flatMap((range) => {
     const shared = sharedMachine(range, machines)
     if (shared === null) return []
-    const message = `${service}: range ${range.id} (${showSpan(range.boundary)}) has ${shared.voters} voters on machine ${shared.name}`
+    const message = `${service}: ${showRange(survey, range)} has ${shared.voters} voters on machine ${shared.name}`
     return healthProblem('SharedMachine', message, { service, range: range.id, ...keysOf(range.boundary) })
   })
 }
@@ -337,7 +330,14 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const idle = nodes.length - counted.length
   const down = idle === 0 ? '' : `; ${idle} more ${idle === 1 ? 'node is' : 'nodes are'} down, without replicas`
   const spare = toleranceText(health) + down
-  if (status === 'healthy') return `${head}, every range has a leader, ${spare}`
+  if (status === 'healthy') {
+    const changing = problems.filter(({ code }) => code === 'RangeUnavailable').length
+    const leaders =
+      changing === 0
+        ? 'every range has a leader'
+        : `${changing === 1 ? 'one range is' : 'some ranges are'} changing leader`
+    return `${head}, ${leaders}, ${spare}`
+  }
   const short = total('underReplicatedRanges')
   const unwritable = problems.find(({ code, range }) => code === 'LowDisk' && range !== undefined)
   const cause =

@@ -101,6 +101,8 @@ export interface ClusterObservation {
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */
   readonly votersPerRange?: ReadonlyMap<string, number | null>
+  /** The services in which a node that watches them continuously sees no outage. Their ranges may be changing leader. */
+  readonly servedServices?: ReadonlySet<string>
   /** Problems that descriptors do not show. */
   readonly reported?: readonly HealthProblem[]
 }

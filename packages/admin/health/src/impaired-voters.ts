@@ -1,7 +1,7 @@
 /** Applies `voterImpairment` and the link probes to a survey: which voters count, and which nodes are degraded. */
 import { diskImpairment, type Impairment, voterImpairment } from '@base-kv/landscape/internal'
 import { type BrokenLinks, brokenLinksOf } from './links.ts'
-import { hasReplica, type ServiceSurvey, spareVoters, type SurveyedRange } from './survey.ts'
+import { hasReplica, rangeName, type ServiceSurvey, spareVoters, type SurveyedRange } from './survey.ts'
 
 type Stores = Pick<ServiceSurvey, 'stores'>
 
@@ -85,7 +85,7 @@ export function degradations(surveys: readonly ServiceSurvey[]): Degradation[] {
     for (const range of survey.ranges) {
       for (const [id, impairment] of impairedVoters(range, survey)) {
         const isOfDisk = impairment.kind === 'slowDisk' || worst.get(`disk ${nodeOf.get(id)}`)?.kind === 'stalled'
-        if (!isOfDisk) note(id, 'lag', impairment, `, in range ${range.id} of ${survey.name}`)
+        if (!isOfDisk) note(id, 'lag', impairment, `, in range ${rangeName(survey, range)} of ${survey.name}`)
       }
     }
   }

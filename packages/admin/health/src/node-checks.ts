@@ -8,6 +8,7 @@ import {
   allMembers,
   hasReplica,
   type ServiceSurvey,
+  showRange,
   showSpan,
   spareVoters,
   type SurveyedRange,
@@ -157,5 +158,5 @@ const obstacles = (survey: ServiceSurvey, check: (range: SurveyedRange) => strin
     return obstacle === null ? [] : showObstacle(survey, range, obstacle)
   })
 
-export const showObstacle = ({ name }: ServiceSurvey, { id, boundary }: SurveyedRange, obstacle: string): string =>
-  `${name}: range ${id} (${showSpan(boundary)}) ${obstacle}`
+export const showObstacle = (survey: ServiceSurvey, range: SurveyedRange, obstacle: string): string =>
+  `${survey.name}: ${showRange(survey, range)} ${obstacle}`

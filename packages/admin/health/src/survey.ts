@@ -2,7 +2,7 @@
  * Reconciles the descriptors of reachable stores into the state of each range and of the key space. Health, the cluster
  * view, placement history, node removal and recovery all derive from the result.
  */
-import { type Boundary, compareKeys, showBytesShort } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, rangeNamer, showBytesShort } from '@base-kv/base/internal'
 import { layClaims, type Route } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { ClusterDescription } from './description.ts'
@@ -120,6 +120,19 @@ export function showSpan({ start, end }: Boundary): string {
   return end === null ? `keys from ${quoted(start)} on` : `keys from ${quoted(start)} to ${quoted(end)}`
 }
 
+/** Cached, because an outage names every range of a survey. */
+const namers = new WeakMap<ServiceSurvey, (id: string) => string>()
+
+export function rangeName(survey: ServiceSurvey, { id }: SurveyedRange): string {
+  const namer = namers.get(survey) ?? rangeNamer(survey.ranges.map((range) => range.id))
+  namers.set(survey, namer)
+  return namer(id)
+}
+
+/** For example, `range r0 (all keys)`. */
+export const showRange = (survey: ServiceSurvey, range: SurveyedRange): string =>
+  `range ${rangeName(survey, range)} (${showSpan(range.boundary)})`
+
 function surveyService(name: string, reachable: readonly Store[]): ServiceSurvey {
   const [epoch = ''] = reachable
     .flatMap((store) => store.epoch || [])
@@ -182,7 +195,7 @@ function rangeOf(descriptor: Replica, leader: string | null, replicas: SurveyedR
 }
 
 /** A new replica has no configuration until its snapshot is installed. */
-const isInitialized = ({ config }: Replica): boolean => (config?.voters?.length ?? 0) > 0
+export const isInitialized = ({ config }: Replica): boolean => (config?.voters?.length ?? 0) > 0
 
 const newestFirst = (a: Replica, b: Replica): number =>
   (b.verHigh ?? 0) - (a.verHigh ?? 0) || (b.term ?? 0) - (a.term ?? 0) || (b.verLow ?? 0) - (a.verLow ?? 0)

@@ -162,7 +162,7 @@ describe('removal plan', () => {
 
   test('a move that would leave no quorum is refused', () => {
     expect(moves(cluster('ac', { voters: 'abc' }))).toEqual([
-      'kv: range 1_0 (all keys) would have no quorum: 1 of 2 voters',
+      'kv: range r0 (all keys) would have no quorum: 1 of 2 voters',
     ])
     expect(moves(cluster('ab', { voters: 'abc' }))).toEqual(['ab'])
     expect(moves(cluster('acd', { voters: 'abc' }))).toEqual(['abd'])

@@ -1,5 +1,5 @@
 /** Liveness and readiness probes, and the health of the cluster. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, shortRangeId } from '@base-kv/base/internal'
 import type { RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminNode } from './admin-node.ts'
 import { endpoint, isOn } from './endpoint.ts'
@@ -80,9 +80,13 @@ function requireServing(node: AdminNode, leaderless: readonly string[]): void {
   }
   // The list comes from gossip alone, so it can differ from the health check during an election, split or merge.
   if (leaderless.length > 0) {
-    throw new KvError('TryLater', `${leaderless.length} ranges have no leader: ${listed(leaderless).join(', ')}`, {
-      hint: 'retry; if this persists, see `base-kv range list`',
-    })
+    throw new KvError(
+      'TryLater',
+      `${leaderless.length} ranges have no leader: ${listed(leaderless).map(shortRangeId).join(', ')}`,
+      {
+        hint: 'retry; if this persists, see `base-kv range list`',
+      },
+    )
   }
   const missing = node.missingReplicas()
   if (missing.length === 0) return

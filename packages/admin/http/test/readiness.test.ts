@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { rangeId } from '@base-kv/base/internal'
+import { rangeId, shortRangeId } from '@base-kv/base/internal'
 import { assessHealth } from '@base-kv/health/internal'
 import { landscapeOf, type RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminServer } from '../src/internal.ts'
@@ -34,7 +34,7 @@ test('plain readiness succeeds and lists a leaderless range', async () => {
 test('strict readiness fails for every range that plain readiness lists', async () => {
   expect(await ask('/readyz?strict', 'Follower')).toMatchObject({
     status: 503,
-    json: { detail: `1 ranges have no leader: ${id}` },
+    json: { detail: `1 ranges have no leader: ${shortRangeId(id)}` },
   })
 })
 

@@ -10,6 +10,7 @@ import {
   type HealthProblem,
   isOutage,
   observeCluster,
+  servedServices,
 } from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
@@ -63,7 +64,8 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
   ])
   const observation = observeCluster([own, ...others], context)
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
-  return { health: assessHealth({ ...observation, reported }), view: clusterView(own), mqtt }
+  const served = context && { servedServices: servedServices(observation, context) }
+  return { health: assessHealth({ ...observation, ...served, reported }), view: clusterView(own), mqtt }
 }
 
 /** The selected service's description is empty if the endpoints answer but none of them hosts it. */

@@ -22,7 +22,6 @@ import { nodeMetrics, type MetricSources } from './node-metrics.ts'
 import { landscapesOf } from './landscapes.ts'
 import { LifecycleControl } from './membership/lifecycle-control.ts'
 import type { Membership } from './membership/membership.ts'
-import { nodeHistory } from './node-history.ts'
 
 /** A range change may have to move data first. */
 const CHANGE_WITHIN_MS = 60_000
@@ -38,6 +37,7 @@ export interface Serving extends MetricSources {
   readonly membership: Membership
   readonly level: ClusterLevel
   readonly mqtt: MqttOverview
+  readonly history: History
 }
 
 export interface AdminViewOptions {
@@ -59,7 +59,6 @@ export class AdminView implements AdminNode {
   /** Services that this node has joined. An entry stays even if the service's other stores fail later. */
   readonly #joined = new Set<string>()
   readonly #keys: KeyClients
-  #history: History | undefined
   /** Null while the node starts or stops. */
   serving: Serving | null = null
 
@@ -107,7 +106,7 @@ export class AdminView implements AdminNode {
   }
 
   history(): History | null {
-    return this.serving && (this.#history ??= nodeHistory(this.host, this.serving))
+    return this.serving?.history ?? null
   }
 
   missingReplicas(): readonly string[] {

@@ -1,7 +1,7 @@
 /** Feeds the health model with what this node knows. */
 import type { Clock } from '@base-kv/base/internal'
 import {
-  assessReports,
+  assessHealth,
   brokerProblems,
   type ClusterHealth,
   type ClusterObservation,
@@ -11,7 +11,7 @@ import {
   missingReplicas,
   surveyServices,
 } from '@base-kv/health/internal'
-import { ReportGrace } from '@base-kv/history/internal'
+import type { History } from '@base-kv/history/internal'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
 import type { BrokerMonitor } from '@base-kv/live/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
@@ -26,9 +26,6 @@ import type { Roster } from './roster.ts'
  */
 const LINK_FAULT_AFTER_MS = 10_000
 
-/** After this time without a health check, a range may have had no leader for longer than its reports take. */
-const UNCHECKED_MS_MAX = 10_000
-
 interface HealthMonitorOptions {
   readonly node: string
   /** The node held no replica when it started. */
@@ -41,6 +38,7 @@ interface HealthMonitorDeps {
   readonly roster: Roster
   readonly balancers: BalancerControl
   readonly brokers: Pick<BrokerMonitor, 'list'>
+  readonly history: Pick<History, 'knows' | 'placement'>
   readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
@@ -52,9 +50,6 @@ export class HealthMonitor {
   /** By host, for live members without a connection. */
   #disconnectedMs = new Map<string, number>()
   #isJoining: boolean
-  /** By service. */
-  readonly #graces = new Map<string, ReportGrace>()
-  #checkedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: HealthMonitorOptions, deps: HealthMonitorDeps) {
     this.#options = options
@@ -109,14 +104,9 @@ export class HealthMonitor {
   }
 
   health(): ClusterHealth {
-    const nowMs = this.#deps.clock.monotonicMs()
-    if (nowMs - this.#checkedMs > UNCHECKED_MS_MAX) this.#graces.clear()
-    this.#checkedMs = nowMs
-    return assessReports(this.observe(), (survey) => {
-      const grace = this.#graces.get(survey.name) ?? new ReportGrace()
-      this.#graces.set(survey.name, grace)
-      return grace.observe(survey, nowMs)
-    })
+    const observation = this.observe()
+    const services = [...new Set(observation.members.map(({ service }) => service))]
+    return assessHealth({ ...observation, servedServices: new Set(services.filter((name) => this.#isServed(name))) })
   }
 
   missingReplicas(): string[] {
@@ -130,6 +120,13 @@ export class HealthMonitor {
     this.#isJoining =
       !surveyServices(observation).every(isFullyServed) ||
       missingReplicas(observation, this.#options.node, true).length > 0
+  }
+
+  /** The history follows the ranges between health checks too, so it knows how and when one lost its leader. */
+  #isServed(service: string): boolean {
+    const { history } = this.#deps
+    const ranges = history.knows(service) ? history.placement(service).ranges : []
+    return ranges.length > 0 && ranges.every(({ available }) => available)
   }
 
   /** Every store reports the same conflicts; the health model removes the duplicates. */

@@ -124,7 +124,7 @@ export class LifecycleControl implements Lifecycle {
     this.#requireKnown(name)
     const { monitor, overlay } = this.#deps
     const observation = monitor.observe()
-    const { nodes, summary } = assessHealth(observation)
+    const { nodes, status, summary } = monitor.health()
     const { lifecycle = 'decommissioned', leaders = 0, replicas = 0 } = nodes.find((node) => node.name === name) ?? {}
     // Like a node that is down, one with bad links may never confirm.
     const unheard = surveyServices(observation).flatMap(({ stores }) => [...poorlyLinked(stores)])
@@ -140,7 +140,8 @@ export class LifecycleControl implements Lifecycle {
     else if (lifecycle !== 'active' && leaders > 0)
       waitingFor = `${leaders} ${leaders === 1 ? 'leader' : 'leaders'} to move`
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
-    else if (isUnsettled(observation, name, lifecycle)) waitingFor = `every range to be served (${summary})`
+    else if (isUnsettled(observation, name, lifecycle))
+      waitingFor = status === 'unavailable' ? `every range to be served (${summary})` : 'the new leaders to take over'
     return { node: name, lifecycle, leaders, replicas, done: waitingFor === '', waitingFor }
   }
 

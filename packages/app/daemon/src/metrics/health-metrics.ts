@@ -1,7 +1,11 @@
 /** The health model of `base-kv status` and GET /cluster/health, as metrics. */
-import { type ClusterHealth, healthSeverities } from '@base-kv/health/internal'
+import { type ClusterHealth, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
 import type { MetricFamily } from '@base-kv/http/internal'
 import { metric, ofEach, reading } from './builders.ts'
+
+/** The metric has no severity, so a planned change would look like an outage. */
+const isLeaderChange = ({ code, severity }: HealthProblem): boolean =>
+  code === 'RangeUnavailable' && severity === 'info'
 
 export const healthMetrics = ({
   services,
@@ -39,7 +43,7 @@ export const healthMetrics = ({
     name: 'base_kv_health_problem',
     about: '1 while the cluster has a health problem with this code',
     readings: Object.keys(healthSeverities).map((code) =>
-      reading({ code }, Number(problems.some((problem) => problem.code === code))),
+      reading({ code }, Number(problems.some((problem) => problem.code === code && !isLeaderChange(problem)))),
     ),
   },
 ]

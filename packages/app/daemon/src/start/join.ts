@@ -8,6 +8,7 @@ import { Balancing } from '../balancing.ts'
 import { serviceOf } from '../hosted-services.ts'
 import { HealthMonitor } from '../membership/health-monitor.ts'
 import type { StartGate } from '../membership/start-gate.ts'
+import { nodeHistory } from '../node-history.ts'
 import type { Cluster } from './cluster.ts'
 import type { NodeContext } from './context.ts'
 import { setServing } from './servers.ts'
@@ -49,10 +50,10 @@ export async function joinCluster(
 }
 
 export function startBackgroundWork(
-  { config, log, balancers, stopSteps }: NodeContext,
+  { config, host, log, balancers, stopSteps }: NodeContext,
   { stores, storages, peers, clusterClock, cpu, startedEmpty }: Local,
   { gateway, overlay, membership, brokers, describe }: Cluster,
-): Pick<Serving, 'sweepers' | 'balancing' | 'monitor'> {
+): Pick<Serving, 'sweepers' | 'balancing' | 'monitor' | 'history'> {
   const sweepers = new Map<string, Sweeper>()
   for (const [name, store] of stores) {
     const { sweeping } = serviceOf(name)
@@ -62,9 +63,19 @@ export function startBackgroundWork(
   stopSteps.add('garbage collection', () => sweepers.forEach((sweeper) => sweeper.stop()))
   const balancing = new Balancing(balancers, { config, overlay, stores, storages, peers, clusterClock, cpu, log })
   stopSteps.add('balancers', () => balancing.stop())
+  const history = nodeHistory(host, { overlay, gateway, stores, peers, membership })
   const monitor = new HealthMonitor(
     { node: config.node.name, startedEmpty },
-    { overlay, peers, roster: membership.roster, balancers: balancing.control, brokers, clock: realClock, describe },
+    {
+      overlay,
+      peers,
+      roster: membership.roster,
+      balancers: balancing.control,
+      brokers,
+      history,
+      clock: realClock,
+      describe,
+    },
   )
-  return { sweepers, balancing, monitor }
+  return { sweepers, balancing, monitor, history }
 }
