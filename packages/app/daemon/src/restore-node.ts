@@ -14,7 +14,7 @@ import {
   RestoreLayout,
   StoreRestore,
 } from '@base-kv/backup/internal'
-import { KvError, silentLog } from '@base-kv/base/internal'
+import { KvError, silentLog, systemRemedy } from '@base-kv/base/internal'
 import { realClock, realTimers } from '@base-kv/config/internal'
 import { MEMBERS_FILE, restoredMembersFile } from '@base-kv/identity/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
@@ -87,8 +87,10 @@ export async function restoreNode(
     const code = thrown instanceof KvError ? thrown.code : null
     if (code === 'Cancelled') throw interrupted(dataDir)
     if (code === 'StorageFailed') {
-      const hint = `check the disk of ${dataDir} and its free space, then run \`base-kv backup restore\` again`
-      throw new KvError('StorageFailed', (thrown as KvError).message, { hint, cause: thrown })
+      const { message } = thrown as KvError
+      const remedy = systemRemedy(message) ?? `check the disk of ${dataDir} and its free space`
+      const hint = `${remedy}, then run \`base-kv backup restore\` again`
+      throw new KvError('StorageFailed', message, { hint, cause: thrown })
     }
     const isRejected = !isOpen || code === 'Corrupt' || code === 'BadConfig' || code === 'BadRequest'
     if (isRejected && wasEmpty) await rm(staging, { recursive: true })

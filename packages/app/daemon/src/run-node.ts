@@ -1,5 +1,5 @@
 /** Runs one node as the process, and handles signals and exit codes. */
-import { toKvError, errorCodes, type Log } from '@base-kv/base/internal'
+import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base/internal'
 import { openLog } from '@base-kv/config/internal'
 import { keepTablesUnmapped, sharesCompactionThread } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
@@ -73,6 +73,10 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
 /** Continuing after a broken invariant could corrupt data. */
 function exitOnFatalError(log: Log, thrown: unknown): never {
   const error = toKvError(thrown)
-  log.error('fatal error; exiting', { error: error.message, stack: thrown instanceof Error ? thrown.stack : '' })
+  log.error('fatal error; exiting', {
+    error: error.message,
+    hint: systemRemedy(error.message),
+    stack: thrown instanceof Error ? thrown.stack : '',
+  })
   process.exit(errorCodes[error.code].exit)
 }

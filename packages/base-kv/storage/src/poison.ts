@@ -2,7 +2,7 @@
  * A store's fail-stop latch. After a failed append, LevelDB still acknowledges writes but loses them at the next start.
  * The first write error in either database therefore stops all acknowledgements from both, and so does a failed read.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, systemRemedy } from '@base-kv/base/internal'
 
 export class Poison {
   readonly #onPoison: (error: KvError) => void
@@ -23,7 +23,7 @@ export class Poison {
     this.fail(
       new KvError('StorageFailed', `${doing} database ${where}: ${message}`, {
         cause: thrown,
-        hint: 'the process stops; check the disk, then start the node again: nothing acknowledged is lost',
+        hint: `the process stops; ${systemRemedy(message) ?? 'check the disk'}, then start the node again: nothing acknowledged is lost`,
       }),
     )
   }

@@ -3,6 +3,7 @@
  * process boundary or reaches a user is a `KvError`. A broken invariant is an `AssertionError`.
  */
 import type { ErrorReason } from './error-reasons.ts'
+import { systemRemedy } from './system-errors.ts'
 
 /** Outcome of a failed request: `no` means it was not applied; `unknown` means it may have been. */
 export type Applied = 'no' | 'unknown'
@@ -82,6 +83,12 @@ export const nextSteps: Readonly<Record<KvErrorCode, string>> = {
   InternalError: 'check the node log; set BASE_KV_DEBUG=1 for a stack trace from the CLI',
 }
 
+function defaultHint(code: KvErrorCode, message: string): string {
+  const remedy = code === 'StorageFailed' || code === 'InternalError' ? systemRemedy(message) : undefined
+  if (remedy === undefined) return nextSteps[code]
+  return code === 'StorageFailed' ? `${remedy}, then restart the node; acknowledged writes were synced` : remedy
+}
+
 /** Status codes and retry semantics of each error code. */
 export const errorCodes: Readonly<Record<KvErrorCode, CodeRow>> = table
 
@@ -112,7 +119,7 @@ export class KvError extends Error {
     super(message, options.cause === undefined ? undefined : { cause: options.cause })
     traced.stackTraceLimit = stackTraceLimit
     this.code = code
-    this.hint = options.hint ?? nextSteps[code]
+    this.hint = options.hint ?? defaultHint(code, message)
     const reason = options.reason ?? (options.cause instanceof KvError ? options.cause.reason : undefined)
     // Not enumerable, so that it does not show in comparisons and JSON.
     if (reason) Object.defineProperty(this, 'reason', { value: reason, writable: true })
