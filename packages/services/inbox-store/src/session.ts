@@ -1,5 +1,5 @@
 /** The life cycle of a session: creation, expiry and version checks. */
-import { INCARNATIONS_PER_MS } from '@base-kv/broker-state/internal'
+import { INCARNATIONS_PER_MS, isSessionExpired } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
@@ -66,8 +66,7 @@ export function liveSession(keys: ClientKeys, state: State, at?: RequestTime): S
 export const isLive = (session: Session, at?: RequestTime): boolean =>
   session.endedMs === 0 && !(at && hasExpired(session, at))
 
-export const hasExpired = ({ detachedMs, expirySeconds }: Session, at: RequestTime): boolean =>
-  detachedMs > 0 && expirySeconds > 0 && earliestMs(at) > detachedMs + expirySeconds * 1_000
+export const hasExpired = (session: Session, at: RequestTime): boolean => isSessionExpired(session, earliestMs(at))
 
 export interface NewSession {
   readonly nowMs: number

@@ -1,6 +1,6 @@
 /** Counts a tenant's sessions and retained topics at a bounded cost. It uses stale reads, which wake no range. */
 import { type Clock, KvError } from '@base-kv/base/internal'
-import { allPages, Inboxes, isCleanSession, Retained, type StateCaller } from '@base-kv/broker-state/internal'
+import { allPages, Inboxes, isResumable, Retained, type StateCaller } from '@base-kv/broker-state/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { stateLimits } from '@base-kv/topics/internal'
 import { gatewayCaller } from './gateway-caller.ts'
@@ -19,7 +19,7 @@ export interface BoundedCount {
 
 export interface TenantCounts {
   readonly tenant: string
-  /** Persistent sessions, whether or not their clients are connected. */
+  /** Persistent sessions that have not expired, whether or not their clients are connected. */
   readonly sessions: BoundedCount
   /** Without topics that start with `$`. */
   readonly retainedTopics: BoundedCount
@@ -33,11 +33,12 @@ interface CountDeps {
 export async function countTenant(tenant: string, deps: CountDeps): Promise<TenantCounts> {
   const inboxes = new Inboxes(boundedCaller('inbox.store', deps))
   const retained = new Retained(boundedCaller('retain.store', deps))
+  const nowMs = deps.clock.wallMs()
   const limit = stateLimits.itemsMax
   const [sessions, retainedTopics] = await Promise.all([
     countPages(
       allPages((from) => inboxes.listSessions({ tenant, limit, from })),
-      (page) => page.sessions?.filter(({ session }) => session && !isCleanSession(session)).length ?? 0,
+      (page) => page.sessions?.filter(({ session }) => session && isResumable(session, nowMs)).length ?? 0,
     ),
     countPages(
       allPages((from) => retained.match({ tenant, filter: '#', limit, from })),
