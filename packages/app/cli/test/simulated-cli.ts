@@ -139,8 +139,13 @@ export async function ok(c: NodeCluster, line: string) {
   return stdout
 }
 
+/** For calling a part of the CLI directly. */
+export function useCluster(c: NodeCluster): void {
+  deps = c.clientDeps
+}
+
 /** The part of `cluster up --ranges` that follows the start of the nodes. */
 export function preSplit(c: NodeCluster, ranges: number) {
-  deps = c.clientDeps
+  useCluster(c)
   return preSplitting.preSplit({ endpoints: endpointsOf(c), ranges, check() {}, say() {} })
 }

@@ -27,7 +27,7 @@ import { requireAllAlive, noteExit, readExit, showExit, startProgress } from './
 import { writeNodeConfig } from './node-config-file.ts'
 import { type BrokerPorts, requireFreePorts, numberOf, portsOfBroker, portsOfNode } from './ports.ts'
 import { isAlive, isPaused, signal } from './process-identity.ts'
-import { fetchView } from './readiness.ts'
+import { nodeAnswers } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { STALL_TIMEOUT_MS, StallTimer } from './stall-timer.ts'
 import { stopNodes, untilGone } from './stop-nodes.ts'
@@ -110,7 +110,7 @@ export async function start(folder: string, target: string, say: Say): Promise<v
   const stall = new StallTimer(say)
   for (;;) {
     requireAllAlive(folder, new Map([[name, spawned]]))
-    if (await answers(node)) break
+    if (await nodeAnswers(node)) break
     const progress = startProgress(folder, name)
     if (progress) stall.continues(progress)
     await sleep(POLL_MS)
@@ -179,11 +179,6 @@ export async function add(folder: string, target: string | undefined, say: Say):
   await start(folder, name, say)
   for (const broker of brokers) await startBroker(folder, broker, say)
   say(`the balancers will move ranges to it: ${programName()} balancer plan${endpointsFlag(needCluster(folder))}\n`)
-}
-
-async function answers(node: ClusterNode): Promise<boolean> {
-  const view = await fetchView([node.rpc]).catch(() => undefined)
-  return view?.nodes.some((one) => one.node === node.name && one.state === 'up') ?? false
 }
 
 /** Deletes a stopped node's data. With `force`, does so even if a range needs it. */

@@ -100,6 +100,11 @@ async function describe(endpoints: readonly string[], timeoutMs: number): Promis
 export const fetchView = async (endpoints: readonly string[], timeoutMs = 1_000): Promise<ClusterView> =>
   clusterView(await describe(endpoints, timeoutMs))
 
+export async function nodeAnswers({ name, rpc }: { readonly name: string; readonly rpc: string }): Promise<boolean> {
+  const view = await fetchView([rpc]).catch(() => undefined)
+  return view?.nodes.some(({ node, state }) => node === name && state === 'up') ?? false
+}
+
 /**
  * A range is ready when every voter has applied an entry. Voters whose store is on no node are ignored: a wiped node
  * has a new store, and the old one's replicas are replaced later.

@@ -1,12 +1,14 @@
 /** The foreground of `cluster up`: prints one line per event until it is interrupted. */
-import type { ClusterView } from '@base-kv/health/internal'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { escapeControls } from '../output/escape.ts'
 import { brokerProblem } from './broker-status.ts'
 import { stopBrokersAndNodes } from './brokers.ts'
 import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'
 import type { Interruption } from './interruption.ts'
 import { lastLogLine, noteExit, readExit, showExit } from './node-exit.ts'
 import { isAlive, isPaused, type ProcessIdentity } from './process-identity.ts'
-import { fetchView } from './readiness.ts'
+import { RangeEvents } from './range-events.ts'
+import { nodeAnswers } from './readiness.ts'
 import type { SpawnedNode } from './spawn-node.ts'
 
 export interface SuperviseOptions {
@@ -16,14 +18,13 @@ export interface SuperviseOptions {
   say(text: string): void
 }
 
-const POLL_MS = 300
+const POLL_MS = 500
 
-/** The last reported state of each process, and the last reported leader. */
+/** The last reported state of each process. */
 interface Reported {
   readonly states: Map<string, string>
   /** The names of those that have served, including all that this command started. */
   readonly served: Set<string>
-  leader: string
 }
 
 /** @returns the exit code */
@@ -34,7 +35,11 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       if (signal !== null) noteExit(exitPath(folder, name), code, signal)
     })
   }
-  const reported: Reported = { states: new Map(), served: new Set(spawned.keys()), leader: '' }
+  const reported: Reported = {
+    states: new Map(Array.from(spawned, ([name, { pid }]) => [name, `serves ${pid}`])),
+    served: new Set(spawned.keys()),
+  }
+  const rangeEvents = new RangeEvents()
   const report = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
   while (interrupted.exitCode === null) {
     const cluster = readCluster(folder)
@@ -43,22 +48,24 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       break
     }
     const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
-    const view =
-      running.length === 0 ? undefined : await fetchView(running.map((node) => node.rpc)).catch(() => undefined)
+    const endpoints = running.map((node) => node.rpc)
+    // Polled before the processes are checked, so that an exit is printed before its effects.
+    const events = await unlessInterrupted(rangeEvents.poll(endpoints), interrupted)
+    if (!events) break
     for (const node of cluster.nodes) {
-      const answers = view?.nodes.some((one) => one.node === node.name && one.state === 'up') ?? false
-      reportState(folder, node, await stateOf(node, () => answers), reported, report)
+      const serves = () => reported.states.get(node.name) === `serves ${node.pid}` || nodeAnswers(node)
+      reportState(folder, node, await stateOf(node, serves), reported, report)
     }
     for (const broker of cluster.brokers ?? []) {
-      // Only a starting broker is asked: whether the cluster can serve it is reported with the leader.
+      // Only a starting broker is asked: whether the cluster can serve it is reported with the ranges.
       const hasServed = [`serves ${broker.pid}`, `paused ${broker.pid}`].includes(
         reported.states.get(broker.name) ?? '',
       )
-      const serves = async () => hasServed || (view !== undefined && (await brokerProblem(broker)) === null)
+      const serves = async () => hasServed || (running.length > 0 && (await brokerProblem(broker)) === null)
       reportState(folder, broker, await stateOf(broker, serves), reported, report)
     }
-    reportLeader(view, reported, report)
-    await pause(interrupted)
+    for (const event of events) report(escapeControls(event))
+    await unlessInterrupted(sleep(POLL_MS), interrupted)
   }
   report('stopping every node')
   const begun = performance.now()
@@ -82,12 +89,10 @@ function reportState(
 ): void {
   const key = `${state} ${pid}`
   const before = states.get(name)
-  // One slow response is not an event, but a restart is.
-  if (before === key || (before === `serves ${pid}` && state === 'starting')) return
+  if (before === key) return
   states.set(name, key)
   const again = served.has(name) ? ' again' : ''
   if (state === 'serves') served.add(name)
-  if (before === undefined && state === 'serves') return
   if (state === 'stopped') {
     const how = showExit(readExit(folder, name))
     report(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
@@ -99,24 +104,11 @@ function reportState(
   }
 }
 
-function reportLeader(view: ClusterView | undefined, reported: Reported, report: (text: string) => void): void {
-  const range = view?.ranges[0]
-  const leader = range?.leader
-    ? `${range.leader.node} is the leader (term ${range.term})`
-    : 'no leader: writes are blocked'
-  if (leader === reported.leader) return
-  reported.leader = leader
-  report(leader)
-}
-
-/** Ends early when a signal comes. */
-function pause(interrupted: Interruption): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, POLL_MS)
-    interrupted.onSignal = () => {
-      clearTimeout(timer)
-      resolve()
-    }
+/** Resolves to undefined as soon as a signal comes. */
+function unlessInterrupted<T>(work: Promise<T>, interrupted: Interruption): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    work.then(resolve, reject)
+    interrupted.onSignal = () => resolve(undefined)
     if (interrupted.exitCode !== null) interrupted.onSignal()
   })
 }
