@@ -13,7 +13,6 @@ export const EXEMPT_FILE = 'packages/testing/sim/test/nodes.test.ts'
 export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'interruptions']),
   ...filesIn('packages/app/cli/test', [
-    'planned-changes',
     'balancer-control',
     'can-stop',
     'cluster-recover',
@@ -22,6 +21,7 @@ export const slowUnitFiles: readonly string[] = [
     'fault-matrix',
     'feature-levels',
     'machines',
+    'planned-changes',
     'pre-split',
     'range-commands',
     'stale-survivors',

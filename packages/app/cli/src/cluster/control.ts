@@ -1,7 +1,7 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, pollUntil } from '@base-kv/base/internal'
+import { KvError, pollUntil, shortRangeId } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
 import { programName } from '../program-name.ts'
@@ -35,6 +35,7 @@ import { stopNodes, untilGone } from './stop-nodes.ts'
 type Say = (text: string) => void
 
 const SUPERVISOR_ENDS_WITHIN_MS = 12_000
+const KILLED_WITHIN_MS = 5_000
 const POLL_MS = 50
 
 /** Stops everything; the data stays. */
@@ -55,6 +56,7 @@ export async function down(folder: string, say: Say): Promise<void> {
     writeCluster(folder, { ...cluster, supervisor: null })
     return stubborn
   })
+  await requireGone(running)
   if (killed.length > 0) say(`${killed.join(', ')} did not stop in time and had to be killed\n`)
   const stopped =
     running.length === 0 ? 'no node was running' : `stopped ${running.map((node) => node.name).join(', ')}`
@@ -66,7 +68,7 @@ export async function kill(folder: string, target: string, say: Say): Promise<vo
   const node = await runningNode(folder, target)
   noteExit(exitPath(folder, node.name), null, 'SIGKILL')
   signal(node, 'SIGKILL')
-  await untilGone([node], 5_000)
+  await requireGone([node])
   say(`killed ${node.name} (pid ${node.pid}); to restart: ${clusterCommand(folder, `start ${node.name}`)}\n`)
 }
 
@@ -74,7 +76,18 @@ export async function kill(folder: string, target: string, say: Say): Promise<vo
 export async function stop(folder: string, target: string, say: Say): Promise<void> {
   const node = await runningNode(folder, target)
   const killed = await stopNodes([node])
+  await requireGone([node])
   say(`stopped ${node.name}${killed.length > 0 ? ' (it had to be killed)' : ''}\n`)
+}
+
+/** @throws KvError TryLater if a process outlasts its SIGKILL */
+async function requireGone(processes: readonly ClusterProcess[]): Promise<void> {
+  await untilGone(processes, KILLED_WITHIN_MS)
+  const survivor = processes.find(isAlive)
+  if (!survivor) return
+  throw new KvError('TryLater', `${survivor.name} (pid ${survivor.pid}) is still running after SIGKILL`, {
+    hint: 'it may be waiting for its disk; see `dmesg`',
+  })
 }
 
 /** SIGSTOP: the process stops responding, but its connections stay open. */
@@ -82,13 +95,20 @@ export async function pause(folder: string, target: string, say: Say): Promise<v
   const node = await runningNode(folder, target)
   signal(node, 'SIGSTOP')
   await pollUntil(() => !isAlive(node) || isPaused(node), { intervalMs: POLL_MS }, realDeps)
+  if (!isAlive(node)) throw notRunning(folder, node)
   say(`paused ${node.name} (pid ${node.pid}); to resume: ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
 
 export async function resume(folder: string, target: string, say: Say): Promise<void> {
   const [paused, ...others] = needCluster(folder).nodes.filter(isPaused)
+  if (target === 'leader' && paused && others.length > 0) {
+    const names = [paused, ...others].map(({ name }) => name).join(', ')
+    throw new KvError('BadRequest', `"leader" is ambiguous, because several nodes are paused: ${names}`, {
+      hint: `name one of them: ${clusterCommand(folder, `resume ${paused.name}`)}`,
+    })
+  }
   // After `pause leader`, `resume leader` means the paused node, although another one leads by now.
-  const isFormerLeader = target === 'leader' && paused !== undefined && others.length === 0
+  const isFormerLeader = target === 'leader' && paused !== undefined
   const node = isFormerLeader ? paused : await runningNode(folder, target)
   if (!isPaused(node)) {
     say(`${node.name} is not paused: nothing was changed\n`)
@@ -100,8 +120,14 @@ export async function resume(folder: string, target: string, say: Say): Promise<
 
 /** Restarts a node on its existing data. Returns when it responds. */
 export async function start(folder: string, target: string, say: Say): Promise<void> {
-  if (isBrokerName(target)) return startBroker(folder, findBroker(needCluster(folder), target), say)
-  const { name } = await namedNode(needCluster(folder), target)
+  const named = await namedNode(needCluster(folder), target)
+  const { name } = named
+  if (isPaused(named)) {
+    throw new KvError('BadRequest', `${name} is paused, not stopped`, {
+      hint: `resume it with \`${clusterCommand(folder, `resume ${name}`)}\``,
+    })
+  }
+  if (isBrokerName(name)) return startBroker(folder, findBroker(needCluster(folder), name), say)
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)
@@ -219,7 +245,13 @@ export async function wipe(
 async function requireQuorumWithout(running: readonly ClusterNode[], name: string): Promise<void> {
   if (running.length === 0) return
   const flags = { endpoints: running.map(({ rpc }) => rpc).join() }
-  for (const service of await servicesOf(flags)) {
+  const services = await servicesOf(flags)
+  if (services.length === 0) {
+    throw new KvError('TryLater', `cannot check whether a range needs ${name}: no running node answers`, {
+      hint: 'resume paused nodes, wait for starting ones, or use --force',
+    })
+  }
+  for (const service of services) {
     const { ranges } = await viewOf(flags, service)
     const needy = ranges.find(
       ({ voters, votersUp }) => voters.some((voter) => voter.node === name) && 2 * votersUp <= voters.length,
@@ -228,7 +260,7 @@ async function requireQuorumWithout(running: readonly ClusterNode[], name: strin
     const { id, voters, votersUp } = needy
     throw new KvError(
       'TryLater',
-      `range ${id} of ${service} would lose its quorum: ${votersUp} of ${voters.length} voters are reachable ` +
+      `range ${shortRangeId(id)} of ${service} would lose its quorum: ${votersUp} of ${voters.length} voters are reachable ` +
         `without ${name}`,
       { hint: 'start the other nodes, wait until their replicas are replaced, or use --force' },
     )
@@ -240,8 +272,12 @@ async function runningNode(folder: string, target: string): Promise<ClusterProce
   const cluster = needCluster(folder)
   const node = await namedNode(cluster, target)
   if (isAlive(node)) return node
+  throw notRunning(folder, node)
+}
+
+function notRunning(folder: string, node: ClusterProcess): KvError {
   const how = showExit(readExit(folder, node.name))
-  throw new KvError('TryLater', `${node.name} is not running (${how})`, {
+  return new KvError('TryLater', `${node.name} is not running (${how})`, {
     hint: `start it with \`${clusterCommand(folder, `start ${node.name}`)}\``,
   })
 }

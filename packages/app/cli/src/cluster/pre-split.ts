@@ -1,6 +1,7 @@
 /** Splits the key space of a new cluster into equal ranges, and spreads their leaders over the nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inParallel, KvError, toKvError } from '@base-kv/base/internal'
+import type { ClusterView } from '@base-kv/health/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
@@ -26,6 +27,13 @@ function evenKeys(ranges: number): Uint8Array[] {
     key.writeUIntBE(Math.floor(((i + 1) * 256 ** width) / ranges), 0, width)
     return key
   })
+}
+
+/** Whether the key space has all the boundaries that `preSplit` would create. */
+export function isPreSplit(view: ClusterView, ranges: number): boolean {
+  const hex = (key: Uint8Array | null): string => Buffer.from(key ?? []).toString('hex')
+  const starts = new Set(view.ranges.map(({ startKey }) => hex(startKey)))
+  return evenKeys(ranges).every((key) => starts.has(hex(key)))
 }
 
 /** @throws KvError TryLater if progress stalls */
@@ -56,6 +64,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
       stall.reached(++splits, `${splits + 1} of ${ranges} ranges created`)
     })
     const view = await fetchView(endpoints, STALL_TIMEOUT_MS)
+    if (view.ranges.length > ranges) say(`the existing splits are kept, so there are ${view.ranges.length} ranges\n`)
     const stores = view.nodes.map((node) => node.store).sort()
     await inParallel(view.ranges.entries(), CONCURRENCY, async ([i, range]) => {
       const storeId = stores[i % stores.length] ?? ''

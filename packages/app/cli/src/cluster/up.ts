@@ -42,25 +42,16 @@ import { untilReady } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { stopNodes } from './stop-nodes.ts'
 import { supervise } from './supervise.ts'
+import { type ClusterShape, refuseUnmetFlags } from './unmet-flags.ts'
 
-export interface UpOptions {
-  readonly folder: string
-  /** Default: the saved value, or 3. */
-  readonly nodes: number | undefined
-  /** Default: the saved value, or 7700. */
-  readonly basePort: number | undefined
-  /** Whether each node gets an MQTT broker. Default: the saved brokers, if any. */
-  readonly mqtt?: boolean | undefined
-  /** The port of b1. Default: the saved value, or one derived from the base port. */
-  readonly mqttPort?: number | undefined
+export interface UpOptions extends ClusterShape {
   readonly detach: boolean
-  readonly fresh: boolean
-  /** The minimum number of ranges. */
-  readonly ranges: number
 }
 
 /** @returns the exit code */
 export async function up(options: UpOptions, say: (text: string) => void): Promise<number> {
+  if (options.mqtt === false && options.mqttPort !== undefined)
+    throw new KvError('BadRequest', '--mqtt-port cannot be combined with --no-mqtt', { hint: 'omit one of them' })
   // A signal must not leave half a cluster behind.
   const interrupted = interruption()
   const started = await withFolderLock(options.folder, () => startAll(options, say))
@@ -108,6 +99,7 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
 /** Changes nothing, except that --mqtt adds the brokers that nodes lack. @returns the exit code */
 async function alreadyRunning(options: UpOptions, check: () => void, say: (text: string) => void): Promise<number> {
   const { folder } = options
+  await refuseUnmetFlags(options, needCluster(folder))
   const missing = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     const { nodes, brokers = [], basePort } = cluster
@@ -140,7 +132,6 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
   if (before?.nodes.some(isAlive)) return undefined
   // Brokers may have outlived their nodes.
   await stopNodes(before?.brokers ?? [], 0)
-  if (options.fresh) empty(folder, before)
   const known = options.fresh ? undefined : before
   const count = options.nodes ?? known?.nodes.length ?? 3
   if (known && options.nodes !== undefined && options.nodes !== known.nodes.length && hasData(folder, known)) {
@@ -158,6 +149,11 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
   const mqttPort = options.mqttPort ?? (basePort === known?.basePort ? known.mqttPort : undefined)
   const saved = options.mqtt === undefined ? (known?.brokers ?? []) : []
   const brokers = (options.mqtt ? ports : saved).map((one) => portsOfBroker({ basePort, mqttPort }, numberOf(one)))
+  if (options.fresh) {
+    // A command that cannot start the new cluster must not delete the old one.
+    await requireFreePorts([...ports, ...brokers])
+    empty(folder, before)
+  }
   const supervisor = options.detach ? null : identify(process.pid)
   return startNodes({ folder, ports, basePort, brokers, mqttPort, supervisor })
 }

@@ -1,0 +1,36 @@
+/** The `cluster` commands fail when they cannot do what was asked, and then lose nothing. */
+import { expect, test } from '@jest/globals'
+import { TestCluster } from '../harness/cluster.ts'
+
+async function expectRefusal(cluster: TestCluster, line: string, code: number, text: string) {
+  expect(await cluster.run(['cluster', ...line.split(' ')])).toMatchObject({
+    code,
+    stderr: expect.stringContaining(text),
+  })
+}
+
+test('cluster up accepts only the flags that it can honour', async () => {
+  await using cluster = await TestCluster.up({ nodes: 1, ranges: 2 })
+  await cluster.ok(['put', 'key', 'kept'])
+  expect(await cluster.ok(['cluster', 'up', '--detach', '--no-mqtt', ...cluster.upFlags(2)])).toContain(
+    'already running',
+  )
+  for (const flag of ['--fresh', '--nodes 2', `--base-port ${cluster.basePort + 1}`, '--ranges 3'])
+    await expectRefusal(cluster, `up --detach ${flag}`, 78, `cannot apply ${flag}`)
+  await expectRefusal(cluster, `up --no-mqtt --mqtt-port ${cluster.basePort}`, 2, '--no-mqtt')
+
+  await cluster.ok(['cluster', 'down'])
+  // The base port is held by its reservation.
+  await expectRefusal(cluster, `up --detach --fresh --nodes 1 --base-port ${cluster.basePort - 1}`, 78, 'in use')
+  expect(await cluster.ok(['cluster', 'up', '--detach', ...cluster.upFlags(3)])).toContain('there are 4 ranges')
+  expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
+})
+
+test('start, resume and wipe do not pass over paused nodes', async () => {
+  await using cluster = await TestCluster.up({ nodes: 2 })
+  for (const name of cluster.names) await cluster.ok(['cluster', 'pause', name])
+  await expectRefusal(cluster, 'start n1', 2, 'cluster resume n1')
+  await expectRefusal(cluster, 'resume leader', 2, 'n1, n2')
+  await cluster.ok(['cluster', 'kill', 'n2'])
+  await expectRefusal(cluster, 'wipe n2', 69, '--force')
+})
