@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander'
 import { KvError } from '@base-kv/base/internal'
-import { checkArguments } from './arguments/check-arguments.ts'
-import { commandPath } from './command.ts'
+import { argumentCheck } from './arguments/check-arguments.ts'
+import { commandPath, subcommand } from './command.ts'
 import { moveLeadingOptions } from './leading-options.ts'
 import { escapeControls } from './output/escape.ts'
 import { printError } from './output/print-error.ts'
@@ -18,25 +18,39 @@ export async function runCli(typed: readonly string[]): Promise<number> {
     args = moveLeadingOptions(root, typed)
     // Commander's help command looks at only one word.
     const [first, ...words] = args
-    if (first === 'help' && words.length > 1 && commandPath(root, words).length === words.length)
-      args = [...words, '--help']
-    checkArguments(root, commandPath(root, args).at(-1) ?? root, args)
+    if (first === 'help' && words.length > 1) {
+      const path = commandPath(root, words)
+      const isLeaf = path.at(-1)?.commands.length === 0
+      args = [...words.slice(0, path.length + (isLeaf ? 0 : 1)), '--help']
+    }
+    // The root's hook runs before those of the commands, which may contact a node.
+    root.hook('preAction', argumentCheck(commandPath(root, args).at(-1) ?? root, args))
     await root.parseAsync(args, { from: 'user' })
     return answer.exitCode
   } catch (thrown) {
-    if (thrown instanceof CommanderError) return usageFailed(thrown, root, args)
+    if (thrown instanceof CommanderError) return (thrown.exitCode === 0 ? afterHelp : usageFailed)(thrown, root, args)
     return printError(thrown)
   }
 }
 
-/** Commander stops with an "error" also after it printed a help text or the version; those are fine. */
+/** Commander also throws after it has printed the help or the version, and then ignores the other arguments. */
+function afterHelp({ code }: CommanderError, root: Command, args: readonly string[]): number {
+  const fail = (message: string, hint: string): number => printError(new KvError('BadRequest', message, { hint }))
+  if (code === 'commander.version') {
+    const hasCommand = args.some((word) => subcommand(root, word))
+    return hasCommand ? fail('the version was printed, and the command was not run', 'remove -V or --version') : 0
+  }
+  const path = commandPath(root, args)
+  const command = path.at(-1) ?? root
+  const next = args[path.length] ?? 'help'
+  if (command.commands.length > 0 && next !== 'help' && !next.startsWith('-'))
+    return fail(`unknown command '${next}'`, 'choose one of those above')
+  const hint = helpAsArgumentHint(command)
+  return hint === undefined ? 0 : fail('the help was printed, and the command was not run', hint)
+}
+
 function usageFailed(error: CommanderError, root: Command, args: readonly string[]): number {
   const path = commandPath(root, args)
-  if (error.exitCode === 0) {
-    const hint = helpAsArgumentHint(path.at(-1) ?? root)
-    if (hint === undefined) return 0
-    return printError(new KvError('BadRequest', 'the help was printed, and the command was not run', { hint }))
-  }
   const words = path.map((command) => command.name())
   if (error.code === 'commander.help') {
     // Help was shown because a subcommand is missing, or was requested for an unknown command.

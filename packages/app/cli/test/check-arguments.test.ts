@@ -1,7 +1,8 @@
 /** Walks the whole command tree, so that a new command or option is covered without a test of its own. */
+import { type EventEmitter, setMaxListeners } from 'node:events'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import type { Command, Option } from 'commander'
-import { checkArguments } from '../src/arguments/check-arguments.ts'
+import { argumentCheck } from '../src/arguments/check-arguments.ts'
 import { isClientOption } from '../src/client-options.ts'
 import { commandPath } from '../src/command.ts'
 import { pathOf } from '../src/help.ts'
@@ -10,18 +11,22 @@ import { program } from '../src/program.ts'
 
 afterEach(() => void jest.restoreAllMocks())
 
+const accepted = new Error('accepted')
+let runCheck: () => void
+const root = program({ exitCode: 0 }).hook('preAction', () => {
+  runCheck()
+  throw accepted
+})
+
 /** Stops before the command runs. `said` is the error or the warnings. */
 function check(typed: readonly string[]) {
   let said = ''
   jest.spyOn(process.stderr, 'write').mockImplementation((text) => Boolean((said += String(text))))
-  const root = program({ exitCode: 0 })
   const args = moveLeadingOptions(root, typed)
   const command = commandPath(root, args).at(-1)!
-  const accepted = new Error('accepted')
-  checkArguments(root, command, args)
-  root.hook('preAction', () => {
-    throw accepted
-  })
+  // Each check adds its listeners to the same command.
+  setMaxListeners(0, command as unknown as EventEmitter)
+  runCheck = argumentCheck(command, args)
   try {
     root.parse(args, { from: 'user' })
   } catch (thrown) {
@@ -32,7 +37,7 @@ function check(typed: readonly string[]) {
 
 const leavesOf = (command: Command): Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf)
-const leaves = leavesOf(program({ exitCode: 0 }))
+const leaves = leavesOf(root)
 /** The client options are the same everywhere, so one command stands for all. */
 const valued = leaves.flatMap((command) =>
   command.options

@@ -25,13 +25,15 @@ interface Given {
   readonly value: string | undefined
 }
 
-/** Adds the checks to the command that `args` select. They throw KvError BadRequest from `root.parseAsync`. */
-export function checkArguments(root: Command, selected: Command, args: readonly string[]): void {
+/**
+ * Records the options of `selected` while Commander parses `args`.
+ * @returns the check to run afterwards, which throws KvError BadRequest
+ */
+export function argumentCheck(selected: Command, args: readonly string[]): () => void {
   const given: Given[] = []
   for (const option of selected.options)
     selected.on(`option:${option.name()}`, (value?: string | null) => given.push({ option, value: value ?? undefined }))
-  // The root's hook runs before those of the commands, which may contact a node.
-  root.hook('preAction', () => {
+  return () => {
     for (const one of given) refuseMissingValue(one, selected, args)
     refuseEmptyArguments(selected)
     checkRepetitions(given)
@@ -41,7 +43,7 @@ export function checkArguments(root: Command, selected: Command, args: readonly 
     if (output !== undefined) parseFormat(output)
     if (timeout !== undefined) parseDuration(timeout)
     checkCombinations(selected)
-  })
+  }
 }
 
 function refuseMissingValue({ option, value }: Given, command: Command, args: readonly string[]): void {
