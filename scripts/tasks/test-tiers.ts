@@ -14,6 +14,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'interruptions']),
   ...filesIn('packages/app/cli/test', [
     'balancer-control',
+    'balancer-wording',
     'can-stop',
     'cluster-recover',
     'completion',
@@ -49,6 +50,7 @@ export const slowUnitFiles: readonly string[] = [
     'will-delay',
   ]),
   ...filesIn('packages/balance/balancers/test', ['copysets', 'headroom']),
+  ...filesIn('packages/testing/sim/test', ['balance-reasons']),
   ...filesIn('packages/base-kv/client/test', ['failures']),
   ...filesIn('packages/base-kv/storage/test', ['log-renewal', 'power-cut']),
   ...filesIn('packages/base-kv/store/test', ['log-retention']),

@@ -4,6 +4,7 @@ import { type Command, versionNumber } from '@base-kv/landscape/internal'
 import type { Plan } from '@base-kv/steering/internal'
 import type { AdminNode } from './admin-node.ts'
 import { askOthers } from './ask-others.ts'
+import { BalancerNames, figuresField, type Reasoned } from './balancer-names.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { historyOf } from './history-endpoints.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -37,14 +38,17 @@ export const commandSchema = named(
 
 const decisionSchema = named(
   'BalancerDecision',
-  record({
-    at: text('Time in UTC, by the clock of the deciding node'),
-    store: orNull(text('ID of the store whose balancer decided')),
-    balancer: text('Class name'),
-    what: text('Outcome'),
-    reason: text('Explanation'),
-    command: orNull(commandSchema),
-  }),
+  record(
+    {
+      at: text('Time in UTC, by the clock of the deciding node'),
+      store: orNull(text('ID of the store whose balancer decided')),
+      balancer: text('Class name'),
+      what: text('Outcome'),
+      reason: text('Explanation'),
+      command: orNull(commandSchema),
+    },
+    figuresField,
+  ),
 )
 
 export const decisionEndpoints = [
@@ -67,20 +71,22 @@ export const decisionEndpoints = [
             learners: storeIds,
           }),
         ),
-        commands: listOf(record({ balancer: text('Class name'), reason: text('Explanation'), command: commandSchema })),
-        idle: listOf(record({ balancer: text('Class name'), reason: text('Why it has no command') })),
+        commands: listOf(
+          record({ balancer: text('Class name'), reason: text('Explanation'), command: commandSchema }, figuresField),
+        ),
+        idle: listOf(record({ balancer: text('Class name'), reason: text('Why it has no command') }, figuresField)),
       }),
     ),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const { stores } = landscapeOf(node, store_name)
       const own = node.steering().plan(store_name)
-      if (own) return planJson(own)
+      if (own) return planJson(own, new BalancerNames(node, store_name))
       // Only balancers plan, and they run where the stores are.
       const path = `${PLAN}?store_name=${encodeURIComponent(store_name)}&local`
       const [plan] = isOn(local) ? [] : await askOthers<object>(node, path)
       if (plan) return plan
       throw new KvError('TryLater', `no node that hosts ${store_name} responded`, {
-        hint: `check that these nodes are running: ${stores.map(({ address }) => address).join(', ')}`,
+        hint: `check that these nodes are running: ${stores.map((store) => store.node).join(', ')}`,
       })
     },
   }),
@@ -94,8 +100,9 @@ export const decisionEndpoints = [
     answers: listOf(decisionSchema),
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const own = ownDecisions(node, store_name)
-      if (isOn(local)) return own
-      return inOrder([own, ...(await askOthers<Decision[]>(node, localLog(store_name)))])
+      const names = new BalancerNames(node, store_name)
+      const all = isOn(local) ? own : inOrder([own, ...(await askOthers<Decision[]>(node, localLog(store_name)))])
+      return all.map((one) => names.explained(one))
     },
   }),
 
@@ -118,15 +125,16 @@ export const decisionEndpoints = [
           return channel && (await askOthers<Decision[]>({ others: () => [channel] }, localLog(store_name)))[0]
         }),
       )
+      const names = new BalancerNames(node, store_name)
       return {
-        decisions: inOrder(logs.map((log) => log ?? [])),
+        decisions: inOrder(logs.map((log) => log ?? [])).map((one) => names.explained(one)),
         unanswered: nodes.flatMap(({ name }, index) => (logs[index] ? [] : name)),
       }
     },
   }),
 ]
 
-interface Decision {
+interface Decision extends Reasoned {
   readonly at: string
 }
 
@@ -140,17 +148,17 @@ function ownDecisions(node: AdminNode, service: string): Decision[] {
   return node
     .steering()
     .decided(service)
-    .map(({ atWallMs, balancer, what, reason, command }) => {
+    .map(({ atWallMs, balancer, what, reason, figures, command }) => {
       const at = new Date(atWallMs).toISOString()
-      return { at, store, balancer, what, reason, command: command && commandJson(command) }
+      return { at, store, balancer, what, reason, figures, command: command && commandJson(command) }
     })
 }
 
-const planJson = ({ landscape, expected, commands, idle }: Plan): object => ({
+const planJson = ({ landscape, expected, commands, idle }: Plan, names: BalancerNames): object => ({
   landscape: landscape.stores.map(({ id, node, ranges }) => ({ id, node, ranges: ranges.map(rangeJson) })),
   expected: expected.map(({ boundary, ...range }) => ({ ...range, boundary: boundaryJson(boundary) })),
-  commands: commands.map(({ command, ...why }) => ({ ...why, command: commandJson(command) })),
-  idle,
+  commands: commands.map(({ command, ...why }) => ({ ...names.explained(why), command: commandJson(command) })),
+  idle: idle.map((one) => names.explained(one)),
 })
 
 export function commandJson(command: Command): object {

@@ -6,6 +6,7 @@ import { type Inspector, NEW_NODES_MAX, type Projection, type Usage, WHAT_IF_MAX
 import type { AdminNode } from './admin-node.ts'
 import { askHost } from './ask-host.ts'
 import { balancerOf, invalidRules, ruleOverrides } from './balancer-endpoints.ts'
+import { BalancerNames, figuresField, rangeNamed, unknownRange } from './balancer-names.ts'
 import { commandJson, commandSchema } from './decision-endpoints.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -65,18 +66,21 @@ const rangesSchema = listOf(
 
 const explanationSchema = named(
   'BalancerExplanation',
-  record({
-    ...decision,
-    shortName: text('Short name of the balancer'),
-    status: word<'move' | 'ok' | 'waiting' | 'blocked' | 'disabled' | 'suspended'>(
-      'move, ok, waiting, blocked, disabled or suspended',
-    ),
-    rule: orNull(text('The rule or criterion that decided')),
-    measured: orNull(number('The measured value')),
-    limit: orNull(number('The value it was compared with')),
-    nextAttemptInMs: orNull(number('Null if the balancer waits for the cluster to change')),
-    command: orNull(commandSchema),
-  }),
+  record(
+    {
+      ...decision,
+      shortName: text('Short name of the balancer'),
+      status: word<'move' | 'ok' | 'waiting' | 'blocked' | 'disabled' | 'suspended'>(
+        'move, ok, waiting, blocked, disabled or suspended',
+      ),
+      rule: orNull(text('The rule or criterion that decided')),
+      measured: orNull(number('The measured value, in the internal unit of the rule')),
+      limit: orNull(number('The value it was compared with')),
+      nextAttemptInMs: orNull(number('Null if the balancer waits for the cluster to change')),
+      command: orNull(commandSchema),
+    },
+    figuresField,
+  ),
 )
 
 const newNodesSchema = requestBody(
@@ -112,23 +116,25 @@ export const explainEndpoints = [
       'BalancerExplanations',
       record({ ranges: listOf(record({ ...range, leader: orNull(nodeName), balancers: listOf(explanationSchema) })) }),
     ),
-    handle(node, { store_name = DEFAULT_STORE, range: id, local }) {
+    handle(node, { store_name = DEFAULT_STORE, range: given, local }) {
+      const id = given && rangeNamed(landscapeOf(node, store_name), given)
       const inspector = inspectorOf(node, store_name, local)
       if (!inspector) return askHost(node, WHY, { store_name, ...(id && { range: id }) })
       const name = namer(inspector.usage())
       const ranges = inspector.why().filter((one) => !id || one.range.id === id)
-      if (id && ranges.length === 0) throw unknownRange(id)
+      if (given && ranges.length === 0) throw unknownRange(given)
+      const shown = new BalancerNames(node, store_name)
       return {
         ranges: ranges.map(({ range, leader, balancers }) => ({
           id: range.id,
           boundary: boundaryJson(range.boundary),
           leader: leader && name(leader),
           balancers: balancers.map(
-            ({ balancer, shortName, status, reason, rule, measured, limit, waitMs, command }) => ({
+            ({ balancer, shortName, status, reason, figures, rule, measured, limit, waitMs, command }) => ({
               balancer,
               shortName,
               status,
-              reason,
+              ...shown.explained({ reason, figures }),
               rule: rule ?? null,
               measured: rounded(measured),
               limit: rounded(limit),
@@ -182,7 +188,7 @@ export const explainEndpoints = [
         lostQuorums: listOf(record({ ...range, voters: listOf(nodeName), liveVoters: listOf(nodeName) })),
         moveCount: integer(`All moves; the first ${LISTED_MAX} are listed`),
         bytesMoved: number('Bytes copied by all moves'),
-        moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') })),
+        moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') }, figuresField)),
         blocked: listOf(record({ ...decision, range: text('Range ID') })),
         caveats: listOf(text('Why the result may be inaccurate')),
         before: nodesSchema,
@@ -206,16 +212,17 @@ export const explainEndpoints = [
       for (const [name, rules] of Object.entries(body.rules ?? {}))
         overrideOf(name).rules = { ...overrideOf(name).rules, ...coerceQuantities(rules) }
       for (const name of body.enable ?? []) overrideOf(name).disable = false
-      for (const name of body.disable ?? []) overrideOf(name).disable = true
+      for (const name of body.disable ?? []) {
+        if (overrideOf(name).disable === false)
+          throw new KvError('BadRequest', `${name} cannot be both enabled and disabled`, { hint: 'choose one' })
+        overrideOf(name).disable = true
+      }
       const result = await inspector.whatIf(body, overrides, body.timeLimitMs)
       if ('problems' in result) throw invalidRules(result.problems)
-      return projectionJson(result)
+      return projectionJson(result, new BalancerNames(node, store_name, result.after.nodes))
     },
   }),
 ]
-
-export const unknownRange = (id: string): KvError =>
-  new KvError('NotFound', `Range not found: ${id}`, { hint: '`base-kv range list` shows the IDs' })
 
 /** Null if the request must be forwarded, because balancers run only where the service is hosted. */
 function inspectorOf(node: AdminNode, service: string, local: string | undefined): Inspector | null {
@@ -225,7 +232,7 @@ function inspectorOf(node: AdminNode, service: string, local: string | undefined
   return inspector
 }
 
-function projectionJson(projection: Projection) {
+function projectionJson(projection: Projection, shown: BalancerNames) {
   const { converged, lostQuorums, moves, blocked, caveats = [], before, after, isInvented } = projection
   const unknown = (field: string, key: Uint8Array | null) =>
     key && isInvented?.(key) && { [field]: UNKNOWN_KEY, [`${field}Base64`]: '' }
@@ -253,9 +260,9 @@ function projectionJson(projection: Projection) {
     })),
     moveCount: moves.length,
     bytesMoved: moves.reduce((sum, { bytes }) => sum + bytes, 0),
-    moves: moves.slice(0, LISTED_MAX).map((move) => ({ ...move, command: showCommand(move.command) })),
-    blocked: blocked.slice(0, LISTED_MAX),
-    caveats,
+    moves: moves.slice(0, LISTED_MAX).map((move) => ({ ...shown.explained(move), command: showCommand(move.command) })),
+    blocked: blocked.slice(0, LISTED_MAX).map((one) => shown.explained(one)),
+    caveats: caveats.map((caveat) => shown.text(caveat)),
     before: nodesJson(before),
     ...usageJson(after, name, showBoundary),
   }

@@ -4,8 +4,8 @@ import { KvError } from '@base-kv/base/internal'
 import { effectiveRoute, storeOf } from '@base-kv/landscape/internal'
 import type { PinBook, PinTarget } from '@base-kv/steering/internal'
 import type { AdminNode } from './admin-node.ts'
+import { rangeNamed } from './balancer-names.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
-import { unknownRange } from './explain-endpoints.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { boundaryJson, boundarySchema } from './range-json.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody, text } from './schema.ts'
@@ -65,19 +65,18 @@ export const pinEndpoints = [
       'PinRequest',
       requestBody(
         { kind: kindSchema },
-        { range: text('Range ID'), all: flag('Select all ranges'), durationMs: pinDuration },
+        { range: text('Full or short range ID'), all: flag('Select all ranges'), durationMs: pinDuration },
       ),
     ),
     answers: changed,
-    async handle(node, { store_name = DEFAULT_STORE }, { kind, range: id, all = false, durationMs }) {
-      checkSelection(id, all, kind)
+    async handle(node, { store_name = DEFAULT_STORE }, { kind, range: name, all = false, durationMs }) {
+      checkSelection(name, all, kind)
       const landscape = landscapeOf(node, store_name)
+      const id = name === undefined ? undefined : rangeNamed(landscape, name)
       const entries = effectiveRoute(landscape).filter(({ range }) => all || range.id === id)
       if (all) refuseOutage(node, store_name, new Set(entries.map(({ range }) => range.id)))
-      if (id !== undefined && entries.length === 0) {
-        const exists = landscape.stores.some(({ ranges }) => ranges.some((range) => range.id === id))
-        throw exists ? new KvError('TryLater', `range ${id} has no leader`, { hint: OUTAGE_HINT }) : unknownRange(id)
-      }
+      if (id !== undefined && entries.length === 0)
+        throw new KvError('TryLater', `range ${name} has no leader`, { hint: OUTAGE_HINT })
       const targets = entries.flatMap(({ store, range }): PinTarget[] => {
         if (kind === 'leader') return [{ kind, range: range.id, store: store.id }]
         return range.boundary.start ? [{ kind: 'split', key: range.boundary.start }] : []
@@ -94,14 +93,18 @@ export const pinEndpoints = [
     about: 'Remove the pins of one range or of all ranges.',
     takes: ['store_name', 'range', 'all', 'kind'],
     answers: changed,
-    async handle(node, { store_name = DEFAULT_STORE, range: id, all, kind }) {
-      checkSelection(id, isOn(all), kind)
+    async handle(node, { store_name = DEFAULT_STORE, range: name, all, kind }) {
+      checkSelection(name, isOn(all), kind)
+      const landscape = landscapeOf(node, store_name)
+      const id = name === undefined ? undefined : rangeNamed(landscape, name)
       const targets = pinsOf(node)
-        .list(store_name, landscapeOf(node, store_name))
+        .list(store_name, landscape)
         .filter(({ range, target }) => (id ?? range.id) === range.id && (kind ?? target.kind) === target.kind)
         .map(({ target }) => target)
       if (id !== undefined && targets.length === 0)
-        throw new KvError('NotFound', `range ${id} has no such pin`, { hint: '`base-kv balancer pins` lists the pins' })
+        throw new KvError('NotFound', `range ${name} has no such pin`, {
+          hint: '`base-kv balancer pins` lists the pins',
+        })
       await pinsOf(node).set(store_name, targets, 0)
       return { count: targets.length }
     },

@@ -47,7 +47,7 @@ describe('the plan for a store that the node asked does not have', () => {
       json: {
         code: 'TryLater',
         detail: 'no node that hosts kv.store responded',
-        hint: 'check that these nodes are running: [::1]:7701',
+        hint: 'check that these nodes are running: n1',
       },
     })
   })

@@ -1,16 +1,37 @@
-import { coerceQuantities, coerceQuantity, KvError } from '@base-kv/base/internal'
+import { coerceQuantities, coerceQuantity, KvError, refuseDuplicateFields } from '@base-kv/base/internal'
 
 /** Parses `rule=value`, or a JSON object of rules. Values take the units of the configuration file. @throws KvError BadRequest */
 export function parseRules(text: string): [string, number][] {
   const [, name, value = ''] = /^([^={]+)=(.*)$/s.exec(text) ?? []
   if (name !== undefined) return [[name, ruleValue(name, value)]]
+  const rules = Object.entries(coerceQuantities(jsonObject(text)))
+  if (rules.length === 0)
+    throw new KvError('BadRequest', `"${text}" is not a valid rule`, {
+      hint: 'use name=value, such as votersPerRange=5',
+    })
+  refuseDuplicateFields(text)
+  // The node validates the values, but an infinite one would reach it as null, which removes the override.
+  return rules.map(([rule, given]) => [
+    rule,
+    typeof given === 'number' ? ruleValue(rule, String(given)) : (given as number),
+  ])
+}
+
+/** @throws KvError BadRequest if a rule has two values */
+export function distinctRules(given: readonly (readonly [string, number])[]): Record<string, number> {
+  const rules = Object.fromEntries(given)
+  const [name] = given.find(([rule, value]) => rules[rule] !== value) ?? []
+  if (name === undefined) return rules
+  throw new KvError('BadRequest', `the rule ${name} has two different values`, { hint: 'give each rule once' })
+}
+
+/** Empty if the text is not a JSON object. */
+function jsonObject(text: string): Record<string, unknown> {
   try {
-    // The node validates the values.
-    if (text.startsWith('{')) return Object.entries(coerceQuantities(JSON.parse(text)) as Record<string, number>)
+    return text.startsWith('{') ? (JSON.parse(text) as Record<string, unknown>) : {}
   } catch {
-    // Not JSON after all.
+    return {}
   }
-  throw new KvError('BadRequest', `"${text}" is not a valid rule`, { hint: 'use name=value, such as votersPerRange=5' })
 }
 
 function ruleValue(name: string, text: string): number {

@@ -103,7 +103,7 @@ const repeatable = (value: string, earlier: readonly string[] = []): string[] =>
 function addExplainCommands(balancer: Command): void {
   const load = () => import('./commands/balancer-explain.ts')
   const why = command('why', 'Explain, for each range and balancer, what it will do or what blocks it')
-    .option('--range <id>', 'only this range')
+    .option('--range <id>', 'only this range, by its short or full ID')
     .action(async (flags) => (await load()).why(flags))
   balancer.addCommand(addClientOptions(withExamples(why, 'balancer why', 'balancer why -o json')))
 
@@ -132,7 +132,7 @@ function addExplainCommands(balancer: Command): void {
 
 function addPinCommands(balancer: Command): void {
   const load = () => import('./commands/balancer-pins.ts')
-  const selecting = (one: Command) => one.option('--range <id>', 'range ID').option('--all', 'all ranges')
+  const selecting = (one: Command) => one.option('--range <id>', 'short or full range ID').option('--all', 'all ranges')
   const pins = command('pins', 'List the splits and leaders that balancers must not change').action(async (flags) =>
     (await load()).pins(flags),
   )

@@ -62,7 +62,7 @@ test('every range serves after the loss of a machine', async () => {
   await isOnThreeMachines()
   await sleep(2_000)
   expect(await ok(c, 'status -o table')).toContain('any one node or any one machine may fail')
-  expect(await ok(c, 'balancer why -o table')).toContain('which are a copyset')
+  expect(await ok(c, 'balancer why -o table')).toContain('which are one of the node groups')
   expect(await ok(c, 'balancer what-if --lose-machine m1 -o table')).toMatch(/^lost quorums: 0;[^]*n1 +west +m1 /)
   expect(await ok(c, 'balancer what-if --lose-machine m1,m3 -o table')).toMatch(/^lost quorums: 6;/)
 
@@ -89,7 +89,9 @@ test('with two machines, status and what-if show that one of them must not fail'
     expect(status).toMatch(/has 2 voters on machine m\d/)
   })
   await eventually('why names it too', async () => {
-    expect(await ok(c, 'balancer why -o table')).toMatch(/share machine m\d, and no other node would spread them/)
+    expect(await ok(c, 'balancer why -o table')).toMatch(
+      /share machine m\d, and spreading them needs a node on another machine/,
+    )
   })
   const lost = async (machine: string): Promise<number> =>
     JSON.parse(await ok(c, `balancer what-if --lose-machine ${machine}`)).lostQuorums.length

@@ -4,7 +4,14 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import type { StoreDescriptor } from '@base-kv/landscape/internal'
-import { type LoadMeasure, type RangeUsage, rangeUsage, rateOf, type View } from '@base-kv/runtime/internal'
+import {
+  type LoadMeasure,
+  percentText,
+  rangeUsage,
+  type RangeUsage,
+  rateOf,
+  type View,
+} from '@base-kv/runtime/internal'
 import { leaderProblems, rebalanceProblem } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from './least.ts'
@@ -57,8 +64,14 @@ interface Placed {
 
 export const reliefOf = ({ before, after }: Relief): number => before - after
 
-export const reliefText = ({ before, after }: Relief): string =>
-  `would change the load of the busiest node from ${Math.round(before)} to ${Math.round(after)} units/s`
+/** Completes "a split" or "a merge". */
+export function reliefText({ before, after }: Relief): string {
+  const change = before > 0 ? Math.abs(after - before) / before : 0
+  if (change < 0.001) return "would hardly change the busiest node's load"
+  return `would ${after < before ? 'lower' : 'raise'} the busiest node's load by about ${percentText(change)}`
+}
+
+export const reliefFigures = ({ before, after }: Relief) => ({ loadBefore: before, loadAfter: after })
 
 export class BoundaryRelief {
   readonly #view: View

@@ -119,7 +119,12 @@ export function evenWeightOnCopysets(
  */
 export function gatherStrays(plan: ReplicaPlan, copysets: Copysets): void {
   if (copysets.strays === 0 || !copysets.isComplete || !isGathering(plan, copysets)) return
-  const why = { rule: 'copysets', measured: copysets.strays, limit: 0, reason: 'the voters are on no copyset' }
+  const why = {
+    rule: 'copysets',
+    measured: copysets.strays,
+    limit: 0,
+    reason: 'the voters are not on one of the node groups that the rule copysets keeps ranges on',
+  }
   const strays = plan.movable().filter(({ range }) => !copysets.contains(range.config.voters))
   planEach(plan, strays, (entry) => {
     const relocation = nearest(plan, copysets, entry)
@@ -154,7 +159,7 @@ function planEach(
 }
 
 function relocate(plan: ReplicaPlan, entry: RouteEntry, { relocation: { voters }, why }: Choice): void {
-  const reason = `${why.reason}; the range moves to copyset ${plan.findings.names(voters)}`
+  const reason = `${why.reason}; the range moves to the node group ${plan.findings.names(voters)}`
   // Of equally current voters, a departing leader chooses the first. Rotating them saves leader transfers.
   const first = plan.planned.size % voters.length
   plan.changeAfterCoolDown(

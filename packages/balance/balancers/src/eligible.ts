@@ -1,5 +1,5 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
   highestLevel,
   type Impairment,
@@ -12,7 +12,7 @@ import {
   supportedLevelOf,
   voterImpairment,
 } from '@base-kv/landscape/internal'
-import type { Finding, View } from '@base-kv/runtime/internal'
+import { durationText, type Finding, type View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000
@@ -46,12 +46,24 @@ function outdated(store: StoreDescriptor, { landscape }: StoreView): Problem | n
   if (measured >= LATEST_LEVEL) return null
   const limit = highestLevel(landscape.stores)
   if (measured >= limit) return null
-  return { rule: 'level', measured, limit, reason: `the release of ${store.node} lacks feature level ${limit}` }
+  return {
+    rule: 'level',
+    measured,
+    limit,
+    reason: `${store.node} needs a newer release (one with feature level ${limit})`,
+  }
 }
 
 function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, limit: number): Problem | null {
   const measured = Math.max(statistics['disk.stalledMs'], view.nodes?.get(host)?.stalledMs ?? 0)
-  return measured < limit ? null : { rule: 'diskStalledMs', measured, limit, reason: `the disk of ${node} is hung` }
+  return measured < limit
+    ? null
+    : {
+        rule: 'diskStalledMs',
+        measured,
+        limit,
+        reason: `the disk of ${node} is hung (a write has taken ${durationText(limit)} or more)`,
+      }
 }
 
 const poorlyLinkedIn = new WeakMap<Landscape, ReadonlySet<string>>()
@@ -71,7 +83,9 @@ function lowDisk(
   const needed = share * statistics['disk.total']
   if (!lowSpace && !view.nodes?.get(host)?.lowSpace && measured >= needed) return null
   const limit = Math.max(needed, statistics['disk.freeMin'] ?? 0)
-  return { rule: 'diskFreeBytes', measured, limit, reason: `${node} is low on disk space` }
+  // The node may be low because of another store's disk.
+  const amounts = measured < limit ? ` (${formatSize(measured)} free, ${formatSize(limit)} needed)` : ''
+  return { rule: 'diskFreeBytes', measured, limit, reason: `${node} is low on disk space${amounts}` }
 }
 
 function slow({ id, node, statistics }: StoreDescriptor, { landscape }: StoreView): Problem | null {
@@ -80,7 +94,9 @@ function slow({ id, node, statistics }: StoreDescriptor, { landscape }: StoreVie
   const others = landscape.stores.flatMap((other) => (other.id === id ? [] : (other.statistics['node.delayMs'] ?? [])))
   const median = others.sort((a, b) => a - b)[(others.length - 1) >> 1] ?? Number.POSITIVE_INFINITY
   const limit = Math.max(SLOW_DELAY_MS, SLOW_FACTOR * median)
-  return measured > limit ? { rule: 'nodeDelayMs', measured, limit, reason: `${node} is slow` } : null
+  if (measured <= limit) return null
+  const reason = `${node} is slow (work waits ${durationText(measured)} for its CPU or disk; ${durationText(limit)} is tolerated)`
+  return { rule: 'nodeDelayMs', measured, limit, reason }
 }
 
 function flapping({ id, node }: StoreDescriptor, view: StoreView): Problem | null {
@@ -104,7 +120,7 @@ function warmingUp({ id, node }: StoreDescriptor, view: StoreView): Problem | nu
     measured: health.forMs,
     limit,
     waitMs: limit - health.forMs,
-    reason: `${node} restarted recently`,
+    reason: `${node} restarted recently (it may lead once it has run for ${durationText(limit)})`,
   }
 }
 

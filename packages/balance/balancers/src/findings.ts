@@ -1,7 +1,7 @@
 /** Collects why a balancer leaves ranges alone, and derives its summary and its next wake-up from that. */
 import type { RangeId, StoreId } from '@base-kv/base/internal'
 import type { RangeDescriptor } from '@base-kv/landscape/internal'
-import { type Finding, type Move, type Outcome, rangeUsage, type View } from '@base-kv/runtime/internal'
+import { countText, type Finding, type Move, type Outcome, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 const SEVERITY = { ok: 0, waiting: 1, blocked: 2 }
 
@@ -26,10 +26,14 @@ export class Findings {
           rule: 'quorum',
           measured,
           limit,
-          reason: `quorum lost: ${measured} of ${voters.length} voters are live`,
+          reason: `quorum lost: ${measured} of ${voters.length} voters are live, and nothing can change until ${limit} are`,
         })
       } else if (leader === null) {
-        this.add(range.id, { status: 'waiting', rule: 'leader', reason: 'no leader is known' })
+        this.add(range.id, {
+          status: 'waiting',
+          rule: 'leader',
+          reason: 'no leader is known, and nothing can change until one is elected',
+        })
       }
     }
   }
@@ -65,7 +69,7 @@ export class Findings {
     return {
       status: 'waiting',
       rule: 'state',
-      reason: `a change is in progress (${range.state === 'Normal' ? 'joint consensus' : range.state})`,
+      reason: `${changeText(range)} must finish first`,
     }
   }
 
@@ -79,7 +83,7 @@ export class Findings {
       rule: 'liveMembers',
       measured: members.length - down.length,
       limit: members.length,
-      reason: `store ${down.join(', ')} is down`,
+      reason: `${this.names(down)} ${down.length === 1 ? 'is' : 'are'} down, and must first return or be replaced`,
     }
   }
 
@@ -90,13 +94,13 @@ export class Findings {
       state,
       moves,
       waitMs,
-      reason: this.#summary(allOk),
+      ...this.#summary(allOk),
       ...(this.#view.explain && { findings: this.#byRange }),
     }
   }
 
-  #summary(allOk: string): string {
-    if (rangeUsage(this.#view.landscape).size === 0) return 'no live store reports a range'
+  #summary(allOk: string): Pick<Finding, 'reason' | 'figures'> {
+    if (rangeUsage(this.#view.landscape).size === 0) return { reason: 'no live node reports a range' }
     let worst: { range: RangeId; finding: Finding } | undefined
     let others = 0
     for (const [range, finding] of this.#byRange) {
@@ -105,9 +109,16 @@ export class Findings {
         others = 0
       } else if (finding.status === worst?.finding.status) others++
     }
-    if (worst === undefined) return allOk
-    return `range ${worst.range}: ${worst.finding.reason}${others > 0 ? ` (${others} more ${worst.finding.status})` : ''}`
+    if (worst === undefined) return { reason: allOk }
+    const { reason, status, figures } = worst.finding
+    const more = others > 0 ? ` (${countText(others, 'more range')} ${status})` : ''
+    return { reason: `range ${worst.range}: ${reason}${more}`, ...(figures && { figures }) }
   }
+}
+
+function changeText({ state }: RangeDescriptor): string {
+  if (state === 'Normal' || state === 'ConfigChanging') return "a change of the range's replicas"
+  return state.includes('Merg') ? 'a merge of the range' : 'a change of the range'
 }
 
 /** No change of members or boundary is in progress. */

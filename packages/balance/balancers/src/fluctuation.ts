@@ -30,4 +30,4 @@ export function isFluctuating(usage: RangeUsage | undefined): boolean {
 export const isNearlyEven = (more: number, fewer: number): boolean =>
   fewer > 0 && more - fewer <= Math.max(2, COUNT_SHARE_MAX * more)
 
-export const FLUCTUATING = "the range's load comes and goes"
+export const FLUCTUATING = "the range's load comes and goes, so it is not moved for so small a difference"

@@ -6,7 +6,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape/internal'
-import type { Evidence } from '@base-kv/runtime/internal'
+import { type Evidence, percentText } from '@base-kv/runtime/internal'
 import { spareBytes } from './eligible.ts'
 
 const FILL_HIGH = 0.75
@@ -85,7 +85,7 @@ export class Headroom {
       rule: 'diskUsedPercent',
       measured,
       limit: 100 * FILL_HIGH,
-      reason: `the disk of ${name} is ${measured}% full`,
+      reason: `the disk of ${name} is ${measured}% full (replicas move away above ${percentText(FILL_HIGH)})`,
     }
   }
 

@@ -1,4 +1,5 @@
 /** The rules of the built-in balancers whose values do not apply, and what applies instead. */
+import { formatSize } from '@base-kv/base/internal'
 import type { RuleView } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
 
@@ -24,5 +25,5 @@ export function inactiveSplitRules({ defaultedRules }: RuleView): Reasons {
 
 export const inactiveMergeRules = ({ rules, splitSizeBytes }: RuleView): Reasons =>
   splitSizeBytes && splitSizeBytes / 2 < (rules.maxSizeToMerge ?? 0)
-    ? { maxSizeToMerge: `limited to ${splitSizeBytes / 2} by maxSizePerRange` }
+    ? { maxSizeToMerge: `limited to ${formatSize(splitSizeBytes / 2)} by maxSizePerRange` }
     : {}

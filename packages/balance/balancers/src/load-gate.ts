@@ -6,7 +6,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { LOAD_SCALES_MS } from '@base-kv/landscape/internal'
-import type { LoadMeasure, Timestamps, View } from '@base-kv/runtime/internal'
+import { durationText, type Evidence, type LoadMeasure, type Timestamps, type View } from '@base-kv/runtime/internal'
 import type { Distribution } from './distribution.ts'
 import type { Problem } from './eligible.ts'
 import { type BackOffPolicy, Imbalances, type ImbalanceSources, type ImbalanceState } from './imbalances.ts'
@@ -112,35 +112,38 @@ export class LoadGate {
     const isCorrecting = this.#correctingMs !== null
     const differs = (distribution: Distribution): boolean => distribution.separates(from, to, isCorrecting)
     if (!differs(this.#at(scale === 0 ? 'latest' : scale - 1)))
-      return { rule: 'recentLoad', reason: 'the most recent load does not show the imbalance' }
+      return {
+        rule: 'recentLoad',
+        reason: 'the latest measurements show no clear difference, so nothing moves unless it returns',
+      }
     const backOffMs = Math.max(this.#imbalances.backOffMs(from), this.#imbalances.backOffMs(to))
     const isLongTerm = differs(this.#longer(backOffMs))
     // Beside a store with one hot key, all others are permanently below the band. That alone justifies nothing.
     if (!isLongTerm && this.#imbalances.lastedMs(from, 1) === null)
-      return { rule: 'longTermLoad', reason: 'the imbalance does not show over a longer time' }
+      return {
+        rule: 'longTermLoad',
+        reason: 'the long-term averages show no clear difference, so nothing moves until they do',
+      }
     // A split has already waited for the load to last.
     const isClear = (isLongTerm || this.#sources.isReshaped(from)) && differs(this.#at('sustained'))
     const factor = isClear ? 1 : UNCLEAR_FACTOR
     const lastedMs = this.#lastedMs(from, to)
-    const sum = this.#payoff(from, to, { load, bytes }, lastedMs / factor)
-    if (backOffMs - lastedMs > factor * sum.waitMs) {
-      const reason = 'an earlier move for load did not last, so this one waits longer'
+    const sum = this.#payoff(from, to, { load, bytes }, lastedMs, factor)
+    if (backOffMs - lastedMs > sum.waitMs) {
+      const reason = `the imbalance returned after an earlier move, so this time it must last ${durationText(backOffMs)}`
       return { rule: 'loadBackOffMs', measured: lastedMs, limit: backOffMs, waitMs: backOffMs - lastedMs, reason }
     }
-    if (sum.waitMs > 0)
-      return isClear
-        ? sum
-        : { ...sum, waitMs: factor * sum.waitMs, reason: `the imbalance is new or unsteady, and ${sum.reason}` }
+    if (sum.waitMs > 0) return isClear ? sum : { ...sum, reason: `${sum.reason} while the load is new or unsteady` }
     const waitMs = this.gapWaitMs(from, to, load)
-    const reason = 'the gap between the two nodes is new'
+    const reason = `the difference is new, and must last ${durationText(GAP_MIN_MS)} so that both nodes can confirm it`
     return waitMs === 0
       ? null
       : { rule: 'imbalanceMs', measured: GAP_MIN_MS - waitMs, limit: GAP_MIN_MS, waitMs, reason }
   }
 
-  /** Both sides of a move that has no obstacle, for its explanation. */
-  sides(from: StoreId, to: StoreId, move: LoadMove): string {
-    return this.#payoff(from, to, move, this.#lastedMs(from, to)).reason
+  /** The benefit and cost of a move that has no obstacle, for its explanation. */
+  sides(from: StoreId, to: StoreId, move: LoadMove): Payoff {
+    return this.#payoff(from, to, move, this.#lastedMs(from, to))
   }
 
   /** The time until a gap with room for `load` cannot be an effect of the two stores reporting at different moments. */
@@ -155,10 +158,10 @@ export class LoadGate {
     for (const id of to) this.#imbalances.corrects(id, -1)
   }
 
-  #payoff(from: StoreId, to: StoreId, { load, bytes = 0 }: LoadMove, lastedMs: number): Payoff {
+  #payoff(from: StoreId, to: StoreId, { load, bytes = 0 }: LoadMove, lastedMs: number, waitFactor = 1): Payoff {
     const gap = this.#sources.planned.of(from) - this.#sources.planned.of(to)
     const relief = Math.max(1, RELIEF_SHARE_MIN * load, Math.min(load, gap - load))
-    return payoff({ kind: this.#policy.kind, relief, lastedMs, load, bytes })
+    return payoff({ kind: this.#policy.kind, relief, lastedMs, waitFactor, load, bytes })
   }
 
   /** Stores near the edge of the band join a correction that is due anyway. */
@@ -179,6 +182,13 @@ export class LoadGate {
     return distribution
   }
 }
+
+/** An explanation of a move that the gate allows. */
+export const justified = (excess: Evidence, { reason, figures }: Payoff): Evidence => ({
+  ...excess,
+  figures,
+  reason: `${excess.reason}; ${reason}`,
+})
 
 /** An explanation of a move that the gate holds back. */
 export const heldBack = (excess: { readonly reason: string }, obstacle: Problem) =>

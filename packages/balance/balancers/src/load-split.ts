@@ -9,14 +9,25 @@ import {
   type SplitHint,
 } from '@base-kv/landscape/internal'
 import {
+  durationText,
   type Finding,
   leaderWorkOf,
   type LoadMeasure,
-  type RangeUsage,
+  percentText,
   rangeUsage,
+  type RangeUsage,
   type View,
 } from '@base-kv/runtime/internal'
-import { BoundaryRelief, CPU_FULL, RELIEF_SHARE_MIN, type Relief, reliefOf, reliefText } from './boundary-relief.ts'
+import {
+  BoundaryRelief,
+  CPU_FULL,
+  type Relief,
+  RELIEF_SHARE_MIN,
+  reliefFigures,
+  reliefOf,
+  reliefText,
+} from './boundary-relief.ts'
+import { servedText, workText } from './load-text.ts'
 import { payoff } from './payoff.ts'
 import { spanningBatches, spanningRequests } from './spanning-requests.ts'
 import { divides, hintOf, indivisible, inside, type Split, sustainedCost } from './split-hints.ts'
@@ -69,11 +80,21 @@ export class LoadSplits {
     const { store } = entry
     const mover = this.#options.justMoving.find(({ config }) => config.voters.includes(store.id))
     if (mover)
-      return { status: 'waiting', rule: 'state', reason: `range ${mover.id} is moving, which changes the load` }
+      return {
+        status: 'waiting',
+        rule: 'state',
+        reason: `range ${mover.id} is moving, so the load is measured again before a split`,
+      }
     const measured = Math.round(this.#relief.workOf(store.id, 'sustained'))
     const limit = Math.round(BUSIEST_SHARE_MIN * (this.#busiest ??= this.#findBusiest()))
     if (measured >= limit) return verdict
-    return { rule: 'leaderLoad', measured, limit, status: 'waiting', reason: 'a busier node is relieved first' }
+    return {
+      rule: 'leaderLoad',
+      measured,
+      limit,
+      status: 'waiting',
+      reason: 'a split would help, but the ranges of a busier node are split or moved first',
+    }
   }
 
   /** The highest load of a store that is being relieved, or that a split would relieve. */
@@ -96,29 +117,45 @@ export class LoadSplits {
       measured: Math.round(workOf('sustained')),
       limit: this.#view.rules.maxLoadPerRange ?? 0,
     }
+    const served = servedText(usage)
     if (load.measured <= load.limit && (store.statistics['cpu.usage'] < CPU_FULL || load.measured === 0)) {
+      const threshold = `the load at which splits are considered (${workText(load.limit)})`
       return workOf('current') > load.limit
-        ? { ...load, status: 'waiting', reason: 'load is high, but not sustained' }
-        : { ...load, status: 'ok', reason: `the load of ${store.node} is within the limit` }
+        ? {
+            ...load,
+            status: 'waiting',
+            reason: `${served}; ${store.node} must stay above ${threshold} for 8 of 10 seconds`,
+          }
+        : {
+            ...load,
+            status: 'ok',
+            reason: `${served}; ${store.node} has ${percentText(load.measured / load.limit)} of ${threshold}`,
+          }
     }
     const own = {
       rule: 'relief',
       measured: sustainedCost(range.hints),
       limit: Math.round(RELIEF_SHARE_MIN * load.measured),
     }
-    if (own.measured <= own.limit)
-      return { ...own, status: 'ok', reason: `the range has little of the load of ${store.node}` }
+    if (own.measured <= own.limit) {
+      const reason = `${served}, and causes ${percentText(own.measured / load.measured)} of the steady load of ${store.node}; a split needs over ${percentText(RELIEF_SHARE_MIN)}`
+      return { ...own, status: 'ok', reason }
+    }
     const hint = dividingHint(entry)
-    if ('status' in hint) return hint
+    if ('status' in hint) return { ...hint, reason: `${served}, but ${hint.reason}` }
     const limit = Math.round(this.#relief.meanWork([store.id], range.config.voters, 'sustained') + own.limit)
     if (load.measured < limit) {
-      const reason = `${store.node} has no more than its share`
+      const reason = `${served}, but ${store.node} has about its share of the load or less; a split helps only if other nodes have clearly less to do`
       return { rule: 'leaderLoad', measured: load.measured, limit, status: 'ok', reason }
     }
     const candidate = (this.#candidates ??= this.#findCandidates()).get(store.id)
     if (sustainedCost(candidate?.range.hints ?? []) < own.measured || candidate === entry)
       return this.#weigh(entry, usage, hint, own.limit)
-    return { rule: 'relief', status: 'ok', reason: `a busier range of ${store.node} would be split first` }
+    return {
+      rule: 'relief',
+      status: 'ok',
+      reason: `${served}, but a busier range of ${store.node} would be split first`,
+    }
   }
 
   #findCandidates(): Map<StoreId, RouteEntry> {
@@ -148,14 +185,25 @@ export class LoadSplits {
     const { parts, copies } = plan
     const reliefAt = (measure: LoadMeasure): number =>
       reliefOf(this.#relief.ofSplits(usage, [parts], { measure, copies })[0] as Relief)
-    const effect = `${plan.parts} parts ${reliefText(plan)}`
+    const effect = `${servedText(usage)}, and splitting it in ${parts} ${reliefText(plan)}`
+    const figures = { parts, ...reliefFigures(plan) }
     // Where rounds cost more than requests, their estimate is the larger error.
     const limit = Math.max(reliefMin, Math.round((RELIEF_SHARE_MIN / 2) * plan.before))
-    const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit }
+    const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit, figures }
     const { transfers, copies: hasNoCopies } = this.#view.disabledMoves ?? {}
     if (transfers && hasNoCopies)
-      return { ...sides, status: 'blocked', reason: 'no enabled balancer would move the parts' }
-    if (sides.measured < limit) return { ...sides, status: 'ok', reason: `a split gains too little: ${effect}` }
+      return {
+        ...sides,
+        status: 'blocked',
+        reason: 'no enabled balancer would move the parts of a split; enable range-leader or replica-count',
+      }
+    if (sides.measured < limit) {
+      const needed = percentText(limit / Math.max(1, limit, plan.before))
+      // Every voter applies every write, wherever the leader is.
+      const remedy = `more nodes with spare CPU${usage.writes > 0 ? ', or a larger share of reads,' : ''}`
+      const reason = `${effect}, but a split must lower it by ${needed}; ${remedy} could increase the gain`
+      return { ...sides, status: 'ok', reason }
+    }
     const relief = Math.min(reliefOf(plan), reliefAt('latest'))
     if (relief < sides.limit || leaderWorkOf(usage, 'latest') < leaderWorkOf(usage, 'sustained') / 2)
       return {
@@ -163,7 +211,7 @@ export class LoadSplits {
         measured: Math.round(relief),
         status: 'waiting',
         rule: 'recentLoad',
-        reason: `${effect}, but the most recent load is lower`,
+        reason: `${effect}, but the latest measurements show less gain, so the split waits until it returns`,
       }
     // A mean over a time scale, times that scale, is about the total of the recent past.
     const lastedMs = Math.max(
@@ -177,15 +225,21 @@ export class LoadSplits {
       kind: 'split',
       relief,
       lastedMs,
+      lastedMaxMs: Math.max(...LASTING_SCALES.map((scale) => LOAD_SCALES_MS[scale] as number)),
       load: leaderWorkOf(usage, 'sustained'),
       bytes: plan.bytes,
     })
-    const evidence = { ...sum, reason: `${effect}; ${sum.reason}` }
+    const evidence = { ...sum, figures: { ...figures, ...sum.figures }, reason: `${effect}; ${sum.reason}` }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
     // A split into halves for six nodes would leave nine unbalanced.
     const joiningMs = copies ? JOINING_MS - newestStoreAgeMs(this.#view) : 0
     if (joiningMs > 0)
-      return { status: 'waiting', rule: 'state', waitMs: joiningMs, reason: 'more nodes may be about to join' }
+      return {
+        status: 'waiting',
+        rule: 'state',
+        waitMs: joiningMs,
+        reason: `a node has just joined, so the split waits ${durationText(JOINING_MS)} in case more follow`,
+      }
     return { ...evidence, key: (plan.parts % 2 === 1 && inside(range, thirdKey)) || (splitKey as Uint8Array) }
   }
 
@@ -218,7 +272,7 @@ function dividingHint({ store, range }: RouteEntry): SplitHint | Finding {
   if (byCost) return spanningRequests(store, byCost) ?? (divides(range, byCost) ? byCost : indivisible(range, byCost))
   // A split or merge keeps the load, but not the keys.
   if (levelOf(range) > FIRST_LEVEL && range.hints.every(({ splitKey, load }) => splitKey === null && load.keys !== 1))
-    return { status: 'waiting', rule: 'splitShare', reason: 'load is high, but no split key has been measured yet' }
+    return { status: 'waiting', rule: 'splitShare', reason: 'its leader has not yet measured where to split it' }
   // Older nodes, and ranges with little load, report only the median keys of reads and of writes.
   const hints = range.hints.toSorted((a, b) => sustainedCost([b]) - sustainedCost([a]))
   const divisible = hints.filter((hint) => divides(range, hint))

@@ -2,7 +2,7 @@
  * How long a store must be down before its replicas are rebuilt elsewhere. A rebuild copies all its data, and copies it back if
  * the store returns. Unless an operator has set the rule, the wait therefore grows with the data and with the chance of a return.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import { formatSize, type StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
 
@@ -41,7 +41,9 @@ export class OutageWaits {
     const forReturn = OUTAGE_FACTOR * (health.get(store)?.outageMs ?? 0)
     const limit = Math.min(OUTAGE_MAX_MS, Math.max(forData, forReturn))
     if (forReturn > forData) return { limit, reason: 'and has returned from such an outage before' }
-    return limit > least.limit ? { limit, reason: 'and holds much data that would have to be copied' } : least
+    return limit > least.limit
+      ? { limit, reason: `and holds ${formatSize(this.#bytes.get(store) ?? 0)} that would have to be copied` }
+      : least
   }
 
   /** If so, the machine is running, and voters shared it before. */

@@ -5,7 +5,8 @@
  * is as long as the cause has lasted so far, less the time until the change takes effect. The cost is the requests that
  * the change holds up, and the data that it copies.
  */
-import type { Finding } from '@base-kv/runtime/internal'
+import { formatSize } from '@base-kv/base/internal'
+import { durationText, type Finding } from '@base-kv/runtime/internal'
 
 const SECOND = 1_000
 const MIB = 1_048_576
@@ -13,12 +14,12 @@ const MIB = 1_048_576
 const COPY_COST_PER_MIB = 1_250
 
 const CHANGES = {
-  transfer: { delayMs: 10 * SECOND, pauseMs: 0.5 * SECOND },
-  copy: { delayMs: 45 * SECOND, pauseMs: 0.5 * SECOND },
+  transfer: { noun: 'moving a leader', delayMs: 10 * SECOND, pauseMs: 0.5 * SECOND },
+  copy: { noun: 'moving a replica', delayMs: 45 * SECOND, pauseMs: 0.5 * SECOND },
   /** A split helps only after the moves that follow it. */
-  split: { delayMs: 20 * SECOND, pauseMs: 3 * SECOND },
+  split: { noun: 'a split', delayMs: 20 * SECOND, pauseMs: 3 * SECOND },
   /** The delay is the time that it would take to undo a wrong merge. */
-  merge: { delayMs: 60 * SECOND, pauseMs: SECOND },
+  merge: { noun: 'a merge', delayMs: 60 * SECOND, pauseMs: SECOND },
 } as const
 
 export type ChangeKind = keyof typeof CHANGES
@@ -29,6 +30,10 @@ export interface Change {
   readonly relief: number
   /** How long that has been so. */
   readonly lastedMs: number
+  /** The highest `lastedMs` that the caller can observe. */
+  readonly lastedMaxMs?: number
+  /** The cause must last this many times as long as usual. */
+  readonly waitFactor?: number
   /** Units per second on the ranges that change. */
   readonly load: number
   /** Of all new replicas together. */
@@ -40,18 +45,24 @@ export type Payoff = Required<Omit<Finding, 'status'>>
 
 export const delayMsOf = (kind: ChangeKind): number => CHANGES[kind].delayMs
 
-export function payoff({ kind, relief, lastedMs, load, bytes }: Change): Payoff {
+export function payoff(change: Change): Payoff {
+  const { kind, relief, load, bytes, waitFactor = 1 } = change
   const { delayMs, pauseMs } = CHANGES[kind]
+  const lastedMs = change.lastedMs / waitFactor
   const cost = (load * pauseMs) / SECOND + (bytes / MIB) * COPY_COST_PER_MIB
   const [measured, limit] = [Math.round((relief * Math.max(0, lastedMs - delayMs)) / SECOND), Math.round(cost)]
-  const waitMs = Math.max(0, Math.ceil(delayMs + (SECOND * cost) / relief - lastedMs))
-  const copies = bytes > 0 ? `, with copies of ${Math.ceil(bytes / MIB)} MiB` : ''
-  const verb = waitMs === 0 ? 'covers' : 'does not yet cover'
-  return {
-    rule: 'benefit',
-    measured,
-    limit,
-    waitMs,
-    reason: `the ${kind}'s benefit of ${measured} units ${verb} its cost of ${limit}${copies}`,
-  }
+  const dueMs = delayMs + (SECOND * cost) / relief
+  const waitMs = waitFactor * Math.max(0, Math.ceil(dueMs - lastedMs))
+  const figures = { benefit: measured, cost: limit, copiedBytes: bytes }
+  return { rule: 'benefit', measured, limit, waitMs, figures, reason: reasonOf(change, waitFactor * dueMs, waitMs) }
+}
+
+function reasonOf({ kind, bytes, lastedMs, lastedMaxMs = Infinity }: Change, dueMs: number, waitMs: number): string {
+  const effort = CHANGES[kind].noun + (bytes > 0 ? ` (${formatSize(bytes)} to copy)` : '')
+  const cause = kind === 'split' || kind === 'merge' ? 'this load' : 'the imbalance'
+  if (waitMs === 0) return `${cause} has lasted the ${durationText(dueMs)} needed to justify ${effort}`
+  if (dueMs > lastedMaxMs) return `this is too little to justify ${effort}`
+  const age =
+    lastedMs < SECOND ? 'has just begun' : `has lasted about ${durationText(SECOND * Math.floor(lastedMs / SECOND))}`
+  return `${cause} ${age}, and must last ${durationText(SECOND * Math.ceil(dueMs / SECOND))} to justify ${effort}`
 }

@@ -2,7 +2,7 @@
  * The replicas, load and bytes of each store while a plan grows, and the choice of stores by machine and zone,
  * disk space, health, copyset, load, bytes and count. Planned moves count as executed.
  */
-import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { compareEnds, compareKeys, compareStarts, formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
   type EffectiveRoute,
   isNewerVersion,
@@ -14,11 +14,12 @@ import {
   supportsHeadroom,
 } from '@base-kv/landscape/internal'
 import {
+  countText,
   type Evidence,
   type LoadMeasure,
   nodeWorkOf,
-  type RangeUsage,
   rangeUsage,
+  type RangeUsage,
   replicaWorkOf,
   type View,
 } from '@base-kv/runtime/internal'
@@ -41,8 +42,15 @@ import { futureMembers, type Members, type MoveTargets } from './move-targets.ts
 import { OutageWaits } from './outage-wait.ts'
 import { coreShareOf, diskWeights, speedWeights } from './store-weights.ts'
 
-const LOAD = { rule: 'replicaLoad', noun: 'replica load', tolerance: 0.25, floor: 200, inner: 0.4 }
-const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
+const LOAD = { rule: 'replicaLoad', noun: 'the load on replicas', tolerance: 0.25, floor: 200, inner: 0.4 }
+const BYTES = {
+  rule: 'nodeBytes',
+  noun: 'the data',
+  format: formatSize,
+  tolerance: 0.08,
+  floor: 1_048_576,
+  inner: 0.75,
+}
 
 /** A fifth of a core. Where disk sizes call for unequal shares of the data, smaller differences in load give way to them. */
 const LOAD_FLOOR_BESIDE_DISKS = 10_000
@@ -519,12 +527,12 @@ export class Placement {
       rule: 'voterCount',
       measured,
       limit: fewer + 1,
-      reason: `${this.#name(from)} has ${measured} voters and ${this.#name(to)} has ${fewer}`,
+      reason: `${this.#name(from)} has ${countText(measured, 'voter')} and ${this.#name(to)} has ${fewer}`,
     }
   }
 
   #name(store: StoreId): string {
-    return this.#stores.get(store)?.node ?? store
+    return this.#stores.get(store)?.node ?? `store ${store}`
   }
 
   #count(voters: readonly StoreId[], learners: readonly StoreId[], change: number): void {

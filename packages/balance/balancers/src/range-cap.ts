@@ -4,7 +4,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import type { RangeDescriptor } from '@base-kv/landscape/internal'
-import { type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime/internal'
+import { countText, type Finding, leaderWorkOf, rangeUsage, type View } from '@base-kv/runtime/internal'
 import type { Findings } from './findings.ts'
 
 export const defaultRangesPerStore = (cores: number): number => Math.max(16, 4 * cores)
@@ -56,14 +56,13 @@ export class RangeCap {
       if (!count) continue
       const { active, small, limit } = count
       const blocked = { status: 'blocked', rule: 'maxRangesPerStore' } as const
-      const atCap = `${this.#findings.name(member)} is at its range cap`
+      const name = this.#findings.name(member)
       if (active >= limit) {
-        if (this.#isSet) return { ...blocked, measured: active, limit, reason: atCap }
-        const reason = `${atCap}, which counts small ranges that have load and are not pinned`
+        const reason = `${name} holds ${countText(active, this.#isSet ? 'range' : 'small, busy, unpinned range')}, and maxRangesPerStore allows ${limit}`
         return { ...blocked, measured: active, limit, reason }
       }
       if (small >= SMALL_RANGES_FACTOR * limit) {
-        const reason = `${atCap} until cold ranges are merged or pinned`
+        const reason = `${name} holds ${small} small ranges and may hold ${SMALL_RANGES_FACTOR * limit}, so some must first be merged or pinned`
         return { ...blocked, measured: small, limit: SMALL_RANGES_FACTOR * limit, reason }
       }
     }

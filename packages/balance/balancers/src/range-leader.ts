@@ -7,6 +7,8 @@ import type { RangeId, StoreId, Term } from '@base-kv/base/internal'
 import { type RouteEntry, storeOf } from '@base-kv/landscape/internal'
 import {
   type Balancer,
+  countText,
+  durationText,
   type Evidence,
   type Finding,
   leaderWorkOf,
@@ -14,6 +16,7 @@ import {
   type Move,
   nodeWorkOf,
   type Outcome,
+  percentText,
   rangeUsage,
   type View,
 } from '@base-kv/runtime/internal'
@@ -23,7 +26,7 @@ import { impairmentOf, leaderProblems, type Problem, SILENT_MAX_MS } from './eli
 import { Findings } from './findings.ts'
 import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
 import { leastOf } from './least.ts'
-import { heldBack, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
+import { heldBack, justified, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 import { speedWeights } from './store-weights.ts'
 
@@ -31,7 +34,7 @@ import { speedWeights } from './store-weights.ts'
 const COOL_DOWN_MS = 15_000
 /** A store keeps its leaders this close to the end of its warm-up: other nodes may already be sending it some. */
 const EXPIRY_MARGIN_MS = 5_000
-const LOAD = { rule: 'leaderLoad', noun: 'leader load', tolerance: 0.2, floor: 150, inner: 0.3 }
+const LOAD = { rule: 'leaderLoad', noun: 'the load on leaders', tolerance: 0.2, floor: 150, inner: 0.3 }
 /** Transfers that together close less than this share of a gap, as beside a hot key, are not worth their pauses. */
 const GAP_SHARE_MIN = 0.2
 /** A transfer that shifts more than this share of a gap only swaps the roles of two stores. */
@@ -150,8 +153,11 @@ class LeaderPlan {
     if (this.#moves.length === 0) this.#evenNodes()
     if (this.#moves.length === 0 || this.#view.explain) this.#explainRest()
     this.#findings.wakeIn(this.#coolDowns.waitMs(COOL_DOWN_MS))
+    const counts = [...this.#counts].map(
+      ([id, count]) => `${this.#findings.name(id)} leads ${countText(count, 'range')}`,
+    )
     const summary = [
-      `leaders per store: ${[...this.#counts.values()].join(', ') || 'none'}`,
+      counts.sort().join(', ') || 'no node may lead',
       ...[...this.#problems.values()].map(({ reason }) => reason),
     ].join('; ')
     const { state, timestamps } = remembered(this.#coolDowns, this.#gate)
@@ -271,7 +277,7 @@ class LeaderPlan {
       this.#findings.add(found.out.range.id, heldBack(excess, obstacle))
       return false
     }
-    const evidence = { ...excess, reason: `${excess.reason}; ${this.#gate.sides(from, to, move)}` }
+    const evidence = justified(excess, this.#gate.sides(from, to, move))
     this.#gate.corrects([from], [to])
     this.#load.beginCorrection()
     this.#transfer({ candidate: found.out, target: to }, evidence)
@@ -322,16 +328,17 @@ class LeaderPlan {
       if (this.#heldBack.has(candidate)) continue
       const measured = this.#count(store.id)
       const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load)
+      const leads = `${store.node} leads ${countText(measured, 'range')}`
       if (!isOverloaded && measured <= limit) {
         if (!this.#view.explain) continue
         const excluded = range.config.voters.flatMap((id) => this.#problems.get(id)?.reason ?? [])
-        const reason = [`${store.node} leads no more than its share`, ...excluded].join('; ')
+        const reason = [`${leads}, which is no more than its share`, ...excluded].join('; ')
         this.#findings.add(range.id, { status: 'ok', rule: 'leaderCount', measured, limit, reason })
         continue
       }
       const excess = isOverloaded
         ? this.#load.evidence(store.id, store.node)
-        : { rule: 'leaderCount', measured, limit, reason: `${store.node} leads more than its share` }
+        : { rule: 'leaderCount', measured, limit, reason: `${leads} and another node leads ${limit - 1}` }
       const obstacle = this.#obstacle(candidate, isOverloaded)
       this.#findings.add(range.id, {
         ...(!obstacle.rule && excess),
@@ -355,13 +362,25 @@ class LeaderPlan {
       : this.#countTargets(candidate).filter((id) => emptier.includes(id))
     if (useful.length === 0) {
       if (isForLoad && lighter.length > 0 && candidate.isDormant)
-        return { status: 'blocked', reason: 'this range was much busier a while ago, and may be again' }
+        return {
+          status: 'blocked',
+          reason: 'this range was much busier a while ago, so it stays until its load is steady',
+        }
       if (isForLoad && lighter.length > 0)
-        return { status: 'blocked', reason: 'the ranges that could move carry too little of it' }
-      if (isForLoad) return { status: 'blocked', reason: 'a transfer would only move the excess to another voter' }
+        return {
+          status: 'blocked',
+          reason: `the ranges that could move carry less than the required ${percentText(GAP_SHARE_MIN)} of the difference`,
+        }
+      if (isForLoad)
+        return {
+          status: 'blocked',
+          reason: 'a transfer would only move the excess to another node, unless the range is split first',
+        }
       if (emptier.some((id) => this.#staysForNow(candidate, id))) return { status: 'blocked', reason: FLUCTUATING }
       const reason =
-        emptier.length > 0 ? 'a transfer would unbalance the load' : 'no eligible voter leads clearly fewer'
+        emptier.length > 0
+          ? 'a transfer would unbalance the load'
+          : 'no voter that could take over leads at least two fewer'
       return { status: 'blocked', reason }
     }
     const coolDown = this.#coolDown(candidate)
@@ -382,7 +401,7 @@ class LeaderPlan {
           measured: COOL_DOWN_MS - waitMs,
           limit: COOL_DOWN_MS,
           waitMs,
-          reason: 'the leader changed recently',
+          reason: `the leader changed recently, and stays for at least ${durationText(COOL_DOWN_MS)}`,
         }
   }
 
@@ -391,7 +410,7 @@ class LeaderPlan {
     if (!this.#counts.has(voter)) return this.#problems.get(voter) ?? { reason: `${name} is down` }
     const progress = candidate.range.progress.find((one) => one.store === voter)
     if (progress?.state !== 'replicate' || progress.silentMs > SILENT_MAX_MS)
-      return { reason: `${name} is not replicating` }
+      return { reason: `${name} is not keeping up with the leader` }
     const store = storeOf(this.#view.landscape, voter)
     const impairment = store && impairmentOf(candidate.range, store)
     // A slow disk is better than a leader that must not lead.
@@ -469,7 +488,7 @@ class LeaderPlan {
       target,
     } = transfer
     const [measured, fewer] = [this.#count(store.id), this.#count(target)]
-    const reason = `${store.node} leads ${measured} ranges and ${this.#findings.name(target)} leads ${fewer}`
+    const reason = `${store.node} leads ${countText(measured, 'range')} and ${this.#findings.name(target)} leads ${fewer}`
     this.#transfer(transfer, { rule: 'leaderCount', measured, limit: fewer + 1, reason })
   }
 

@@ -2,14 +2,15 @@
  * Merges small adjacent ranges that have been cold for long, or whose boundary costs more than it gains (warm-merge.ts), unless
  * an operator pinned the split between them.
  */
-import { compareKeys } from '@base-kv/base/internal'
+import { compareKeys, formatSize } from '@base-kv/base/internal'
 import { FIRST_LEVEL, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
-import { leaderWorkOf, notNegative, rangeUsage } from '@base-kv/runtime/internal'
+import { durationText, leaderWorkOf, notNegative, percentText, rangeUsage, rateText } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
+import { workText } from './load-text.ts'
 import { SplitDefaults } from './split-defaults.ts'
-import { type Pair, WarmMerges } from './warm-merge.ts'
+import { type Pair, pairText, tooLarge, WarmMerges } from './warm-merge.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
@@ -17,20 +18,21 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     initial: 16 * 1_048_576,
     ...notNegative,
     about:
-      'Largest combined size, in bytes, of two adjacent ranges that are merged. On nodes with over 4 GiB of data, the default is half the size at which ranges split.',
+      'Two adjacent cold ranges are merged only if together they hold at most this many bytes. On nodes with over 4 GiB of data, the default rises to half the size at which ranges split.',
   },
   {
     key: 'coldForMs',
     initial: 600_000,
     ...notNegative,
-    about: 'How long both ranges must have been cold, with unchanged boundaries.',
+    about:
+      'How long two adjacent ranges must stay cold before they are merged. maxLoadToMerge defines cold. A split or merge restarts the wait.',
   },
   {
     key: 'maxLoadToMerge',
     initial: 10,
     ...notNegative,
     about:
-      'A range is cold up to this load: keys read and written per second if the rule is set, otherwise their cost in small gets. If any of these rules is set, only cold ranges merge.',
+      'Highest load at which a range counts as cold. If you set this rule, it is the number of keys read or written per second. The default is as much work as 10 reads of small values per second.',
   },
 ]
 
@@ -90,7 +92,12 @@ export const rangeMerge: Balancer<CoolDownState> = {
 const isFinding = (verdict: Evidence): verdict is Finding => 'status' in verdict
 
 function pinned({ leftMs }: { readonly leftMs: number }, subject: string): Finding {
-  return { status: 'blocked', rule: 'pin', waitMs: leftMs, reason: `${subject} is pinned` }
+  return {
+    status: 'blocked',
+    rule: 'pin',
+    waitMs: leftMs,
+    reason: `${subject} is pinned; \`base-kv balancer unpin\` removes the pin`,
+  }
 }
 
 /** What prevents a merge whatever the load is. */
@@ -125,19 +132,20 @@ function judgeCold({ left, right }: Pair, view: View, coolDowns: CoolDowns, larg
     ...combinedSize(left, right, view),
     ...(largeLimit > 0 && { rule: 'maxSizePerRange / 2', limit: largeLimit / 2 }),
   }
-  if (size.measured > size.limit) return { ...size, status: 'ok', reason: 'the merged range would be too large' }
+  if (size.measured > size.limit) return tooLarge({ left, right }, size)
   const active = activity(left, view) ?? activity(right, view) ?? busyEarlier(left, view) ?? busyEarlier(right, view)
   if (active) return active
   const limit = view.rules.coldForMs as number
   const waitMs = Math.max(coolDowns.leftMs(left.range.id, limit), coolDowns.leftMs(right.range.id, limit))
-  if (waitMs === 0) return { ...size, reason: 'both ranges are small and cold' }
+  const small = `${pairText({ left, right })} hold only ${formatSize(size.measured)}`
+  if (waitMs === 0) return { ...size, reason: `${small}, and have been nearly idle for ${durationText(limit)}` }
   return {
     status: 'waiting',
     rule: 'coldForMs',
     measured: limit - waitMs,
     limit,
     waitMs,
-    reason: 'not cold for long enough',
+    reason: `${small}, and merge once they have been nearly idle for ${durationText(limit)} (coldForMs)`,
   }
 }
 
@@ -153,7 +161,11 @@ function combinedSize(left: RouteEntry, right: RouteEntry, { landscape, rules, s
 
 const fanOutOf = ({ range }: RouteEntry): Finding | null =>
   range.hints.some(({ type }) => type === 'fanout_split_hinter')
-    ? { status: 'ok', rule: 'fanOut', reason: 'one of the two ranges holds a high-fan-out filter' }
+    ? {
+        status: 'ok',
+        rule: 'fanOut',
+        reason: `range ${range.id} stays separate while it holds a topic filter with many subscribers`,
+      }
     : null
 
 /** Why a range is not cold. */
@@ -165,9 +177,10 @@ function activity(entry: RouteEntry, { landscape, rules, defaultedRules }: View)
   const measured = defaultedRules?.has('maxLoadToMerge') ? (usage ? leaderWorkOf(usage, 'current') : 0) : keys
   // Older nodes report no smoothed rate, so any load of theirs counts.
   const limit = range.hints.some(({ load }) => load.rate === undefined) ? 0 : (rules.maxLoadToMerge ?? 0)
-  return measured > limit
-    ? { status: 'ok', rule: 'maxLoadToMerge', measured, limit, reason: 'one of the two ranges has load' }
-    : null
+  if (measured <= limit) return null
+  const allowed = defaultedRules?.has('maxLoadToMerge') ? workText(limit) : rateText(limit)
+  const reason = `range ${range.id} serves ${rateText(keys)}, and a merge allows at most ${allowed} (maxLoadToMerge)`
+  return { status: 'ok', rule: 'maxLoadToMerge', measured, limit, reason }
 }
 
 /**
@@ -189,6 +202,6 @@ function busyEarlier(
     rule: 'longTermLoad',
     measured,
     limit,
-    reason: 'one of the two ranges had load in the last day',
+    reason: `range ${id} was busy earlier; it can merge once its average load over hours has fallen by another ${percentText(1 - limit / measured)}`,
   }
 }

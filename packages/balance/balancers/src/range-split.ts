@@ -1,5 +1,5 @@
 /** Splits ranges that are too large, hot by an operator's rule, or worth splitting for load (load-split.ts). */
-import type { StoreId } from '@base-kv/base/internal'
+import { formatSize, type StoreId } from '@base-kv/base/internal'
 import {
   FIRST_LEVEL,
   levelOf,
@@ -9,7 +9,16 @@ import {
   type StoreDescriptor,
 } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
-import { notNegative, rateOf, share, wholeFrom } from '@base-kv/runtime/internal'
+import {
+  countText,
+  durationText,
+  notNegative,
+  percentText,
+  rateOf,
+  rateText,
+  share,
+  wholeFrom,
+} from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
 import { LoadSplits } from './load-split.ts'
@@ -26,7 +35,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 0.8,
     ...share,
     about:
-      'If set, a range is not split for load while its leader has this CPU usage. The default stops splits by maxLoadPerRange or maxIODensityPerRange when all voters have it.',
+      'CPU usage at which a node is too busy to split a range for load. If you set this rule, the leader of the range must be below it. If you do not, only one voter must be below it, and the default load-based splitting ignores the rule.',
   },
   {
     key: 'maxIODensityPerRange',
@@ -34,14 +43,15 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 100,
     ...notNegative,
     about:
-      'If set, a range is hot when its log entries access more keys than this on average. Replaces the default of maxLoadPerRange.',
+      'Splits a range when its Raft log entries access more than this many keys on average. The rule has no effect until you set it, and it then replaces the default load-based splitting.',
   },
   {
     key: 'ioNanosLimitPerRange',
     aliases: ['ioNanosLimit'],
     initial: 30_000,
     ...notNegative,
-    about: 'Time per key access, in nanoseconds, that stops IO density splits and, if the rule is set, load splits.',
+    about:
+      'Prevents a split while one key access takes this many nanoseconds or more. If you set this rule, it applies to all splits for load. If you do not, it applies only to splits caused by maxIODensityPerRange.',
   },
   {
     key: 'maxRangesPerStore',
@@ -49,7 +59,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
     about:
-      'If set, no split takes a store past this many ranges. The default counts only small, unpinned ranges with load, and does not stop size splits.',
+      'Number of ranges on a store at which splitting stops. If you set this rule, all ranges count. If you do not, only small, busy ranges without a pin count, and a range that is too large is still split.',
   },
   {
     key: 'maxSizePerRange',
@@ -57,14 +67,14 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: '64 MiB to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split; 0: never. The default depends on the nodes and their data, and applies only in upgraded clusters.',
+      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, and requires feature level 2 or higher.',
   },
   {
     key: 'maxLoadPerRange',
     initial: 1_000,
     ...notNegative,
     about:
-      'If set, a range is split above this many keys read and written per second, whatever that gains; 0: never. By default, splits are weighed on nodes with more load than this, in small gets.',
+      'If you set this rule, a range is split when more than this many of its keys are read or written per second. If you do not, a range is split only when its leader does more work than 1,000 reads of small values per second and another node can take over part of it. 0 disables both.',
   },
 ]
 
@@ -86,7 +96,7 @@ const REPLACING_RULES = ['maxIODensityPerRange', 'maxLoadPerRange']
 
 function noting(conclusion: Conclusion, rules: readonly string[]): Conclusion {
   if (conclusion === null || rules.length === 0) return conclusion
-  const note = `setting ${rules.join(' and ')} has replaced the default comparison of benefit and cost`
+  const note = `with ${rules.join(' and ')} set, the balancer does not check whether a split helps`
   return { ...conclusion, reason: `${conclusion.reason} (${note})` }
 }
 
@@ -144,23 +154,24 @@ class SplitPlan {
     for (const ms of this.#loadSplits ? [MOVE_WAIT_MS, CHANGE_WAIT_MS] : [])
       this.#findings.wakeIn(this.#changes.waitMs(ms))
     const { state, timestamps } = this.#changes
-    return { ...this.#findings.outcome(state, moves, 'no range is hot or too large'), timestamps }
+    return { ...this.#findings.outcome(state, moves, 'no range needs a split for its size or load'), timestamps }
   }
 
   #byFanOut({ range }: RouteEntry): Conclusion {
     const key = inside(range, hintOf(range, 'fanout_split_hinter')?.splitKey)
-    return key && { key, rule: 'fanOut', reason: 'a high-fan-out filter needs its own range' }
+    return key && { key, rule: 'fanOut', reason: 'a topic filter with many subscribers needs its own range' }
   }
 
   #byDensity({ range }: RouteEntry): Conclusion {
     const hint = this.#isSet('maxIODensityPerRange') && hintOf(range, 'kv_io_mutation')
     if (!hint) return null
     const density = this.#compare('maxIODensityPerRange', hint.load.ioDensity)
-    if (density.measured <= density.limit) return { ...density, status: 'ok', reason: 'IO density is within the limit' }
+    const reason = `a batch of writes accesses ${countText(density.measured, 'key')} on average, and the range splits above ${density.limit}`
+    if (density.measured <= density.limit) return { ...density, status: 'ok', reason }
     const key = inside(range, hint.splitKey)
     if (key === null || hint.load.keys < 2)
-      return { ...density, status: 'blocked', reason: 'IO density is high, but no key divides the load' }
-    return this.#slowIo(hint) ?? { ...density, key, reason: `IO density ${density.measured} is above ${density.limit}` }
+      return { ...density, status: 'blocked', reason: `${reason}, but no key divides the load` }
+    return this.#slowIo(hint) ?? { ...density, key, reason }
   }
 
   #byLoad(entry: RouteEntry): Conclusion {
@@ -193,45 +204,47 @@ class SplitPlan {
   #byKeyRate(entry: RouteEntry): Conclusion {
     const { range } = entry
     const load = this.#compare('maxLoadPerRange', sustainedKeys(range.hints))
+    const served = (rate: number): string =>
+      `the range serves ${rateText(rate)} and splits above ${rateText(load.limit)}`
     if (load.measured <= load.limit) {
-      return range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0) > load.limit
-        ? { ...load, status: 'waiting', reason: 'load is high, but not sustained' }
-        : { ...load, status: 'ok', reason: 'load is within the limit' }
+      const rate = range.hints.reduce((sum, hint) => sum + rateOf(hint.load), 0)
+      return rate > load.limit
+        ? { ...load, status: 'waiting', reason: `${served(rate)}, once that has held for 8 of 10 seconds` }
+        : { ...load, status: 'ok', reason: served(rate) }
     }
     const hints = busiestFirst(entry)
     const divisible = hints.filter((hint) => divides(range, hint))
     const key = divisible[0]?.splitKey
-    return key && sustainedKeys(divisible) > load.limit
-      ? { ...load, key, reason: 'sustained load is above the limit' }
-      : indivisible(
-          range,
-          hints.find((hint) => !divides(range, hint)),
-        )
+    if (key && sustainedKeys(divisible) > load.limit) return { ...load, key, reason: served(load.measured) }
+    const obstacle = indivisible(
+      range,
+      hints.find((hint) => !divides(range, hint)),
+    )
+    return { ...obstacle, reason: `${served(load.measured)}, but ${obstacle.reason}` }
   }
 
   #bySize({ range }: RouteEntry): Conclusion {
     const { dataSize, sizeEstimated } = range.statistics
     const byDefault = this.#isSet('maxSizePerRange') ? null : this.#defaults.sizeLimit(range)
     const size = { ...this.#compare('maxSizePerRange', dataSize ?? 0), ...(byDefault && { limit: byDefault.limit }) }
-    const basis = byDefault ? ` (${byDefault.basis})` : ''
+    const basis = byDefault?.basis ?? 'maxSizePerRange'
     if (size.limit === 0) return null
     if (dataSize === undefined || sizeEstimated)
       return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
-    if (dataSize <= size.limit) return { ...size, status: 'ok', reason: `size is within the limit${basis}` }
+    const reason = `the range holds ${formatSize(dataSize)} and splits above ${formatSize(size.limit)} (${basis})`
+    if (dataSize <= size.limit) return { ...size, status: 'ok', reason }
     const isUpgraded = levelOf(range) > FIRST_LEVEL
     if (!isUpgraded && !this.#isSet('maxSizePerRange')) {
       return {
         ...size,
         status: 'blocked',
-        reason: 'the range is too large, but size splits wait for `base-kv cluster upgrade`',
+        reason: `${reason}, but size splits wait for \`base-kv cluster upgrade\``,
       }
     }
     // Before the upgrade a batch must stay in one range, and only the write hint's key respects that.
     const writes = hintOf(range, 'kv_io_mutation')
     const key = inside(range, !isUpgraded && writes ? writes.splitKey : range.middleKey)
-    return key
-      ? { ...size, key, reason: `the range is too large${basis}` }
-      : { ...size, status: 'blocked', reason: 'the range is too large, but no key divides it' }
+    return key ? { ...size, key, reason } : { ...size, status: 'blocked', reason: `${reason}, but no key divides it` }
   }
 
   #obstacle(entry: RouteEntry, rule: Evidence['rule']): Finding | null {
@@ -255,14 +268,22 @@ class SplitPlan {
     )
     const cpu = this.#compare('maxCpuUsagePerRange', Math.min(...usages))
     if (cpu.measured < cpu.limit) return null
-    return { ...cpu, status: 'blocked', reason: `${isSet ? store.node : 'every voter'} is short of CPU` }
+    return {
+      ...cpu,
+      status: 'blocked',
+      reason: `${isSet ? store.node : 'every voter'} is short of CPU (${percentText(cpu.measured)} used; maxCpuUsagePerRange stops splits at ${percentText(cpu.limit)})`,
+    }
   }
 
   #slowIo({ load }: SplitHint): Finding | null {
     const latency = this.#compare('ioNanosLimitPerRange', load.ioLatencyNanos)
     return latency.measured < latency.limit
       ? null
-      : { ...latency, status: 'blocked', reason: 'the range is hot, but its IO is slow' }
+      : {
+          ...latency,
+          status: 'blocked',
+          reason: `the range is busy, but a key access takes ${durationText(latency.measured / 1e6)}, and ioNanosLimitPerRange stops splits at ${durationText(latency.limit / 1e6)}`,
+        }
   }
 
   #compare(rule: string, measured: number) {

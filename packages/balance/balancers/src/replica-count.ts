@@ -25,7 +25,7 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     key: 'learnersPerRange',
     initial: defaults.learnersPerRange,
     ...wholeFrom(-1),
-    about: 'Target number of learners per range; -1: one on every other live store.',
+    about: 'Target number of learners per range. -1 puts a learner on every live store that is not a voter.',
   },
   {
     key: 'replaceDeadAfterMs',
@@ -33,14 +33,15 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     initialText: '1 to 30 minutes',
     ...notNegative,
     about:
-      'How long a store must be down before its replicas are replaced. The default is a minute, and longer for a node that has much data, has returned before, or would be replaced on a machine that has a voter.',
+      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It is 30 minutes if a whole machine is down and rebuilding would put two voters of a range on one machine.',
   },
   {
     key: 'copysets',
     initial: copysetModes.prefer,
     allows: (value: number): boolean => Object.values<number>(copysetModes).includes(value),
     allowed: '0, 1 or 2',
-    about: 'Keep ranges on few sets of nodes. 0: off; 1: when ranges move anyway; 2: also move scattered ranges there.',
+    about:
+      'Groups the nodes into sets that hold the same ranges, which saves CPU time. 0 disables this. With 1, a range moves to such a set when it has to move anyway. With 2, all other ranges move too.',
   },
 ]
 

@@ -1,16 +1,18 @@
 /** The replica moves of one evaluation. Each is chosen as if the earlier ones were done, so they do not pile up on one store. */
 import type { RangeId, StoreId } from '@base-kv/base/internal'
 import type { RouteEntry, StoreDescriptor } from '@base-kv/landscape/internal'
-import type { Evidence, Move, View } from '@base-kv/runtime/internal'
+import { durationText, type Evidence, type Move, type View } from '@base-kv/runtime/internal'
 import { CoolDowns } from './cool-downs.ts'
 import { Findings, isStable } from './findings.ts'
-import { COPY_POLICY, heldBack, LoadGate } from './load-gate.ts'
+import { COPY_POLICY, heldBack, justified, LoadGate } from './load-gate.ts'
 import { type Members, type MoveTargets, moveTargets } from './move-targets.ts'
+import type { Payoff } from './payoff.ts'
 import { type Giver, Placement } from './placement.ts'
 import type { PlacementState } from './placement-state.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000
+export const COOLING_DOWN = `the range's replicas changed recently, and stay for at least ${durationText(COOL_DOWN_MS)}`
 /** A membership change takes at most this long, unless its range is large. */
 export const CHANGE_MAX_MS = 600_000
 /** A leader executes only a few moves at once, and by then there is a new plan. */
@@ -33,7 +35,7 @@ export class ReplicaPlan {
   /** Why replicas cannot be counted reliably at the moment; null if they can. */
   uncertainty: string | null = null
   /** The benefit and cost of the moves for load that are due. */
-  readonly #sides = new Map<RangeId, string>()
+  readonly #sides = new Map<RangeId, Payoff>()
 
   constructor(state: PlacementState, view: View) {
     this.view = view
@@ -112,13 +114,13 @@ export class ReplicaPlan {
   changeAfterCoolDown(entry: RouteEntry, members: Members, why: Evidence): void {
     const waitMs = this.coolDowns.leftMs(entry.range.id, COOL_DOWN_MS)
     const sides = this.#sides.get(entry.range.id)
-    if (waitMs === 0) return this.change(entry, members, sides ? { ...why, reason: `${why.reason}; ${sides}` } : why)
+    if (waitMs === 0) return this.change(entry, members, sides ? justified(why, sides) : why)
     this.#reserve(entry, members)
     this.findings.add(entry.range.id, {
       ...why,
       status: 'waiting',
       waitMs,
-      reason: `${why.reason}, but the members changed recently`,
+      reason: `${why.reason}, but ${COOLING_DOWN}`,
     })
   }
 

@@ -182,14 +182,14 @@ export function explainBalance(plan: ReplicaPlan): void {
     } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
     else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
       add('waiting', 'some ranges are still being measured')
-    else if (isUseless) add('ok', 'moving this range brings no clear gain')
+    else if (isUseless) add('ok', 'moving this range would not clearly reduce the difference')
     else if (gate) findings.add(id, heldBack(why, gate))
     else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
     else if (placement.copysets?.isWaiting(to))
-      add('waiting', `a node in the copyset of ${findings.name(to)} is restarting`)
+      add('waiting', `a node in the same group as ${findings.name(to)} is restarting`)
     else if (placement.copysets?.allowsSwap(config.voters, to) === false)
-      add('ok', 'moving this range to another copyset brings no clear gain')
-    else add('ok', 'moving this range brings no clear gain')
+      add('ok', 'moving this range to another node group would not clearly reduce the difference')
+    else add('ok', 'moving this range would not clearly reduce the difference')
   }
 }
 
@@ -203,17 +203,18 @@ function placed(plan: ReplicaPlan, { range: { config } }: RouteEntry): Finding {
   const crowded = config.voters.filter((id) => domains.sharesMachine(id, config.voters))
   if (crowded.length > 0) {
     const machine = plan.live.get(crowded[0] as StoreId)?.attributes[MACHINE_ATTRIBUTE]
-    const shared = `voters share machine ${machine}, and no other node would spread them`
+    const shared = `voters share machine ${machine}, and spreading them needs a node on another machine`
     return { status: 'blocked', rule: 'votersPerMachine', reason: `${shared}; ${reason}` }
   }
   if (copysets === null) return finding
-  if (copysets.contains(config.voters)) return { ...finding, reason: `${reason}, which are a copyset` }
+  if (copysets.contains(config.voters))
+    return { ...finding, reason: `${reason}, which are one of the node groups (copysets)` }
   const stray = (status: Finding['status'], outlook: string): Finding => ({
     status,
     rule: 'copysets',
-    reason: `${reason}, which are not a copyset; ${outlook}`,
+    reason: `${reason}, which are not one of the node groups (copysets); ${outlook}`,
   })
-  if (!copysets.isComplete) return stray('ok', 'some nodes have no copyset that can take ranges')
+  if (!copysets.isComplete) return stray('ok', 'it stays while some nodes have no group that can take ranges')
   if (!isGathering(plan, copysets)) return stray('ok', 'the rule copysets=2 would move it')
   return plan.planned.size > 0 || plan.uncertainty !== null
     ? stray('waiting', 'other ranges move first')

@@ -7,9 +7,9 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
-import type { Evidence } from '@base-kv/runtime/internal'
+import { countText, durationText, type Evidence } from '@base-kv/runtime/internal'
 import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from './eligible.ts'
-import { CHANGE_MAX_MS, COOL_DOWN_MS, type ReplicaPlan } from './replica-plan.ts'
+import { CHANGE_MAX_MS, COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
 
 interface Change {
   readonly ids: readonly StoreId[]
@@ -67,10 +67,7 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
   const count = { rule: 'votersPerRange', measured: kept.length, limit: target }
   const causes = replaceable.map((id) => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`)
   const reason =
-    causes.join(' and ') ||
-    (voters.length < target
-      ? `${voters.length} of ${target} voters`
-      : `the range has ${voters.length} voters and the target is ${target}`)
+    causes.join(' and ') || `the range has ${countText(voters.length, 'voter')} and the target is ${target}`
   if (kept.length < target) {
     const fresh = chooseVoters(plan, range, kept, target - kept.length)
     const stay = replaceable.slice(0, Math.max(0, target - kept.length - fresh.length))
@@ -132,7 +129,7 @@ function repairLearners(
     plan.live.has(id) ? !isRetired(plan, id) && !placement.evacuating.has(id) : !isDead(plan, range, id),
   )
   if (ids.length === target && ids.length === before.length) return null
-  const reason = `the range has ${ids.length} usable learners and the target is ${target === -1 ? 'one on every other store' : target}`
+  const reason = `the range has ${countText(ids.length, 'usable learner')} and the target is ${target === -1 ? 'one on every other node' : target}`
   const why = { rule: 'learnersPerRange', measured: ids.length, limit: target, reason }
   if (target !== -1 && ids.length > target) {
     // Releases up to 0.3.0 publish no target, so the extra learner may be a future voter.
@@ -146,7 +143,7 @@ function repairLearners(
         ...why,
         status: 'waiting',
         waitMs,
-        reason: `${reason}, but the members changed recently`,
+        reason: `${reason}, but ${COOLING_DOWN}`,
       })
       return null
     }
@@ -205,7 +202,7 @@ function noStore(
       return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
     })
   const waits = problems.flatMap(({ waitMs }) => waitMs ?? [])
-  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no other store'}`
+  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no other node; start or add one'}`
   return waits.length > 0 ? { reason, waitMs: Math.min(...waits) } : { reason }
 }
 
@@ -225,7 +222,7 @@ function isDead(plan: ReplicaPlan, range: RangeDescriptor, id: StoreId, sharesMa
     measured,
     limit,
     waitMs: limit - measured,
-    reason: `store ${id} is down ${reason}`,
+    reason: `store ${id} is down ${reason}; it can be replaced once it has been down for ${durationText(limit)}`,
   })
   return false
 }

@@ -1,6 +1,6 @@
 /** Rules out load splits after which requests would need both halves: each would then cost more, and load both leaders. */
 import type { RangeDescriptor, SplitHint, StoreDescriptor } from '@base-kv/landscape/internal'
-import { type Finding, sustainedWorkOf } from '@base-kv/runtime/internal'
+import { type Finding, percentText, sustainedWorkOf } from '@base-kv/runtime/internal'
 
 const SPAN_SHARE_MAX = 0.5
 /** Two-phase commit costs several times as much as a local command. Commands of two random keys reach 0.5. */
@@ -15,12 +15,12 @@ const hasTransactions = (store: StoreDescriptor): boolean => store.name === 'kv.
 export function spanningRequests(store: StoreDescriptor, { load }: SplitHint): Finding | null {
   const { spanShare = 0, commandSpanShare = 0 } = load
   return (
-    blockedAbove('spanShare', spanShare, SPAN_SHARE_MAX, 'most requests would need both halves') ??
+    blockedAbove('spanShare', spanShare, SPAN_SHARE_MAX, 'of the requests would need both halves of a split') ??
     blockedAbove(
       'commandSpanShare',
       hasTransactions(store) ? commandSpanShare : 0,
       COMMAND_SPAN_SHARE_MAX,
-      'much of it is batches or transactions that would span both halves',
+      'of the load is batches or transactions that would need both halves of a split',
     )
   )
 }
@@ -31,8 +31,21 @@ export function spanningBatches(store: StoreDescriptor, { hints }: RangeDescript
   if (!writes || !hasTransactions(store)) return null
   const total = hints.reduce((sum, { load }) => sum + sustainedWorkOf(load), 0)
   const measured = ((writes.straddleShare ?? 0) * sustainedWorkOf(writes)) / total
-  return blockedAbove('straddleShare', measured, STRADDLE_SHARE_MAX, 'most batches would span both halves')
+  return blockedAbove(
+    'straddleShare',
+    measured,
+    STRADDLE_SHARE_MAX,
+    'of the load is writes that a split would separate from their batch',
+  )
 }
 
 const blockedAbove = (rule: string, measured: number, limit: number, cause: string): Finding | null =>
-  measured > limit ? { status: 'blocked', rule, measured, limit, reason: `load is high, but ${cause}` } : null
+  measured > limit
+    ? {
+        status: 'blocked',
+        rule,
+        measured,
+        limit,
+        reason: `${percentText(measured)} ${cause}; at most ${percentText(limit)} is allowed`,
+      }
+    : null

@@ -47,11 +47,9 @@ export class SplitDefaults {
 
   /** The size limit in bytes, and the reason for it. */
   sizeLimit(range: RangeDescriptor): { readonly limit: number; readonly basis: string } {
-    if (this.largeLimit > 0)
-      return { limit: this.largeLimit, basis: "the limit is a sixteenth of a node's data, up to 16 GiB" }
-    if (!this.hasSpareStore(range))
-      return { limit: SMALL_BYTES, basis: 'every node holds the range, so the limit is 256 MiB' }
+    if (this.largeLimit > 0) return { limit: this.largeLimit, basis: "a sixteenth of a node's data, up to 16 GiB" }
+    if (!this.hasSpareStore(range)) return { limit: SMALL_BYTES, basis: 'the default where every node holds the range' }
     const limit = Math.min(SMALL_BYTES, Math.max(SIZE_MIN_BYTES, Math.round(this.#bytesPerStore / RANGES_PER_STORE)))
-    return { limit, basis: "the limit is an eighth of a node's data, from 64 to 256 MiB" }
+    return { limit, basis: "an eighth of a node's data, from 64 to 256 MiB" }
   }
 }

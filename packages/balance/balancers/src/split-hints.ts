@@ -1,7 +1,7 @@
 /** Reads a range's split hints: its sustained load, and the keys that divide it. */
 import { compareKeys } from '@base-kv/base/internal'
 import type { RangeDescriptor, SplitHint } from '@base-kv/landscape/internal'
-import { type Evidence, type Finding, sustainedWorkOf } from '@base-kv/runtime/internal'
+import { type Evidence, type Finding, percentText, sustainedWorkOf } from '@base-kv/runtime/internal'
 
 /** A load split must leave at least this share of the load on each side. */
 const SPLIT_SHARE_MIN = 0.2
@@ -22,20 +22,16 @@ export const sustainedCost = (hints: readonly SplitHint[]): number =>
 export const divides = (range: RangeDescriptor, { load, splitKey }: SplitHint): boolean =>
   (load.splitShare ?? 0) >= SPLIT_SHARE_MIN && inside(range, splitKey) !== null
 
+/** The reason follows a description of the load and "but". */
 export function indivisible(range: RangeDescriptor, hint: SplitHint | undefined): Finding {
-  const cause =
+  const measured = hint?.load.splitShare ?? 0
+  const reason =
     hint?.load.keys === 1
-      ? 'it is all on one key'
+      ? 'the load is on one key, which no split can divide'
       : inside(range, hint?.splitKey)
-        ? 'it is on a hot key, or on sequential or moving keys'
-        : 'its keys must stay in one range'
-  return {
-    status: 'blocked',
-    rule: 'splitShare',
-    measured: hint?.load.splitShare ?? 0,
-    limit: SPLIT_SHARE_MIN,
-    reason: `load is high, but ${cause}`,
-  }
+        ? `a split would leave only ${percentText(measured)} of the load on one side, and ${percentText(SPLIT_SHARE_MIN)} is needed; the cause is a hot key, or sequential or moving keys`
+        : 'no split key was found, because the busy keys must stay in one range'
+  return { status: 'blocked', rule: 'splitShare', measured, limit: SPLIT_SHARE_MIN, reason }
 }
 
 /** `key`, if a split there leaves part of the range on both sides. */

@@ -4,7 +4,14 @@
  */
 import type { RangeId, StoreId } from '@base-kv/base/internal'
 import { storeOf } from '@base-kv/landscape/internal'
-import { type Balancer, type Move, notNegative, type Outcome, type RuleSpec } from '@base-kv/runtime/internal'
+import {
+  type Balancer,
+  durationText,
+  type Move,
+  notNegative,
+  type Outcome,
+  type RuleSpec,
+} from '@base-kv/runtime/internal'
 import { leadersTime } from './cool-downs.ts'
 import { Findings } from './findings.ts'
 
@@ -50,12 +57,12 @@ export const unreachableReplica: Balancer<MissingSince> = {
             measured,
             limit,
             waitMs: limit - measured,
-            reason: `the replica on ${host.node} is missing`,
+            reason: `the replica on ${host.node} is missing, and is removed from the range if that lasts ${durationText(limit)}`,
           })
         } else if (lost === undefined || member < lost) [lost, missingMs] = [member, measured]
       }
       if (lost === undefined) {
-        if (view.explain) findings.add(range.id, { status: 'ok', reason: 'every live member has its replica' })
+        if (view.explain) findings.add(range.id, { status: 'ok', reason: 'no running node has lost a replica' })
         continue
       }
       const changing = findings.changing(range)
@@ -75,9 +82,9 @@ export const unreachableReplica: Balancer<MissingSince> = {
         rule: 'zombieProbeDelayMs',
         measured: missingMs,
         limit,
-        reason: `the replica on ${findings.name(lost)} is missing`,
+        reason: `the replica on ${findings.name(lost)} has been missing for ${durationText(limit)}`,
       })
     }
-    return { ...findings.outcome(state, moves, 'every live member has its replica'), timestamps }
+    return { ...findings.outcome(state, moves, 'no running node has lost a replica'), timestamps }
   },
 }

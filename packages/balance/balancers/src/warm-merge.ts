@@ -1,5 +1,5 @@
 /** The default merge of ranges that have load: it is made when their boundary costs more than it gains. */
-import type { RangeId, StoreId } from '@base-kv/base/internal'
+import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
 import { type RouteEntry, supportsCosts } from '@base-kv/landscape/internal'
 import {
   type Evidence,
@@ -9,7 +9,7 @@ import {
   rangeUsage,
   type View,
 } from '@base-kv/runtime/internal'
-import { BoundaryRelief, type Relief, reliefOf, reliefText } from './boundary-relief.ts'
+import { BoundaryRelief, type Relief, reliefFigures, reliefOf, reliefText } from './boundary-relief.ts'
 import { payoff } from './payoff.ts'
 import { SplitDefaults } from './split-defaults.ts'
 
@@ -18,6 +18,16 @@ export interface Pair {
   readonly left: RouteEntry
   readonly right: RouteEntry
 }
+
+export const pairText = ({ left, right }: Pair): string => `ranges ${left.range.id} and ${right.range.id}`
+
+export const tooLarge = (pair: Pair, size: { rule: string; measured: number; limit: number }): Finding => ({
+  ...size,
+  status: 'ok',
+  reason: `${pairText(pair)} hold ${formatSize(size.measured)}, and merge only up to ${formatSize(size.limit)}`,
+})
+
+const effectText = (pair: Pair, relief: Relief): string => `merging ${pairText(pair)} ${reliefText(relief)}`
 
 /** The merged range stays well below the size at which it would be split. */
 const SIZE_SHARE_MAX = 0.25
@@ -29,6 +39,8 @@ export class WarmMerges {
   readonly #estimates = new Map<RangeId, Estimate>()
   /** The leaders for which a merge is due. Each estimate assumes that their other ranges stay. */
   readonly #merging = new Set<StoreId>()
+  /** The age of a mark is known up to this time. */
+  readonly #lastedMaxMs: number
 
   /** Null if an operator's rule says which ranges split or merge, or an older node would split them again. */
   static of(view: View, pairs: () => readonly Pair[]): WarmMerges | null {
@@ -38,6 +50,7 @@ export class WarmMerges {
   }
 
   private constructor(view: View, pairs: readonly Pair[]) {
+    this.#lastedMaxMs = view.rules.coldForMs as number
     if (pairs.length === 0) return
     const [boundaries, defaults] = [new BoundaryRelief(view), new SplitDefaults(view)]
     for (const { left, right } of pairs) {
@@ -50,12 +63,11 @@ export class WarmMerges {
         limit: SIZE_SHARE_MAX * defaults.sizeLimit(left.range).limit,
       }
       if (size.measured > size.limit) {
-        const reason = 'the merged range would be too large'
-        this.#estimates.set(left.range.id, { ...size, rule: 'maxSizePerRange / 4', status: 'ok', reason })
+        this.#estimates.set(left.range.id, tooLarge({ left, right }, { ...size, rule: 'maxSizePerRange / 4' }))
         continue
       }
       const relief = leastRelief(boundaries, a, b)
-      const sides = { rule: 'relief', measured: Math.round(reliefOf(relief)), limit: 0 }
+      const sides = { rule: 'relief', measured: Math.round(reliefOf(relief)), limit: 0, figures: reliefFigures(relief) }
       this.#estimates.set(
         left.range.id,
         reliefOf(relief) >= 1
@@ -64,7 +76,11 @@ export class WarmMerges {
               load: leaderWorkOf(a, 0) + leaderWorkOf(b, 0),
               mark: ` ${right.range.id} ${right.range.ver.high}`,
             }
-          : { ...sides, status: 'ok', reason: `the boundary pays: a merge ${reliefText(relief)}` },
+          : {
+              ...sides,
+              status: 'ok',
+              reason: `${effectText({ left, right }, relief)}; they merge if that would lower it, or when they are idle`,
+            },
       )
     }
   }
@@ -80,12 +96,24 @@ export class WarmMerges {
     const estimate = this.#estimates.get(left.range.id)
     if (estimate === undefined || 'status' in estimate) return estimate
     const { relief, load } = estimate
-    const { waitMs, ...sum } = payoff({ kind: 'merge', relief: reliefOf(relief), lastedMs, load, bytes: relief.bytes })
-    const evidence = { ...sum, reason: `a merge ${reliefText(relief)}; ${sum.reason}` }
+    const { waitMs, ...sum } = payoff({
+      kind: 'merge',
+      relief: reliefOf(relief),
+      lastedMs,
+      lastedMaxMs: this.#lastedMaxMs,
+      load,
+      bytes: relief.bytes,
+    })
+    const effect = effectText({ left, right }, relief)
+    const evidence = {
+      ...sum,
+      figures: { ...reliefFigures(relief), ...sum.figures },
+      reason: `${effect}; ${sum.reason}`,
+    }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
     const leaders = [left.store.id, right.store.id]
     if (leaders.some((id) => this.#merging.has(id)))
-      return { ...evidence, status: 'waiting', reason: `a merge ${reliefText(relief)}, but other ranges merge first` }
+      return { ...evidence, status: 'waiting', reason: `${effect}, but other ranges merge first` }
     for (const id of leaders) this.#merging.add(id)
     return evidence
   }

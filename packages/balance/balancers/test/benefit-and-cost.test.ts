@@ -70,7 +70,7 @@ describe('a split', () => {
   test('by a rule that is set is made whatever it gains', () => {
     const made = first(balancer('range-split', { maxLoadPerRange: 1_000 }), cluster({ writes: 5_000, cpu: saturated }))
     expect(made).toMatchObject({ command: { kind: 'split' }, rule: 'maxLoadPerRange' })
-    expect(made.reason).toContain('setting maxLoadPerRange has replaced the default comparison')
+    expect(made.reason).toContain('serves 5,000 keys/s and splits above 1,000 keys/s (with maxLoadPerRange set')
   })
 
   /** The first whole second at which writes that began at second 0 cause a split. */
@@ -82,7 +82,8 @@ describe('a split', () => {
       const { measured, limit, ...rest } = first(balancer('range-split'), model)
       expect(rest).toMatchObject({
         rule: 'benefit',
-        reason: expect.stringMatching(/from \d+ to \d+ units.*benefit.*cost/),
+        reason: expect.stringMatching(/serves 5,000 keys\/s.* by about \d+%; .* to justify a split \(.* MiB to copy\)/),
+        figures: { parts: 2, benefit: measured, cost: limit, loadBefore: expect.any(Number) },
       })
       expect(measured! >= limit!).toBe('command' in rest)
       if ('command' in rest) return seconds
@@ -94,6 +95,14 @@ describe('a split', () => {
     expect(small).toBeGreaterThan(20)
     expect(small).toBeLessThan(35)
     expect(large).toBeGreaterThan(2 * small)
+  })
+
+  test('is made at the time that its reason announced', () => {
+    const model = cluster({ writes: 5_000, stores: 6, cpu: saturated })
+    model.range(1).statistics = loadStatistics({ reads: [], writes: [1_500, 200, 30, 3, 0] })
+    expect(first(balancer('range-split'), model).reason).toContain(
+      `has lasted about 5 s, and must last ${secondsUntilSplit(1)} s`,
+    )
   })
 
   test('does not wait for a range that has more members than the others', () => {
@@ -131,7 +140,10 @@ describe('a merge of ranges with load', () => {
 
   test('is not made while the boundary spreads reads', () => {
     const kept = afterTwoMinutes(cluster({ ...busy, writes: 0, reads: 1_500 }))
-    expect(kept).toMatchObject({ status: 'ok', reason: expect.stringMatching(/^the boundary pays/) })
+    expect(kept).toMatchObject({
+      status: 'ok',
+      reason: expect.stringMatching(/would raise the busiest node's load by about \d+%/),
+    })
   })
 
   test('is not made if the range would be large, a rule is set, or an older node would split it again', () => {

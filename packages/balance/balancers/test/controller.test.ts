@@ -347,8 +347,8 @@ describe('operators', () => {
     expect(logged).toEqual([
       ['talking', 'idle', 'nothing'],
       ['moving', 'issue', 'a test wants it'],
-      ['moving', 'busy', 'a test wants it; range 1_1 has a command in flight'],
-      ['moving', 'failed', 'TryLater; retrying in 1000 ms at the earliest'],
+      ['moving', 'busy', 'a test wants it; a change of range 1_1 is still in progress'],
+      ['moving', 'failed', 'TryLater; retrying in 1 s at the earliest'],
     ])
     for (let i = 0; i < 2_000; i++) {
       reason = `nothing for the ${i}th time`

@@ -175,8 +175,8 @@ describe('copysets', () => {
     expect(run(model).settle()).toBe(0)
     expect([...evaluate(model).findings!.values()].map(({ reason }) => reason)).toEqual(
       expect.arrayContaining([
-        expect.stringMatching(/^voters are on n\d, n\d, n\d, which are a copyset$/),
-        expect.stringMatching(/not a copyset; the rule copysets=2 would move it$/),
+        expect.stringMatching(/^voters are on n\d, n\d, n\d, which are one of the node groups \(copysets\)$/),
+        expect.stringMatching(/not one of the node groups \(copysets\); the rule copysets=2 would move it$/),
       ]),
     )
     run(model, 1, { copysets: 2 }).settle()

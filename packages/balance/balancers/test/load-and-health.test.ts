@@ -250,7 +250,9 @@ describe('replicas', () => {
   test('a lost quorum is the reason for doing nothing', () => {
     const model = cluster(3, 1)
     for (const n of [2, 3]) model.kill(n)
-    expect(balancer('replica-count').look(model).reason).toBe('range 1_1: quorum lost: 1 of 3 voters are live')
+    expect(balancer('replica-count').look(model).reason).toBe(
+      'range 1_1: quorum lost: 1 of 3 voters are live, and nothing can change until 2 are',
+    )
   })
 })
 

@@ -65,12 +65,14 @@ export interface Pins {
 
 /** The comparison that decided something. */
 export interface Evidence {
-  /** An explanation for operators. */
+  /** An explanation for operators. The admin API replaces the IDs in it with node names and short range IDs. */
   readonly reason: string
   /** The name of a rule or of a fixed criterion. */
   readonly rule?: string
   readonly measured?: number
   readonly limit?: number
+  /** Further inputs of the decision, by name. They appear only in JSON. */
+  readonly figures?: Readonly<Record<string, number>> | undefined
 }
 
 export interface Move extends Evidence {
@@ -84,7 +86,7 @@ export interface Finding extends Evidence {
   readonly waitMs?: number
 }
 
-export interface Outcome<State> {
+export interface Outcome<State> extends Pick<Evidence, 'figures'> {
   /** Passed to the next evaluation. */
   readonly state: State
   /** For the whole cluster, the most urgent first, at most one per range. */

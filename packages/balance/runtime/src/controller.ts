@@ -37,6 +37,7 @@ import {
 import { MoveLog, type MoveRecord } from './move-log.ts'
 import { NewLeaderships } from './new-leaderships.ts'
 import { PluginRunner } from './plugin-runner.ts'
+import { durationText } from './quantities.ts'
 import { RangeGuards } from './range-guards.ts'
 import { problemsOf } from './rules.ts'
 import { agreedHistory, type HistoryReport } from './shared-history.ts'
@@ -353,7 +354,7 @@ export class Controller {
           const added = command.voters.filter((store) => !range.config.voters.includes(store))
           this.#guards.newcomers.failed(command.range, added, nowMs)
         }
-        this.#record(balancer, 'failed', command, `${result.why}; retrying in ${pauseMs} ms at the earliest`)
+        this.#record(balancer, 'failed', command, `${result.why}; retrying in ${durationText(pauseMs)} at the earliest`)
       }
       this.#scheduleSoon()
     })

@@ -6,7 +6,7 @@
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base/internal'
 import { type Command, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
-import type { Balancer, Move, Outcome, Timestamps, View } from './balancer.ts'
+import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
 import type { BalancerFactory } from './factory.ts'
@@ -32,7 +32,7 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
 export type Verdict =
   'issue' | 'idle' | 'elsewhere' | 'disabled' | 'busy' | 'stale' | 'backingOff' | 'full' | 'broken' | 'suppressed'
 
-export interface Decision {
+export interface Decision extends Pick<Evidence, 'figures'> {
   /** Class name. */
   readonly balancer: string
   readonly verdict: Verdict
@@ -99,14 +99,20 @@ export function decide(instances: readonly BalancerInstance[], situation: Situat
     situation.guards.hasFailed(instance.factory.className, move.command.range)
   const ordered = [...proposals.filter((proposal) => !hasFailed(proposal)), ...proposals.filter(hasFailed)]
   const verdicts = new Map(ordered.map((proposal) => [proposal.move, admission.verdictOn(proposal)]))
-  const decisions = results.flatMap(({ instance, outcome: { moves, reason }, isBroken }): Decision[] => {
+  const decisions = results.flatMap(({ instance, outcome: { moves, reason, figures }, isBroken }): Decision[] => {
     const balancer = instance.factory.className
     if (moves.length === 0) {
       const verdict = isBroken ? 'broken' : instance.isDisabled ? 'disabled' : 'idle'
-      return [{ balancer, verdict, command: null, reason, obstacle: verdict === 'disabled' ? DISABLED : '' }]
+      return [{ balancer, verdict, command: null, reason, figures, obstacle: verdict === 'disabled' ? DISABLED : '' }]
     }
     return moves.map((move) => {
-      return { balancer, command: move.command, reason: move.reason, ...(verdicts.get(move) as Ruling) }
+      return {
+        balancer,
+        command: move.command,
+        reason: move.reason,
+        figures: move.figures,
+        ...(verdicts.get(move) as Ruling),
+      }
     })
   })
   const enabled = results.filter(({ instance }) => !instance.isDisabled)
@@ -214,7 +220,7 @@ class Admission {
     }
     if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
-    if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'the range is not led here' }
+    if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'this node no longer leads the range' }
     const obstacle = guards.obstacle(className, command, entry, nowMs)
     if (obstacle !== null) {
       const { verdict, why, leftMs } = obstacle
@@ -224,13 +230,13 @@ class Admission {
     const uninformedMs = newlyLed?.get(command.range)
     if (uninformedMs !== undefined && this.#conflicts.dependsOnRecords(className, command)) {
       this.#wakeIn(uninformedMs)
-      return { verdict: 'stale', obstacle: 'the recent moves of other stores may not be known yet' }
+      return { verdict: 'stale', obstacle: 'the new leader waits to learn of recent moves by other nodes' }
     }
     const taken = rangesOf(command).find((id) => this.#taken.has(id))
     if (taken !== undefined) return { verdict: 'busy', obstacle: `another move of range ${taken} goes first` }
     if (this.#places > 0) this.#places--
     else if (this.#quickPlaces > 0 && !mayCopy(command)) this.#quickPlaces--
-    else return { verdict: 'full', obstacle: 'too many commands are in flight' }
+    else return { verdict: 'full', obstacle: 'it starts when one of the other moves of this node has ended' }
     for (const id of rangesOf(command)) this.#taken.add(id)
     return { verdict: 'issue', obstacle: '' }
   }

@@ -1,9 +1,10 @@
-/** The recent decisions of a store's balancers. A decision that repeats between evaluations is logged once. */
+/** The recent decisions of a store's balancers. A decision that repeats is logged once, even if its measurements change. */
 import { limits } from '@base-kv/base/internal'
 import type { Command } from '@base-kv/landscape/internal'
 import type { Decision, Verdict } from './decide.ts'
+import { withoutMeasurements } from './quantities.ts'
 
-export interface Decided {
+export interface Decided extends Pick<Decision, 'figures'> {
   /** For display only. */
   readonly atWallMs: number
   /** Class name. */
@@ -32,9 +33,9 @@ export class DecisionLog {
   /** Adds the decisions of one evaluation, except those that other stores execute and log. */
   addLook(decisions: readonly Decision[], atWallMs: number): void {
     const current = new Set<string>()
-    for (const { balancer, verdict, command, reason, obstacle } of decisions) {
+    for (const { balancer, verdict, command, reason, figures, obstacle } of decisions) {
       if (verdict === 'elsewhere') continue
-      const what = command === null ? reason : `${command.kind} ${command.range}`
+      const what = command === null ? withoutMeasurements(reason) : `${command.kind} ${command.range}`
       // A disabled balancer's moves change with every landscape. Log only its first move and its first idle result.
       const [key, other] =
         verdict === 'disabled' ? offKeys(balancer, command !== null) : [`${balancer} ${verdict} ${what}`]
@@ -47,6 +48,7 @@ export class DecisionLog {
         balancer,
         what: verdict,
         command,
+        ...(figures && { figures }),
         reason: obstacle === '' ? reason : `${reason}; ${obstacle}`,
       })
     }

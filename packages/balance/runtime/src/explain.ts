@@ -31,6 +31,8 @@ export function explain(
 ): RangeExplanation[] {
   /** The balancer whose move of a range goes first. */
   const takenBy = new Map<RangeId, string>()
+  const serviceName = situation.landscape.stores[0]?.name ?? 'kv.store'
+  const service = serviceName === 'kv.store' ? '' : ` --service ${serviceName}`
   const explainers = instances.map((instance) => {
     const { className: balancer, shortName } = instance.factory
     const { outcome, isBroken } = evaluate(instance, { ...situation, explain: true })
@@ -38,7 +40,12 @@ export function explain(
     return (id: RangeId): Explanation => {
       const name = { balancer, shortName }
       const wait = outcome.waitMs === null ? {} : { waitMs: outcome.waitMs }
-      if (instance.isDisabled) return { ...name, status: 'disabled', reason: 'the balancer is disabled' }
+      if (instance.isDisabled)
+        return {
+          ...name,
+          status: 'disabled',
+          reason: `the balancer is disabled; \`base-kv balancer enable ${shortName}${service}\` starts it`,
+        }
       if (isBroken) return { ...name, status: 'suspended', reason: outcome.reason, ...wait }
       const move = moves.get(id)
       const suppression = move && conflicts.suppression(balancer, move.command)

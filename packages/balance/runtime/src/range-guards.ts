@@ -6,7 +6,6 @@
 import type { RangeId, StoreId, Term } from '@base-kv/base/internal'
 import {
   type Command,
-  formatVersion,
   isNewerVersion,
   type Landscape,
   type RangeVersion,
@@ -15,6 +14,7 @@ import {
   storeOf,
 } from '@base-kv/landscape/internal'
 import { FailedReplicas } from './failed-replicas.ts'
+import { countText } from './quantities.ts'
 
 export interface Obstacle {
   readonly verdict: 'busy' | 'stale' | 'backingOff'
@@ -84,21 +84,26 @@ export class RangeGuards implements GuardedRanges {
 
   obstacle(balancer: string, command: Command, { range }: RouteEntry, nowMs: number): Obstacle | null {
     const busy = rangesOf(command).find((id) => this.#busy.has(id))
-    if (busy !== undefined) return { verdict: 'busy', why: `range ${busy} has a command in flight`, leftMs: null }
+    if (busy !== undefined)
+      return { verdict: 'busy', why: `a change of range ${busy} is still in progress`, leftMs: null }
     for (const { id, ver } of versionsOf(command)) {
       const reached = this.#reached.get(id)
       if (reached === undefined || !isNewerVersion(reached, ver)) continue
-      const why = `range ${id} is at version ${formatVersion(reached)}, which is not in the landscape yet`
+      const why = `range ${id} has just changed, and has not reported its new state yet`
       return { verdict: 'stale', why, leftMs: null }
     }
     const transfer = this.#transfers.get(command.range)
     if (transfer !== undefined && range.term <= transfer.term && nowMs < transfer.untilMs) {
-      const why = 'the new leader is not in the landscape yet'
+      const why = 'the new leader has not reported yet'
       return { verdict: 'stale', why, leftMs: transfer.untilMs - nowMs }
     }
     const failures = this.#failures.get(keyOf(balancer, command.range))
     if (failures !== undefined && nowMs < failures.untilMs) {
-      return { verdict: 'backingOff', why: `failed ${failures.count} times`, leftMs: failures.untilMs - nowMs }
+      return {
+        verdict: 'backingOff',
+        why: `it will be retried after a pause, because ${countText(failures.count, 'attempt')} failed`,
+        leftMs: failures.untilMs - nowMs,
+      }
     }
     return null
   }

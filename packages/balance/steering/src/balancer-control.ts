@@ -32,6 +32,8 @@ export interface BalancerControl {
   plan(store: string): Plan | null
   /** This node's decision log, oldest first. */
   decided(store: string): readonly Decided[]
+  /** The node of a store that this process has seen. Decisions still mention a store after the cluster has forgotten it. */
+  nodeOf?(store: string): string | undefined
   readonly pins: PinBook
   /** Null if this node does not host the service. */
   inspect(store: string): Inspector | null

@@ -42,7 +42,10 @@ export function caveatsOf(situation: Situation, { moves, changedNodes, hasLostQu
       'had load a moment ago and report none now, as just after a split',
       (usage) => leaderWorkOf(usage, 'current') === 0 && leaderWorkOf(usage, 0) >= LOAD_MIN,
     ),
-    ofRanges('have load but no measured split key yet, as just after a leader transfer', lacksSplitKey),
+    ofRanges(
+      'have load, but their leaders have not yet measured where to split them, as just after a leader transfer',
+      lacksSplitKey,
+    ),
     ofRanges(
       'are being moved; the simulation does not know where to, and may undo that',
       ({ range }) => range.state === 'ConfigChanging',
@@ -62,7 +65,7 @@ export function caveatsOf(situation: Situation, { moves, changedNodes, hasLostQu
       canMove &&
       'rebalancing stops when the lost quorum is detected; ranges that move before that stay where they are',
     saturated > 0 &&
-      `${saturated} of ${stores.length} nodes are short of CPU, so the load may rise once they are relieved`,
+      `${saturated} of ${stores.length} nodes are short of CPU, so clients may send more requests once work has moved off them`,
     changedNodes > 0 &&
       othersMatter(situation, ranges) &&
       'other services have data or load on these nodes; the simulation leaves it where it is',

@@ -25,6 +25,7 @@ import type { Scenario } from './scenario.ts'
 import { project, WHAT_IF_MAX_MS } from './what-if.ts'
 
 const PROJECTIONS_MAX = 4
+const NODE_NAMES_MAX = 4_096
 
 /** Older nodes read this as the state of an unknown service, and ignore it. */
 const historyPrefix = (service: string): string => `history/${service}/`
@@ -61,6 +62,8 @@ interface Hosted {
 export class NodeBalancers implements BalancerControl {
   readonly pins: PinBook
   readonly #landscapes = new Map<string, Landscape>()
+  /** By store, the oldest first. */
+  readonly #nodeNames = new Map<string, string>()
   #projections = 0
   readonly #registry: FactoryRegistry
   readonly #deps: NodeBalancersDeps
@@ -81,6 +84,11 @@ export class NodeBalancers implements BalancerControl {
   /** Call when the landscape of any service changes, whether or not this node hosts it. */
   landscape(store: string, landscape: Landscape): void {
     this.#landscapes.set(store, landscape)
+    for (const { id, node } of landscape.stores) this.#nodeNames.set(id, node)
+    for (const id of this.#nodeNames.keys()) {
+      if (this.#nodeNames.size <= NODE_NAMES_MAX) break
+      this.#nodeNames.delete(id)
+    }
     this.#hosted.get(store)?.controller.landscape(landscape)
   }
 
@@ -164,6 +172,10 @@ export class NodeBalancers implements BalancerControl {
     return this.#hosted.get(store)?.controller.decided() ?? []
   }
 
+  nodeOf(store: string): string | undefined {
+    return this.#nodeNames.get(store)
+  }
+
   inspect(store: string): Inspector | null {
     const hosted = this.#hosted.get(store)
     if (hosted === undefined) return null
@@ -216,7 +228,14 @@ export class NodeBalancers implements BalancerControl {
       ...settingsOf(store.balancers[i] as Configured, merged.get(instance.factory.className)),
     }))
     const isChange = overrides.size > 0
-    return project({ ...snapshot, instances }, scenario, this.#deps, { budget, isChange })
+    const projection = await project({ ...snapshot, instances }, scenario, this.#deps, { budget, isChange })
+    const unused = instances
+      .filter(
+        ({ factory, isDisabled }) =>
+          isDisabled && Object.keys(overrides.get(factory.className)?.rules ?? {}).length > 0,
+      )
+      .map(({ factory }) => `the rules given for ${factory.shortName} have no effect, because it is disabled`)
+    return { ...projection, caveats: [...unused, ...(projection.caveats ?? [])] }
   }
 
   #host(store: BalancedStore): Hosted {

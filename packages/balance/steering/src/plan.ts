@@ -22,14 +22,14 @@ export interface ExpectedRange {
   readonly learners: readonly StoreId[]
 }
 
-export interface PlannedCommand {
+export interface PlannedCommand extends Pick<Decision, 'figures'> {
   /** Class name. */
   readonly balancer: string
   readonly command: Command
   readonly reason: string
 }
 
-export interface IdleBalancer {
+export interface IdleBalancer extends Pick<Decision, 'figures'> {
   readonly balancer: string
   readonly reason: string
 }
@@ -38,24 +38,24 @@ export interface IdleBalancer {
 export function planOf(landscape: Landscape, decisions: readonly Decision[]): Plan {
   const taken = new Set<RangeId>()
   const commands: PlannedCommand[] = []
-  const idle = new Map<string, string>()
-  for (const { balancer, verdict, command, reason, obstacle } of decisions) {
+  const idle = new Map<string, IdleBalancer>()
+  for (const { balancer, verdict, command, reason, figures, obstacle } of decisions) {
+    const why = { balancer, reason, ...(figures && { figures }) }
     if (command === null || verdict === 'disabled') {
-      idle.set(balancer, verdict === 'disabled' ? obstacle : reason)
+      idle.set(balancer, verdict === 'disabled' ? { balancer, reason: obstacle } : why)
     } else if (verdict === 'suppressed') {
-      if (!idle.has(balancer)) idle.set(balancer, `range ${command.range}: ${reason}, but ${obstacle}`)
+      if (!idle.has(balancer))
+        idle.set(balancer, { ...why, reason: `range ${command.range}: ${reason}, but ${obstacle}` })
     } else if (!rangesOf(command).some((id) => taken.has(id))) {
       for (const id of rangesOf(command)) taken.add(id)
-      commands.push({ balancer, command, reason })
+      commands.push({ ...why, command })
     }
   }
   return {
     landscape,
     expected: afterCommands(landscape, commands),
     commands,
-    idle: [...idle]
-      .filter(([balancer]) => !commands.some((one) => one.balancer === balancer))
-      .map(([balancer, reason]) => ({ balancer, reason })),
+    idle: [...idle.values()].filter(({ balancer }) => !commands.some((one) => one.balancer === balancer)),
   }
 }
 

@@ -135,12 +135,12 @@ export async function project(
         // Do not wait for a custom balancer, which may poll forever.
         if (outcome.waitMs !== null && !instance.factory.isCustom) waits.push(outcome.waitMs)
         for (const move of outcome.moves) {
-          const { command, reason } = move
+          const { command, reason, figures } = move
           if (rangesOf(command).some((id) => taken.has(id)) || conflicts.suppression(balancer, command)) continue
           const bytes = cluster.apply(command)
           if (bytes === null) continue
           for (const id of rangesOf(command)) taken.add(id)
-          moves.push({ balancer, command, reason, bytes })
+          moves.push({ balancer, command, reason, bytes, ...(figures && { figures }) })
           applied.push(move)
           const record = conflicts.recordOf(balancer, command)
           if (record !== null) records.push(record)

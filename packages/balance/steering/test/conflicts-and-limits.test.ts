@@ -179,6 +179,6 @@ describe('loadRules has only the rules that apply', () => {
     expect(replicas.loadRules).not.toHaveProperty('copysets')
     expect(replicas.inactiveRules).toEqual({ copysets: { value: 2, reason: 'not used with learners' } })
     const merge = await stateAfter('RangeMerge', ['range-split', { maxSizePerRange: 1_000 }])
-    expect(merge.inactiveRules).toEqual({ maxSizeToMerge: { reason: 'limited to 500 by maxSizePerRange' } })
+    expect(merge.inactiveRules).toEqual({ maxSizeToMerge: { reason: 'limited to 500 B by maxSizePerRange' } })
   })
 })

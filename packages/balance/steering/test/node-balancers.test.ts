@@ -196,8 +196,16 @@ test('the plan is the same on every node, and shows the resulting placement', ()
   expect(plans[2]).toEqual(plans[0])
   const voters = [modelStore(1), modelStore(2), modelStore(3)]
   expect(plans[0]!.commands).toMatchObject([
-    { balancer: REPLICAS, command: { kind: 'changeReplicas', voters }, reason: '1 of 3 voters' },
-    { balancer: REPLICAS, command: { kind: 'changeReplicas', voters }, reason: '1 of 3 voters' },
+    {
+      balancer: REPLICAS,
+      command: { kind: 'changeReplicas', voters },
+      reason: 'the range has 1 voter and the target is 3',
+    },
+    {
+      balancer: REPLICAS,
+      command: { kind: 'changeReplicas', voters },
+      reason: 'the range has 1 voter and the target is 3',
+    },
   ])
   expect(plans[0]!.expected).toMatchObject([{ voters }, { voters }])
   expect(plans[0]!.idle.map(({ balancer }) => balancer)).toContain(SPLIT)

@@ -4,11 +4,12 @@ import type { AdminResponses } from '@base-kv/http/internal'
 import { callAdmin, withAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import { whole } from '../command.ts'
-import { parseFormat, print } from '../output/print.ts'
+import { parseFormat, print, type Screen } from '../output/print.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
-import { parseRules } from '../parse-rules.ts'
-import { commandText, fetchNamed, nodeNames, withNames } from './balancer.ts'
+import { distinctRules, parseRules } from '../parse-rules.ts'
+import { Names, nodeNames } from './balancer-names.ts'
+import { fetchNamed } from './balancer.ts'
 
 /** Rows of each list in the table format. */
 const ROWS_MAX = 20
@@ -17,6 +18,8 @@ const SIMULATION_MAX_MS = 20_000
 /** The part of the timeout, at most a third, that is kept for building and sending the result. */
 const REPLY_MS = 5_000
 
+type RangeExplanation = AdminResponses['GET /store/balancer/why']['ranges'][number]
+type Explanation = RangeExplanation['balancers'][number]
 type WhatIfResult = AdminResponses['POST /store/balancer/what-if']
 /** Older nodes omit `caveats`. */
 type Projection = Omit<WhatIfResult, 'caveats'> & Partial<WhatIfResult>
@@ -26,28 +29,48 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
   const format = parseFormat(flags.output)
   const query = flags.range ? { range: flags.range } : {}
   const json = await callAdmin(flags, { path: '/store/balancer/why', query })
-  const nodes = await nodeNames(flags)
-  const rows = json.ranges.flatMap(({ id, balancers }) =>
-    balancers.map(({ shortName, status, rule, measured, limit, nextAttemptInMs: next, command, reason }): Cell[] => [
-      id,
-      shortName,
-      status,
-      rule,
-      measured,
-      limit,
-      next === 0 ? 'now' : next && showTime(next),
-      withNames(command ? `${commandText(command, nodes)} (${reason})` : reason, nodes),
-    ]),
+  const names = new Names(
+    format,
+    await nodeNames(flags),
+    json.ranges.map(({ id }) => id),
   )
+  const rows = (figures: (one: Explanation) => Cell[]) =>
+    json.ranges.flatMap(({ id, balancers }) =>
+      balancers.map((one): Cell[] => [
+        names.range(id),
+        one.shortName,
+        one.status,
+        one.rule,
+        ...figures(one),
+        one.nextAttemptInMs === 0 ? 'now' : one.nextAttemptInMs && showTime(one.nextAttemptInMs),
+        names.decision(one),
+      ]),
+    )
   await print(format, {
     json,
     table: (screen) =>
-      table(['RANGE', 'BALANCER', 'STATUS', 'RULE', 'MEASURED', 'LIMIT', 'NEXT', 'WHY'], rows, {
-        screen,
-        optional: ['MEASURED', 'LIMIT', 'RULE', 'NEXT'],
-      }),
-    raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
+      screen && json.ranges.length > 0
+        ? json.ranges.map((range) => rangeText(range, names, screen)).join('\n')
+        : table(
+            ['RANGE', 'BALANCER', 'STATUS', 'RULE', 'NEXT', 'WHY'],
+            rows(() => []),
+          ),
+    raw: () =>
+      rows(({ measured, limit }) => [measured, limit])
+        .map((row) => `${row.join('\t')}\n`)
+        .join(''),
   })
+}
+
+/** On a terminal, each range has a table of its own, which leaves more room for the sentences. */
+function rangeText({ id, leader, balancers }: RangeExplanation, names: Names, screen: Screen): string {
+  const rows = balancers.map((one) => [
+    one.shortName,
+    one.status,
+    names.decision(one) + (one.nextAttemptInMs ? ` (${showTime(one.nextAttemptInMs)} left)` : ''),
+  ])
+  const heading = `range ${names.range(id)}, ${leader ? `led by ${names.node(leader)}` : 'without a leader'}`
+  return `${heading}\n${table(['BALANCER', 'STATUS', 'WHY'], rows, { screen })}`
 }
 
 type WhatIfFlags = ClientFlags &
@@ -70,11 +93,15 @@ export async function whatIf(flags: WhatIfFlags): Promise<void> {
   const json = await simulate(flags, body)
   // The projection has only live stores, but its quorums and reasons also name those that are down.
   const known = format === 'json' || format === 'yaml' ? [] : await nodeNames(flags).catch(() => [])
-  const nodes = new Map([...known, ...namesIn(json)])
+  const names = new Names(
+    format,
+    new Map([...known, ...namesIn(json)]),
+    json.ranges.map(({ id }) => id),
+  )
   await print(format, {
     json,
-    table: () => projectionText(json, nodes),
-    raw: () => json.moves.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
+    table: (screen) => projectionText(json, names, screen),
+    raw: () => json.moves.map(({ command }) => `${names.command(command)}\n`).join(''),
   })
 }
 
@@ -124,14 +151,14 @@ async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Recor
   for (const [name, value] of given) {
     const [, named, key = name] = /^(.+)[.:](\w+)$/.exec(name) ?? []
     const [owner, other] = named
-      ? [named]
+      ? [balancers.find((one) => [one.shortName, ...one.aliases].includes(named))?.className ?? named]
       : balancers.filter((one) => one.rules.some((rule) => rule.key === key)).map((one) => one.className)
     if (owner === undefined || other !== undefined) {
       throw new KvError('BadRequest', `${other ? 'several balancers have' : 'no balancer has'} the rule "${key}"`, {
         hint: 'write BALANCER.RULE=NUMBER; `base-kv balancer list` shows the rules',
       })
     }
-    rules.set(owner, { ...rules.get(owner), [key]: value })
+    rules.set(owner, distinctRules([...Object.entries(rules.get(owner) ?? {}), [key, value]]))
   }
   return Object.fromEntries(rules)
 }
@@ -139,7 +166,7 @@ async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Recor
 const namesIn = ({ before, nodes }: Projection) =>
   new Map([...before, ...nodes].map(({ store, node }) => [store, node]))
 
-function projectionText(projection: Projection, names: ReadonlyMap<string, string>): string {
+function projectionText(projection: Projection, names: Names, screen: Screen | null): string {
   const { converged, lostQuorums, moveCount, bytesMoved, moves, blocked, before, nodes } = projection
   const hasMachines = [...before, ...nodes].some(({ machine }) => machine)
   const placement = [...namesIn(projection)].map(([store, name]): Cell[] => {
@@ -159,36 +186,44 @@ function projectionText(projection: Projection, names: ReadonlyMap<string, strin
     `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${showBytesCount(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
     ...(projection.caveats ?? []).map((caveat) => `warning: ${caveat}\n`),
     ...section(
+      screen,
       ['LOST QUORUM', 'VOTERS', 'LIVE'],
       lostQuorums.map(({ id, voters, liveVoters }) => [
-        id,
+        names.range(id),
         voters
-          .map((voter) => withNames(voter, names))
+          .map((voter) => names.node(voter))
           .sort()
           .join(),
         liveVoters.join(),
       ]),
     ),
     ...section(
+      screen,
       ['MOVE', 'DATA', 'WHY'],
-      moves.map(({ command, bytes, reason }) => [
-        commandText(command, names),
-        showBytesCount(bytes),
-        withNames(reason, names),
-      ]),
+      moves.map(({ command, bytes, reason }) => [names.command(command), showBytesCount(bytes), names.reason(reason)]),
       moveCount,
     ),
     ...section(
+      screen,
       ['BLOCKED', 'WHY'],
-      blocked.map(({ range, reason }) => [range, withNames(reason, names)]),
+      blocked.map(({ range, reason }) => [names.range(range), names.reason(reason)]),
     ),
-    table(['NODE', 'ZONE', ...(hasMachines ? ['MACHINE'] : []), 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement),
+    table(['NODE', 'ZONE', ...(hasMachines ? ['MACHINE'] : []), 'LEADERS', 'REPLICAS', 'DATA', 'KEYS/S'], placement, {
+      screen,
+      optional: ['MACHINE', 'ZONE'],
+    }),
   ].join('\n')
 }
 
-function section(header: readonly string[], rows: readonly Cell[][], total = rows.length): string[] {
+function section(
+  screen: Screen | null,
+  header: readonly string[],
+  rows: readonly Cell[][],
+  total = rows.length,
+): string[] {
   if (total === 0) return []
   return [
-    table(header, rows.slice(0, ROWS_MAX)) + (total > ROWS_MAX ? `and ${total - ROWS_MAX} more; see -o json\n` : ''),
+    table(header, rows.slice(0, ROWS_MAX), { screen }) +
+      (total > ROWS_MAX ? `and ${total - ROWS_MAX} more; see -o json\n` : ''),
   ]
 }

@@ -6,13 +6,12 @@ import type { ClientFlags } from '../client-options.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
 import { type Cell, table } from '../output/table.ts'
-import { parseRules } from '../parse-rules.ts'
+import { distinctRules, parseRules } from '../parse-rules.ts'
 import { asTyped } from '../program-name.ts'
+import { Names, nodeNames } from './balancer-names.ts'
 import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
-import { fetchStores } from './inspect.ts'
 
 type States = Read['/store/balancer']
-type CommandJson = Read['/store/balancer/plan']['commands'][number]['command']
 
 /** The admin API does not list this balancer, because it has no state or rules that a command could change. */
 const ALWAYS_ON = {
@@ -143,7 +142,7 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
 
 /** @param given each `rule=number`, or a JSON object of them */
 export async function rulesSet(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
-  const body = Object.fromEntries(given.flatMap(parseRules))
+  const body = distinctRules(given.flatMap(parseRules))
   const remarks = async (): Promise<string[]> => {
     const states = await statesIfKnown(flags, name)
     return Object.entries(body).flatMap(([rule, value]) => {
@@ -151,7 +150,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
       return reason === undefined ? [] : `${rule} is not in effect: ${reason}`
     })
   }
-  await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: ${rulesText(body)}`, remarks)
+  await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: set ${rulesText(body)}`, remarks)
 }
 
 /** @param given names of rules; none: all */
@@ -170,9 +169,11 @@ async function change(
   remarks: () => Promise<string[]> = () => Promise.resolve([]),
 ): Promise<void> {
   const format = parseFormat(flags.output)
-  const json = await callAdmin(flags, { ...call, query: { balancer_factory_class: name } })
-  const lines = [done, ...(isTable(format) ? await remarks() : [])]
-  await print(format, { json, table: () => `${lines.join('\n')}\n`, raw: () => '' })
+  await callAdmin(flags, { ...call, query: { balancer_factory_class: name } })
+  const notes = await remarks()
+  // The API answers with an empty object, which would confirm nothing in a pipe.
+  await print(format, { json: { message: done }, table: () => `${[done, ...notes].join('\n')}\n`, raw: () => '' })
+  if (!isTable(format)) for (const note of notes) printWarning(note)
 }
 
 export async function plan(flags: ClientFlags): Promise<void> {
@@ -181,43 +182,68 @@ export async function plan(flags: ClientFlags): Promise<void> {
   // The plan's landscape has only live stores, but its reasons also name those that are down.
   const [known, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
   const nodes = new Map([...known, ...json.landscape.map(({ id, node }) => [id, node] as const)])
+  const names = new Names(
+    format,
+    nodes,
+    json.expected.flatMap(({ id }) => id ?? []),
+  )
   const rows = [
     ...json.commands.map(({ balancer, reason, command }) => [
       shown(balancer),
-      commandText(command, nodes),
-      withNames(reason, nodes),
+      names.command(command),
+      names.reason(reason),
     ]),
-    ...json.idle.map(({ balancer, reason }) => [shown(balancer), undefined, withNames(reason, nodes)]),
+    ...json.idle.map(({ balancer, reason }) => [shown(balancer), undefined, names.reason(reason)]),
   ]
   await print(format, {
     json,
     table: (screen) => table(['BALANCER', 'MOVE', 'WHY'], rows, { screen }),
-    raw: () => json.commands.map(({ command }) => `${commandText(command, nodes)}\n`).join(''),
+    raw: () => json.commands.map(({ command }) => `${names.command(command)}\n`).join(''),
   })
+}
+
+const OUTCOME_WORDS: Readonly<Record<string, string>> = {
+  issue: 'started',
+  busy: 'waiting',
+  stale: 'waiting',
+  backingOff: 'waiting',
+  full: 'waiting',
+  suppressed: 'blocked',
 }
 
 export async function log(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const { decisions: json, unanswered } = await fetchDecisions(flags)
   const [nodes, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
+  const names = new Names(
+    format,
+    nodes,
+    json.flatMap(({ command }) => command?.range ?? []),
+  )
   const rows = json.map(({ at, store, balancer, what, reason, command }): Cell[] => [
     at.slice(0, -1).replace('T', ' '),
-    store && (nodes.get(store) ?? shortStore(store)),
+    store && names.node(store),
     shown(balancer),
-    what,
-    command && commandText(command, nodes),
-    withNames(reason, nodes),
+    isTable(format) ? (OUTCOME_WORDS[what] ?? what) : what,
+    command && names.command(command),
+    names.reason(reason),
   ])
   await print(format, {
     json,
     table(screen) {
-      const listed = screen ? rows.filter((_, index) => json[index]?.what !== 'idle') : rows
+      if (!screen) return table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], rows)
+      // Two columns of prose would leave each only a few words per line.
+      const listed = json
+        .filter(({ what }) => what !== 'idle')
+        .map((one) => [
+          one.at.slice(11, 19),
+          one.store && names.node(one.store),
+          shown(one.balancer),
+          OUTCOME_WORDS[one.what] ?? one.what,
+          names.decision(one),
+        ])
       const idle = rows.length - listed.length
-      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], listed, {
-        screen,
-        shortRows: listed.map(([at, ...cells]) => [String(at).slice(11, 19), ...cells]),
-        optional: ['NODE'],
-      })
+      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'WHY'], listed, { screen })
       return idle === 0 ? text : `${text}(-o wide adds ${idle} idle ${idle === 1 ? 'entry' : 'entries'})\n`
     },
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
@@ -235,35 +261,10 @@ async function fetchDecisions(flags: ClientFlags): Promise<Read['/store/history/
   }
 }
 
-export function commandText(command: CommandJson, nodes: ReadonlyMap<string, string>): string {
-  const { kind, range, voters = [], learners = [], target = '', key, right } = command
-  const names = (stores: readonly string[]) => stores.map((store) => nodes.get(store) ?? shortStore(store)).join(',')
-  switch (kind) {
-    case 'changeReplicas':
-      return `replicas of ${range}: ${names(voters)}${learners.length > 0 ? ` learners ${names(learners)}` : ''}`
-    case 'transferLeader':
-      return `leader of ${range}: ${names([target])}`
-    case 'split':
-      return `split ${range} at ${key}`
-    default:
-      return `merge ${range} with ${right?.range}`
-  }
-}
-
-const STORE_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
-
-/** People know nodes, not ids of stores. */
-export const withNames = (reason: string, nodes: ReadonlyMap<string, string>): string =>
-  asTyped(reason.replaceAll(STORE_ID, (id) => nodes.get(id) ?? shortStore(id)))
-
 /** Short names by class name. The list omits the balancer that is always on, and plugins that only other nodes have. */
 async function shownNames(flags: ClientFlags): Promise<(className: string) => string> {
   const short = new Map((await fetchNamed(flags)).map(({ className, shortName }) => [className, shortName]))
   short.set(ALWAYS_ON.className, ALWAYS_ON.shortName)
   const lastPart = (name: string) => name.slice(name.lastIndexOf('.') + 1).replace(/(Balancer)?Factory$/, '')
   return (className) => short.get(className) ?? lastPart(className)
-}
-
-export async function nodeNames(flags: ClientFlags): Promise<ReadonlyMap<string, string>> {
-  return new Map((await fetchStores(flags)).map(({ store, node }) => [store, node]))
 }

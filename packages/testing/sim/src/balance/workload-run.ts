@@ -1,7 +1,7 @@
 /** Runs one workload on virtual time, with the real controller and the default balancers on every node, or with none. */
 import { builtInFactories } from '@base-kv/balancers/internal'
 import { type Command, HINT_WINDOW_MS } from '@base-kv/landscape/internal'
-import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
+import { configure, type Controller, FactoryRegistry } from '@base-kv/runtime/internal'
 import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
 import { LoadedCluster } from './loaded-cluster.ts'
 import type { Workload } from './workloads.ts'
@@ -34,6 +34,8 @@ export interface WorkloadRunOptions {
   readonly balances: boolean
   /** Gets every command as a line. */
   readonly say?: ((line: string) => void) | undefined
+  /** Gets the controller of a live node after each step. */
+  readonly inspect?: ((controller: Controller) => void) | undefined
 }
 
 /** A hot spot is handled once no node leads more than this multiple of the mean load for `HANDLED_FOR_S`. */
@@ -51,7 +53,7 @@ const LONG_S = 3_600
 const PERIOD_S = 35
 
 export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadMetrics =>
-  new WorkloadRun(workload, options).run()
+  new WorkloadRun(workload, options).run(options.inspect)
 
 class WorkloadRun {
   readonly #cluster: LoadedCluster
@@ -113,8 +115,11 @@ class WorkloadRun {
     this.#cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
   }
 
-  run(): WorkloadMetrics {
-    while (this.#second < this.#workload.seconds) this.#step()
+  run(inspect: WorkloadRunOptions['inspect']): WorkloadMetrics {
+    while (this.#second < this.#workload.seconds) {
+      this.#step()
+      inspect?.(this.#nodes.controller(Math.min(...this.#cluster.stores.keys())))
+    }
     const { busiest, served, latencyMs } = this.#metrics
     return {
       ...this.#metrics,
