@@ -268,6 +268,27 @@ describe('CLI', () => {
     )
   })
 
+  test('import reads the formats of other programs, and checks all of a pipe before it writes', async () => {
+    const kvs = Array.from({ length: 2000 }, () => ({ key: btoa('moved/etcd'), value: 'AP8=' }))
+    const cut = await cluster.run(['import'], { ...inProcess, stdin: JSON.stringify({ kvs, more: true }) })
+    expect(cut).toMatchObject({ code: 2, stderr: expect.stringContaining('--limit') })
+    expect(await client.count({ prefix: 'moved/' })).toBe(0)
+
+    await cluster.ok(['import'], { ...inProcess, stdin: JSON.stringify({ kvs }) })
+    await cluster.ok(['import', '--from', 'env'], { stdin: 'moved/env="a b"' })
+    const path = join(cluster.folder, 'sheet.csv')
+    await writeFile(path, '\ufeffPrices;\r\nSKU;Price\r\nmoved/csv;1,50 €\r\n', 'utf16le')
+    expect(await cluster.run(['import', path, '--from', 'csv', '--key-column', 'sku'])).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('warning: line 1: a title'),
+    })
+    expect(jsonLines(await cluster.ok(['export', '--prefix', 'moved/'], inProcess))).toEqual([
+      { key: 'moved/csv', value: '1,50 €' },
+      { key: 'moved/env', value: 'a b' },
+      { key: 'moved/etcd', value: 'hex:00ff' },
+    ])
+  })
+
   test('txn checks the output of a scan, and renew changes a TTL', async () => {
     await client.batch([
       { put: { key: 'listed/a', value: 'v', ttlMs: 600_000 } },

@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, withLiteral, withSpan } from './command.ts'
 
@@ -156,11 +156,37 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .action(async (flags) => (await import('./commands/export-import.ts')).exportKeys(flags))
   withExamples(exportKeys, 'export --prefix user/ > users.jsonl')
 
-  const importKeys = command('import', 'Write keys from JSON Lines or a JSON array; overwrites existing keys')
-    .argument('[file]', 'objects with key, value and optionally ttlMs; - for standard input', '-')
+  const importKeys = command('import', 'Write keys from an export, CSV, .env or JSON file; overwrites existing keys')
+    .argument('[file]', 'exports of base-kv, etcd and Consul need no --from; - for standard input', '-')
     .option('--if-absent', 'leave existing keys as they are')
+    .addOption(
+      new Option(
+        '--from <format>',
+        'the format; json is one object of keys and values, and jsonl is what export writes',
+      ).choices(['csv', 'env', 'json', 'jsonl', 'etcd', 'consul']),
+    )
+    .option('--encoding <name>', 'for text that is not UTF-8 or UTF-16, such as windows-1252')
+    .option('--delimiter <char>', 'CSV: the separator, or tab (default: detected)')
+    .option('--header <line>', 'CSV: the line number of the column names, or none (default: detected)')
+    .option('--key-column <column>', 'CSV: the name or number of the column with the keys')
+    .option('--value-column <column>', 'CSV: the name or number of the column with the values')
+    .addOption(
+      new Option('--nested <mode>', 'JSON: store a nested object as JSON text, or as keys such as db/port').choices([
+        'json',
+        'flatten',
+      ]),
+    )
+    .option('--leased <mode>', 'etcd: what to do with leased keys: skip, permanent, or a TTL such as 60s')
+    .option('--empty-values', 'etcd: accept an export in which every value is empty')
     .action(async (path: string, flags) => (await import('./commands/export-import.ts')).importKeys(path, flags))
-  withExamples(importKeys, 'import users.jsonl', 'import settings.json --literal')
+  withExamples(
+    importKeys,
+    'import users.jsonl',
+    'import etcd.json --leased skip',
+    'import prices.csv --from csv --key-column sku --value-column price',
+    'import .env --from env',
+    'import settings.json --from json --nested flatten',
+  )
 
   for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys, importKeys])
     root.addCommand(addClientOptions(withLiteral(one, one === exportKeys ? '--start, --end and --prefix' : undefined)))

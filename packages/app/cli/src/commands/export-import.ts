@@ -1,14 +1,15 @@
-/** `export` and `import`: keys as JSON Lines, streamed in both directions. */
+/** `export` and `import`: keys are streamed in both directions. The formats that `import` reads are in ../import/. */
 import { randomBytes } from 'node:crypto'
-import { stat } from 'node:fs/promises'
 import { KvError, limits, toKvError } from '@base-kv/base/internal'
 import { type Entry, type KeyValue, type KvClient, type ScanRange, showText } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
+import { openInput } from '../import/input.ts'
+import { atPlace, type ImportRecord, type ReadFlags } from '../import/record.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'
 import { reading, withKeys } from './data.ts'
-import { atLine, type Line, readChunks } from './import-lines.ts'
-import { jsonLine, type LiteralFlag, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
+import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 /** For a key whose lease the user may not read. It must not become permanent, so it gets the default TTL of a lease. */
 const UNKNOWN_LEASE_MS = 10_000
@@ -83,7 +84,7 @@ function nullIfDenied(thrown: unknown): null {
   return null
 }
 
-export const recordLine = ({ key, value, ttlMs }: Omit<Line, 'place'>): string =>
+export const recordLine = ({ key, value, ttlMs }: Omit<ImportRecord, 'place'>): string =>
   jsonLine({
     key: showText(key),
     value: showText(value),
@@ -92,18 +93,22 @@ export const recordLine = ({ key, value, ttlMs }: Omit<Line, 'place'>): string =
 
 export async function importKeys(
   path: string,
-  flags: ClientFlags & LiteralFlag & { readonly ifAbsent?: boolean },
+  flags: ClientFlags & ReadFlags & { readonly ifAbsent?: boolean },
 ): Promise<void> {
   const { ifAbsent = false } = flags
   let kept = 0
   const format = parseFormat(flags.output)
   const progress = new Progress('imported')
+  // `export` and `backup` also load this module, and need no parsers.
+  const { openSource } = await import('../import/source.ts')
   await withKeys(flags, async (client) => {
     try {
-      // A file can be read twice, so an invalid one changes nothing.
-      if (path !== '-' && (await stat(path).catch(() => null))?.isFile())
-        progress.total = await checkFile(client, path, flags)
-      for await (const chunk of readChunks(path, flags)) kept += await writeChunk(client, chunk, { ifAbsent, progress })
+      const { summary, chunks } = await openSource(openInput(path, flags.encoding), flags)
+      // The value limit is a setting of the nodes, and a TTL depends on the cluster's feature level.
+      for (const sample of summary?.samples ?? []) await checkWithCluster(client, sample)
+      for (const warning of summary?.warnings ?? []) printWarning(warning)
+      progress.total = summary?.count ?? null
+      for await (const chunk of chunks) kept += await writeChunk(client, chunk, { ifAbsent, progress })
     } catch (thrown) {
       const { code, message, hint } = toKvError(thrown)
       throw new KvError(code, `${message} (${progress.text})`, { hint, cause: thrown })
@@ -111,6 +116,7 @@ export async function importKeys(
       progress.clear()
     }
   })
+  if (progress.count + kept === 0) printWarning('the input has no keys to import')
   await print(format, {
     json: { imported: progress.count, ...(ifAbsent && { kept }) },
     table: () => `${progress.text}${ifAbsent ? `; kept ${kept} that existed` : ''}\n`,
@@ -118,46 +124,33 @@ export async function importKeys(
   })
 }
 
-/** @returns the number of lines @throws KvError if a line is malformed, or the cluster would refuse it */
-async function checkFile(client: KvClient, path: string, flags: LiteralFlag): Promise<number> {
-  let count = 0
-  let largest: Line | undefined
-  let expiring: Line | undefined
-  for await (const chunk of readChunks(path, flags)) {
-    count += chunk.length
-    expiring ??= chunk.find(({ ttlMs }) => ttlMs !== undefined)
-    for (const line of chunk) if (!largest || line.value.length > largest.value.length) largest = line
-  }
-  // The value limit is a setting of the nodes, and a TTL depends on the cluster's feature level.
-  for (const line of new Set([largest, expiring])) if (line) await checkWithCluster(client, line)
-  return count
-}
-
 /** The leader validates a compare-and-set like a put, and one that expects a random value writes nothing. */
-async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: Line): Promise<void> {
+async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: ImportRecord): Promise<void> {
   try {
     await client.compareAndSet(key, { expect: randomBytes(32), value }, { ttlMs })
   } catch (thrown) {
     // A role that may only write can still import.
-    if (toKvError(thrown).code !== 'PermissionDenied') throw atLine(place, thrown)
+    if (toKvError(thrown).code !== 'PermissionDenied') throw atPlace(place, thrown)
   }
 }
 
-/** @returns the number of lines that were left out because their key exists */
+/** @returns the number of records that were left out because their key exists */
 async function writeChunk(
   client: KvClient,
-  chunk: readonly Line[],
+  chunk: readonly ImportRecord[],
   { ifAbsent, progress }: { readonly ifAbsent: boolean; readonly progress: Progress },
 ): Promise<number> {
-  // The writes run concurrently, so only one line for a key is sent: the one that would win if they ran in order.
+  // The writes run concurrently, so only one record for a key is sent: the one that would win if they ran in order.
   const byPrecedence = ifAbsent ? chunk.toReversed() : chunk
-  const lines = [...new Map(byPrecedence.map((line) => [Buffer.from(line.key).toString('latin1'), line])).values()]
-  const write = async ({ key, value, ttlMs }: Line): Promise<boolean> => {
+  const records = [
+    ...new Map(byPrecedence.map((record) => [Buffer.from(record.key).toString('latin1'), record])).values(),
+  ]
+  const write = async ({ key, value, ttlMs }: ImportRecord): Promise<boolean> => {
     if (ifAbsent) return (await client.compareAndSet(key, { expect: null, value }, { ttlMs })).succeeded
     await client.put(key, value, { ttlMs })
     return true
   }
-  const results = await writeAll(lines, write)
+  const results = await writeAll(records, write)
   const errors = results.filter((result) => result instanceof KvError)
   const kept = ifAbsent ? chunk.length - results.filter((result) => result !== false).length : 0
   progress.add(chunk.length - errors.length - kept)
@@ -168,14 +161,14 @@ async function writeChunk(
 
 /** Repeats the writes that a busy cluster has refused, for as long as it accepts some. @returns the results in any order */
 async function writeAll(
-  lines: readonly Line[],
-  write: (line: Line) => Promise<boolean>,
+  records: readonly ImportRecord[],
+  write: (record: ImportRecord) => Promise<boolean>,
 ): Promise<(boolean | KvError)[]> {
   const results = await Promise.all(
-    lines.map((line) => write(line).catch((thrown: unknown) => atLine(line.place, thrown))),
+    records.map((record) => write(record).catch((thrown: unknown) => atPlace(record.place, thrown))),
   )
   const isRefused = (result: unknown): boolean => result instanceof KvError && result.code === 'TryLater'
-  const refused = lines.filter((_, at) => isRefused(results[at]))
-  if (refused.length === 0 || refused.length === lines.length) return results
+  const refused = records.filter((_, at) => isRefused(results[at]))
+  if (refused.length === 0 || refused.length === records.length) return results
   return [...results.filter((result) => !isRefused(result)), ...(await writeAll(refused, write))]
 }

@@ -1,0 +1,65 @@
+/**
+ * A .env file. dotenv decodes the values, but it skips or cuts what it does not understand and reports no errors, so each
+ * assignment is checked first. Messages never quote a value, which may be a secret.
+ */
+import { KvError } from '@base-kv/base/internal'
+import { parse } from 'dotenv'
+import type { Input } from './input.ts'
+import { countLineBreaks, invalid, type Reader, textBytes } from './record.ts'
+
+const FILE_CHARS_MAX = 4_000_000
+const BLANK_OR_COMMENT = /^[^\S\n]*(?:#[^\n]*)?\n/
+/** The groups are the name, a quoted value if there is one, and the rest of the line. */
+const ASSIGNMENT =
+  /^[^\S\n]*(?:export[ \t]+)?([\p{L}\p{M}\p{N}_./:-]+)(?<!:)[^\S\n]*=(?:[^\S\n]*('[^']*'|"[^"]*"|`[^`]*`))?([^\n]*\n)/u
+const QUOTE_HINT = 'put the exact value in single quotes, or in backticks if it contains a single quote'
+
+export const readEnv: Reader = async function* (input, _flags, warn) {
+  let text = await readAll(input)
+  for (let line = 1; text !== '';) {
+    const place = `line ${line}`
+    const match = BLANK_OR_COMMENT.exec(text) ?? ASSIGNMENT.exec(text)
+    if (!match) {
+      throw invalid(
+        place,
+        'expected NAME=value, with only letters, digits and _ . / : - in the name',
+        'start a comment with #, and put a value of several lines in quotes',
+      )
+    }
+    const [statement, name, inQuotes, rest = ''] = match
+    text = text.slice(statement.length)
+    line += countLineBreaks(statement)
+    if (name === undefined) continue
+    const fault = inQuotes === undefined ? faultOfUnquoted(rest) : faultOfQuoted(inQuotes, rest)
+    if (fault) throw invalid(place, `the value of ${name} ${fault}`, QUOTE_HINT)
+    // The name is replaced, because dotenv would skip one such as app/port.
+    const { value = '' } = parse(`value=${inQuotes ?? rest}`)
+    if (!inQuotes?.startsWith("'") && /\$[{(A-Za-z_]/.test(value))
+      warn(place, 'the value is stored with its $ as written, because variables are not expanded')
+    yield { place, key: textBytes(place, name), value: textBytes(place, value) }
+  }
+}
+
+function faultOfUnquoted(text: string): string | undefined {
+  if (/^\s*['"`]/.test(text)) return 'has no closing quote'
+  if (/^[^#]*(?<!\s)#|^\s*#\S/.test(text)) return 'has a #, which only some programs read as the start of a comment'
+  if (/^[^#]*\s\\\n/.test(text)) return 'ends with a backslash, which only some programs read as a line continuation'
+  return undefined
+}
+
+function faultOfQuoted(text: string, rest: string): string | undefined {
+  if (text.startsWith('"') && /\\[^nr]/.test(text))
+    return 'has a backslash in double quotes, which programs read in different ways'
+  return BLANK_OR_COMMENT.test(rest) ? undefined : 'has no closing quote, or text after it'
+}
+
+/** @returns the text, in which every line ends with a line feed */
+async function readAll(input: Input): Promise<string> {
+  let text = ''
+  for await (const chunk of input.text()) {
+    text += chunk
+    if (text.length > FILE_CHARS_MAX)
+      throw new KvError('BadRequest', `the .env file has more than ${FILE_CHARS_MAX} characters`, { hint: 'split it' })
+  }
+  return `${text}\n`.replaceAll(/\r\n?/g, '\n')
+}

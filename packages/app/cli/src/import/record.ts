@@ -1,0 +1,61 @@
+/** What the readers of all import formats share. */
+import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base/internal'
+import type { LiteralFlag } from '../commands/key-flags.ts'
+import type { Input } from './input.ts'
+
+/** A JSON escape takes six characters per byte. */
+export const RECORD_CHARS_MAX = 6 * (limits.keyBytesMax + limits.valueBytesCeiling) + 1024
+
+export type Format = 'jsonl' | 'etcd' | 'consul' | 'csv' | 'env' | 'json'
+
+export interface ReadFlags extends LiteralFlag {
+  readonly from?: Format
+  readonly encoding?: string
+  readonly delimiter?: string
+  readonly header?: string
+  readonly keyColumn?: string
+  readonly valueColumn?: string
+  readonly nested?: 'json' | 'flatten'
+  readonly leased?: string
+  readonly emptyValues?: boolean
+}
+
+export interface ImportRecord {
+  /** Such as `line 3` or `line 1, item 3`. */
+  readonly place: string
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+  readonly ttlMs?: number | undefined
+}
+
+/** Reports that something is left out or may surprise. Equal messages are counted and printed once. */
+export type Warn = (place: string, message: string) => void
+
+/** @throws KvError BadRequest, possibly after the last record */
+export type Reader = (input: Input, flags: ReadFlags, warn: Warn) => AsyncIterable<ImportRecord>
+
+export const invalid = (place: string, message: string, hint: string): KvError =>
+  new KvError('BadRequest', `${place}: ${message}`, { hint })
+
+export function atPlace(place: string, cause: unknown): KvError {
+  const { code, message, hint } = toKvError(cause)
+  return new KvError(code, `${place}: ${message}`, { hint, cause })
+}
+
+export const quoted = (text: string): string => JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)
+
+export const countLineBreaks = (text: string): number => text.match(/\r\n?|\n/g)?.length ?? 0
+
+/** Other programs give `hex:` and `base64:` no meaning, so their text is stored as it is. */
+export function textBytes(place: string, text: string): Uint8Array {
+  if (text.isWellFormed()) return Buffer.from(text)
+  throw invalid(place, 'the text is not valid Unicode', 'remove the unpaired surrogate escape')
+}
+
+export function ttlField(place: string, field: unknown): number | undefined {
+  if (field == null) return undefined
+  const { ttlMinMs, ttlMaxMs } = limits
+  const ttlMs = coerceQuantity('ttlMs', field)
+  if (typeof ttlMs === 'number' && Number.isInteger(ttlMs) && ttlMs >= ttlMinMs && ttlMs <= ttlMaxMs) return ttlMs
+  throw invalid(place, `"ttlMs" must be an integer from ${ttlMinMs} to ${ttlMaxMs}`, 'omit it for a permanent key')
+}

@@ -1,0 +1,133 @@
+/** Chooses the reader for the input of `import`, and applies the checks that all formats share. */
+import { createHash } from 'node:crypto'
+import { KvError, limits } from '@base-kv/base/internal'
+import { readCsv } from './csv.ts'
+import { readEnv } from './env.ts'
+import type { Input } from './input.ts'
+import { readJsonLines } from './json-lines.ts'
+import { readJsonObject } from './json-object.ts'
+import { readConsul, readEtcd } from './other-stores.ts'
+import { recognise } from './recognise.ts'
+import { type Format, type ImportRecord, invalid, quoted, type Reader, type ReadFlags, type Warn } from './record.ts'
+
+const CHUNK_KEYS = 1024
+const CHUNK_BYTES = 4 * 1024 * 1024
+const COMPARED_KEYS_MAX = 2_000_000
+
+const READERS: Record<Format, Reader> = {
+  jsonl: readJsonLines,
+  etcd: readEtcd,
+  consul: readConsul,
+  csv: readCsv,
+  env: readEnv,
+  json: readJsonObject,
+}
+/** People edit these files, so a second value for a key is probably a mistake. In an export, it is the newer value. */
+const EDITED: readonly Format[] = ['csv', 'env', 'json']
+const FORMAT_FLAGS = [
+  ['delimiter', '--delimiter', 'csv'],
+  ['header', '--header', 'csv'],
+  ['keyColumn', '--key-column', 'csv'],
+  ['valueColumn', '--value-column', 'csv'],
+  ['nested', '--nested', 'json'],
+  ['leased', '--leased', 'etcd'],
+  ['emptyValues', '--empty-values', 'etcd'],
+] as const
+
+export interface Summary {
+  readonly count: number
+  /** The record with the largest value, and the first with a TTL. */
+  readonly samples: readonly ImportRecord[]
+  readonly warnings: readonly string[]
+}
+
+export interface Source {
+  /** Undefined for base-kv's own format in a pipe, which may have any length and is checked as it arrives. */
+  readonly summary: Summary | undefined
+  readonly chunks: AsyncIterable<ImportRecord[]>
+}
+
+/** Reads the input once before it returns, so that an invalid one changes nothing. @throws KvError BadRequest */
+export async function openSource(input: Input, flags: ReadFlags): Promise<Source> {
+  const format = flags.from ?? (await recognise(input)) ?? 'jsonl'
+  for (const [name, flag, owner] of FORMAT_FLAGS) {
+    if (flags[name] === undefined || owner === format) continue
+    throw new KvError('BadRequest', `${flag} applies only to the ${owner} format`, {
+      hint: `remove it, or use --from ${owner}`,
+    })
+  }
+  const summary = input.isFile || format !== 'jsonl' ? await checkAll(input, format, flags) : undefined
+  input.stopKeeping()
+  return { summary, chunks: inChunks(READERS[format](input, flags, () => {})) }
+}
+
+async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise<Summary> {
+  const warnings = new Map<string, { place: string; more: number }>()
+  const warn: Warn = (place, message) => {
+    const earlier = warnings.get(message)
+    if (earlier) earlier.more++
+    else warnings.set(message, { place, more: 0 })
+  }
+  const refuseConflict = EDITED.includes(format) ? conflictCheck() : undefined
+  let count = 0
+  let largest: ImportRecord | undefined
+  let expiring: ImportRecord | undefined
+  for await (const record of READERS[format](input, flags, warn)) {
+    checkSizes(record)
+    refuseConflict?.(record)
+    count++
+    if (record.ttlMs !== undefined) expiring ??= record
+    if (!largest || record.value.length > largest.value.length) largest = record
+  }
+  return {
+    count,
+    samples: [...new Set([largest, expiring])].filter((record) => record !== undefined),
+    warnings: [...warnings].map(
+      ([message, { place, more }]) => `${place}${more ? ` and ${more} more` : ''}: ${message}`,
+    ),
+  }
+}
+
+function conflictCheck(): (record: ImportRecord) => void {
+  const seen = new Map<string, Pick<ImportRecord, 'place' | 'ttlMs'> & { value: string }>()
+  return ({ place, key, value, ttlMs }) => {
+    const id = fingerprint(key)
+    const entry = { place, ttlMs, value: fingerprint(value) }
+    const earlier = seen.get(id)
+    if (!earlier) seen.set(id, entry)
+    else if (earlier.value !== entry.value || earlier.ttlMs !== ttlMs) {
+      const difference = earlier.ttlMs === ttlMs ? 'value' : 'TTL'
+      const name = quoted(Buffer.from(key).toString())
+      throw invalid(place, `the key ${name} has another ${difference} on ${earlier.place}`, 'remove one of the two')
+    }
+    if (seen.size > COMPARED_KEYS_MAX)
+      throw invalid(place, `the file has more than ${COMPARED_KEYS_MAX} keys`, 'split it, or convert it to JSON Lines')
+  }
+}
+
+/** At most 32 characters, so that the memory for each key is bounded. */
+const fingerprint = (bytes: Uint8Array): string =>
+  (bytes.length < 32 ? Buffer.from(bytes) : createHash('sha256').update(bytes).digest()).toString('latin1')
+
+function checkSizes({ place, key, value }: ImportRecord): void {
+  if (key.length === 0) throw invalid(place, 'the key is empty', 'add a key, or remove the entry')
+  if (key.length > limits.keyBytesMax)
+    throw invalid(place, `the key has more than ${limits.keyBytesMax} bytes`, 'shorten it')
+  if (value.length > limits.valueBytesCeiling)
+    throw invalid(place, `the value has more than ${limits.valueBytesCeiling} bytes`, 'divide it among several keys')
+}
+
+async function* inChunks(records: AsyncIterable<ImportRecord>): AsyncGenerator<ImportRecord[]> {
+  let chunk: ImportRecord[] = []
+  let bytes = 0
+  for await (const record of records) {
+    checkSizes(record)
+    chunk.push(record)
+    bytes += record.key.length + record.value.length
+    if (chunk.length < CHUNK_KEYS && bytes < CHUNK_BYTES) continue
+    yield chunk
+    chunk = []
+    bytes = 0
+  }
+  yield chunk
+}

@@ -1,0 +1,254 @@
+import { Readable } from 'node:stream'
+import { describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { KvError } from '@base-kv/base/internal'
+import { pipeInput } from '../src/import/input.ts'
+import type { ReadFlags } from '../src/import/record.ts'
+import { openSource } from '../src/import/source.ts'
+
+type Content = string | Buffer
+
+function open(content: Content, flags: ReadFlags, chunkBytes: number) {
+  const bytes = Buffer.from(content)
+  const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
+    bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
+  )
+  const input = pipeInput(Readable.from(chunks)[Symbol.asyncIterator](), flags.encoding)
+  return openSource(input, flags)
+}
+
+/** @returns each record as `key=value`, followed by `@ttlMs` if it expires, and then the warnings */
+async function read(content: Content, flags: ReadFlags, chunkBytes = 65_536): Promise<string[]> {
+  const { chunks, summary } = await open(content, flags, chunkBytes)
+  const found: string[] = []
+  for await (const chunk of chunks)
+    for (const { key, value, ttlMs } of chunk)
+      found.push(`${Buffer.from(key).toString()}=${Buffer.from(value).toString()}${ttlMs ? `@${ttlMs}` : ''}`)
+  return [...found, ...(summary?.warnings ?? [])]
+}
+
+function accepts(common: ReadFlags, cases: [Content, (string | RegExp)[], ReadFlags?][]): void {
+  for (const [content, expected, flags] of cases) {
+    test(`reads ${JSON.stringify([String(content), flags])}`, async () => {
+      const matchers = expected.map((one) => (typeof one === 'string' ? one : expect.stringMatching(one)))
+      for (const chunkBytes of [1, 1_000])
+        expect(await read(content, { ...common, ...flags }, chunkBytes)).toEqual(matchers)
+    })
+  }
+}
+
+/** By default, the refusal must come before the first record is handed over for writing. */
+function refuses(
+  common: ReadFlags,
+  cases: [Content, RegExp, ReadFlags?][],
+  run: typeof open | typeof read = open,
+): void {
+  for (const [content, expected, flags] of cases) {
+    test(`refuses ${JSON.stringify([String(content), flags])}`, async () => {
+      for (const chunkBytes of [1, 1_000]) {
+        const error: unknown = await run(content, { ...common, ...flags }, chunkBytes).catch(
+          (thrown: unknown) => thrown,
+        )
+        expect(error).toMatchObject({ code: 'BadRequest' })
+        expect(error instanceof KvError && `${error.message}; ${error.hint}`).toMatch(expected)
+      }
+    })
+  }
+}
+
+describe("base-kv's own format", () => {
+  const A = '{"key":"a","value":"hex:31"}'
+  const TRICKY = JSON.stringify({ key: 'ü"],{\\', value: '}', ttlMs: 5_000 }, null, 2)
+  accepts({}, [
+    ['', []],
+    ['[ ]\n', []],
+    [`\ufeff${A}\r\n\r\n\ufeff${A}`, ['a=1', 'a=1']],
+    [A, ['a=hex:31'], { literal: true }],
+    [`${TRICKY}\n${A}`, ['ü"],{\\=}@5000', 'a=1']],
+    [`\ufeff \r\n[\n${TRICKY},\n${A}\n]\n`, ['ü"],{\\=}@5000', 'a=1']],
+  ])
+  refuses(
+    {},
+    [
+      [`[${A}`, /the input ends/],
+      ['[{"a":"]}]', /not closed/],
+      [`${A}\n{"key":"b"\n${A}`, /line 2: .*not closed/],
+      [`[${A},\n]`, /line 1: .*trailing comma/],
+      [`[,${A}]`, /extra comma/],
+      [`[${A},,${A}]`, /extra comma/],
+      [`[${A}]\n[${A}]`, /line 2: text follows/],
+      [`[${TRICKY},\n{"key":"b"}]`, /line 6, item 2: "value" is missing/],
+      ['key,value', /--from csv/],
+      ['{\n"port": 1\n}', /--from json/],
+      ['[{"key":"YQ==","value":"","mod_revision":2}]', /etcd's base64/],
+      ['[{"Key":"a","Value":"","ModifyIndex":2}]', /Consul's base64/],
+      [A, /--delimiter applies only to the csv format/, { delimiter: ';' }],
+    ],
+    read,
+  )
+
+  test('a pipe is written as it arrives', async () => {
+    const { chunks } = await open(`${`${A}\n`.repeat(1_024)}invalid`, {}, 1_000)
+    expect((await chunks[Symbol.asyncIterator]().next()).value).toHaveLength(1_024)
+  })
+})
+
+describe('encodings', () => {
+  const utf16 = (mark: string) => Buffer.from(`${mark}a=ü😀\r\n`, 'utf16le')
+  const ANSI = Buffer.from('a=1\nM\xfcller=\x80', 'latin1')
+  accepts({ from: 'env' }, [
+    [utf16('\ufeff'), ['a=ü😀']],
+    [utf16('\ufeff').swap16(), ['a=ü😀']],
+    [utf16(''), ['a=ü😀']],
+    [ANSI, ['a=1', 'Müller=€'], { encoding: 'windows-1252' }],
+  ])
+  refuses({ from: 'env' }, [
+    [ANSI, /line 2: .*not valid UTF-8.*--encoding windows-1252/],
+    [Buffer.from('a=€').subarray(0, -1), /not valid UTF-8/],
+    ['\ufeffa=1', /is in UTF-8/, { encoding: 'windows-1252' }],
+    ['a=1', /unknown encoding/, { encoding: 'ansi' }],
+    ['PK\x03\x04', /workbook/],
+  ])
+})
+
+describe('etcd', () => {
+  const HEADER = '"header":{"cluster_id":7235441753785628482,"revision":6,"raft_term":2}'
+  const response = (kvs: string, end = '') => `{${HEADER},"kvs":[${kvs}]${end}}\n`
+  const A = '{"key":"YQ==","create_revision":4,"mod_revision":4,"version":1,"value":"aGV4OjAw"}'
+  const EMPTY = '{"key":"Yg==","version":1}'
+  const LEASED = response('{"key":"Yw==","value":"MQ==","lease":5994470075258364425}')
+  accepts({}, [
+    [response(`${A},${EMPTY}`, ',"count":2'), ['a=hex:00', 'b=']],
+    [JSON.stringify({ count: '1', kvs: [JSON.parse(A)] }, null, 2), ['a=hex:00']],
+    [`{${HEADER}}`, []],
+    [response(EMPTY), ['b='], { emptyValues: true }],
+    [response(A) + LEASED, ['a=hex:00', /line 2, item 1: .*skipped/], { leased: 'skip' }],
+    [response(A) + LEASED, ['a=hex:00', 'c=1@60000'], { leased: '1m' }],
+    [LEASED, ['c=1'], { leased: 'permanent' }],
+  ])
+  refuses({}, [
+    [LEASED, /"c" has a lease.*--leased/],
+    [LEASED, /skip or permanent/, { leased: 'keep' }],
+    [response(A, ',"more":true,"count":4'), /only 1 of 4 keys.*--limit/],
+    [`{${HEADER},"count":4}`, /--count-only/],
+    [response(EMPTY), /--keys-only/],
+    [response('{"key":"\\\\x61"}'), /"key" is not base64/],
+    [response(A).slice(0, -2), /the input ends/],
+    [`{${HEADER},"members":[]}`, /unknown field "members"/],
+    [response(A), /fields of an export/, { from: 'json', nested: 'json' }],
+    ['', /not an etcd export/, { from: 'etcd' }],
+  ])
+})
+
+describe('Consul', () => {
+  const entries = (...all: object[]) =>
+    JSON.stringify(
+      all.map((one) => ({ key: 'a', flags: 0, value: 'MQ==', ...one })),
+      null,
+      '\t',
+    )
+  accepts({}, [
+    [entries({ key: 'app/', value: '' }, { key: 'hex:6b' }), ['app/=', 'hex:6b=1']],
+    [entries({ flags: 42 }, { key: 'b', flags: 1 }), ['a=1', 'b=1', /line 2, item 1 and 1 more: .*flags/]],
+    [entries({ flags: undefined }), ['a=1'], { from: 'consul' }],
+  ])
+  refuses({}, [
+    [entries({}, { value: 'plain text' }), /line 7, item 2: "value" is not base64/],
+    [entries({}, { value: undefined }), /"value" is missing/],
+    [entries({}, { namespace: 'team' }), /several namespaces/],
+  ])
+})
+
+describe('a JSON object', () => {
+  const NESTED = '{"a":{"b":1.0,"c":{}},"d":[1e3],"e":null}'
+  accepts({ from: 'json' }, [
+    ['{"a":12345678901234567890,"b":1.10,"c":-0,"d":1E400}', ['a=12345678901234567890', 'b=1.10', 'c=-0', 'd=1E400']],
+    ['{\r\n "__proto__" : true,\r\n "b": "hex:\\u00fc"\r\n}', ['__proto__=true', 'b=hex:ü']],
+    [NESTED, ['a={"b":1.0,"c":{}}', 'd=[1e3]', 'e=null'], { nested: 'json' }],
+    [NESTED, ['a/b=1.0', 'a/c={}', 'd=[1e3]', 'e=null'], { nested: 'flatten' }],
+  ])
+  refuses({ from: 'json' }, [
+    [NESTED, /"a" is an object.*--nested/],
+    ['{"a":null}', /"a" is null/],
+    ['{"a":1,\n"\\u0061":2}', /line 2: the key "a" has another value on line 1/],
+    ['{"a/b":1,"a":{"b":2}}', /another value/, { nested: 'flatten' }],
+    ['{"a":007}', /invalid JSON/],
+    ['{"a":"\\ud800"}', /not valid Unicode/],
+    ['{\n// note\n"a":1}', /line 2: .*comments/],
+    ['{"a":1}\n{"b":2}', /text follows/],
+    ['{"key":"a","value":"1"}', /fields of an export/],
+  ])
+})
+
+describe('.env', () => {
+  accepts({ from: 'env' }, [
+    ['# note\r\n\r\nexport A = 1 # note\r\nB=\r\nC=x=y z', ['A=1', 'B=', 'C=x=y z']],
+    [`A="x\\ny#"\nB='C:\\new\\' # it's\nC="1\nD=2"`, ['A=x\ny#', 'B=C:\\new\\', 'C=1\nD=2']],
+    ['app/key=base64:MQ==\n__proto__=1', ['app/key=base64:MQ==', '__proto__=1']],
+    ["A='$B'\nC=$B", ['A=$B', 'C=$B', /^line 2: .*not expanded/]],
+  ])
+  refuses({ from: 'env' }, [
+    ['A="1\n2"\nB', /line 3: expected NAME=value/],
+    ['MY KEY=1', /expected NAME=value/],
+    ['A=pass#word', /has a #/],
+    ['A=#fff', /has a #/],
+    ['A="1\nB=2', /line 1: .*no closing quote/],
+    ['A="1\nB="2"', /line 1: .*no closing quote/],
+    ['A="say \\"hi\\""', /backslash/],
+    ['A=x \\\n-Db=1', /line continuation/],
+    ['A=1\nA=2', /line 2: .*another value on line 1/],
+  ])
+})
+
+describe('CSV', () => {
+  accepts({ from: 'csv' }, [
+    ['', []],
+    ['\ufeffKey;Value\r\n\r\na;1,5\r\n;\r\nb;007\nc;\rd;hex:00', ['a=1,5', 'b=007', 'c=', 'd=hex:00']],
+    ['value\tkey\n{"x":1,"y":2}\ta', ['a={"x":1,"y":2}']],
+    ['sep=:\nkey:value\na:1', ['a=1']],
+    ['#TYPE Entry\n"Name","Value"\n"a","x ""y""\r\nz"', ['a=x "y"\r\nz', /line 1: a title/]],
+    ['key, value\na, "1,2"\nb, 3', ['a=1,2', 'b=3']],
+    ['"key", "value"\n"a", "1"', ['a=1']],
+    ['key,value\na, 1', ['a= 1', /white space/]],
+    ['key,value\na,1,\nkey,value\nb,2', ['a=1', 'b=2', /repeated header/]],
+    [',key,note,value,ttlMs\n0,a,x,1,5000\n1,b,,2,', ['a=1@5000', 'b=2', /not imported: "note"$/]],
+    ['a,1\nb,x;y', ['a=1', 'b=x;y', /no header was found/]],
+    ['colour,red', ['colour=red'], { header: 'none' }],
+    ['Date,today\nSetting,Content\na,1', ['a=1'], { header: '2' }],
+    ['Price,SKU\n1,a', ['a=1'], { keyColumn: 'sku' }],
+    ['x,1,a', ['a=1'], { header: 'none', keyColumn: '3', valueColumn: '2' }],
+    ['a;1,5', ['a=1,5'], { header: 'none', delimiter: ';' }],
+  ])
+  refuses({ from: 'csv' }, [
+    ['colour,red', /line 1: .*heading or data.*--header 1.*--header none/],
+    ['a,1\nkey,value', /line 1: .*above the header.*--header 2/],
+    ['a;1,5\nb;2,5', /could be "," or ";".*--delimiter/],
+    ['a\nb', /only one column/],
+    ['a,1,2', /3 columns.*--key-column/],
+    ['key,value,value', /two columns are named "value"/],
+    ['key,value', /no column "sku"/, { keyColumn: 'sku' }],
+    ['key,value', /line 3: no row starts/, { header: '3' }],
+    ['key,value\r\na,"1\r\n2"\r\nb,1,5', /line 4: the row has 3 cells/],
+    ['key,value,note\na,1,5,', /line 2: the row has 4 cells/],
+    ['key,value\na', /line 2: .*too few cells/],
+    ['key,value\n,1', /line 2: the key is empty/],
+    ['key,value\na,"1\nb,2', /line 2: .*not closed/],
+    ['key,value\na,"1\nb,"2"', /line 2: .*not closed/],
+    ['key,value\na,1\na,1\na,2', /line 4: .*another value on line 2/],
+    ['key,value,ttlMs\na,1,soon', /line 2: "ttlMs"/],
+  ])
+})
+
+test('any text survives CSV and JSON', async () => {
+  const text = fc.string({ unit: fc.constantFrom(...Array.from('a,;\t"\\\r\n {}[]:ü😀')) })
+  const property = fc.asyncProperty(fc.array(text), fc.constantFrom(',', ';', '\t'), async (values, delimiter) => {
+    const pairs = values.map((value, at) => [`k${at}`, value])
+    const expected = pairs.map((pair) => pair.join('='))
+    const cell = (one: string) =>
+      /["\r\n]/.test(one) || one.includes(delimiter) ? `"${one.replaceAll('"', '""')}"` : one
+    const csv = [['key', 'value'], ...pairs].map((pair) => pair.map(cell).join(delimiter)).join('\r\n')
+    expect((await read(csv, { from: 'csv' }, 7)).slice(0, pairs.length)).toEqual(expected)
+    expect(await read(JSON.stringify(Object.fromEntries(pairs)), { from: 'json' }, 7)).toEqual(expected)
+  })
+  await fc.assert(property, { seed: 1 })
+})
