@@ -1,9 +1,12 @@
 import { type Command, Option } from 'commander'
 import { addClientOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, withLiteral, withSpan } from './command.ts'
+import { fitParagraph } from './help.ts'
 
 const BYTES = 'UTF-8 text, or binary data with a hex: or base64: prefix'
 const CONSISTENCY = 'linearizable (default), lease (relies on clock rates) or stale (local replica)'
+const PREFIX_WARNING =
+  'A prefix matches bytes, not path segments: --prefix test also deletes test2/. End it with the separator, as in test/.'
 const METADATA = 'also show the revision, TTL and lease'
 
 export function addDataCommands(root: Command, slot: ExitSlot): void {
@@ -11,10 +14,13 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const put = command('put', 'Write a key')
     .argument('<key>', BYTES)
-    .argument('[value]', `${BYTES} (default: standard input, unless it is empty)`)
+    .argument('[value]', `${BYTES} (default: read from standard input)`)
     .option('--file <path>', 'read the value from a file, or - for standard input')
     .option('--ttl <time>', 'delete the key after this time, such as 30s, 10m or 7d')
-    .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
+    .option(
+      '--lease <key>',
+      'tie the key to another key that has a TTL; it is deleted when that key expires or changes',
+    )
     .action(async (key: string, value: string | undefined, flags) => (await actions()).put(key, value, flags))
   withExamples(
     put,
@@ -40,11 +46,14 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'get picture --out cat.png',
   )
 
-  const del = withSpan(command('del', 'Delete a key, or all keys of a prefix or span; succeeds even if there are none'))
+  const del = withSpan(
+    command('del', 'Delete a key, or all keys with a prefix or between two keys; succeeds even if there are none'),
+  )
     .argument('[key]', BYTES)
-    .option('--all', 'delete every key, unless a span is given')
+    .option('--all', 'delete every key; --prefix, --start and --end still limit the deletion')
     .action(async (key: string | undefined, flags) => (await actions()).del(key, flags))
   withExamples(del, 'del greeting', 'del --prefix session/')
+  del.addHelpText('after', (context) => `\n${fitParagraph(PREFIX_WARNING, context)}`)
 
   const scan = withSpan(command('scan', 'List keys in order'))
     .option('--count', 'print only the number of keys')
@@ -70,7 +79,10 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .option('--absent', 'require that the key does not exist')
     .requiredOption('--value <value>', 'new value')
     .option('--ttl <time>', 'delete the key after this time')
-    .option('--lease <key>', 'delete the key once this other key, which has a TTL, expires or changes')
+    .option(
+      '--lease <key>',
+      'tie the key to another key that has a TTL; it is deleted when that key expires or changes',
+    )
     .action(async (key: string, flags) => {
       slot.exitCode = await (await actions()).cas(key, flags)
     })
@@ -99,8 +111,8 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   const watch = withSpan(command('watch', 'Print changes to a key or prefix; one JSON line per event in a pipe'))
     .argument('[key]', BYTES)
-    .option('--initial', 'first print the existing keys')
-    .option('--boundaries', 'also print a line wherever the events so far form whole transactions')
+    .option('--initial', 'first print the existing keys, unless --cursor resumes a watch')
+    .option('--boundaries', 'also print a marker whenever the events so far contain only complete transactions')
     .option('--cursor <cursor>', 'resume after the event with this cursor')
     .option('--keep <time>', 'how long the watch can be resumed after it ends (default: 1h)')
     .option('--limit <n>', 'exit after this many events')
@@ -118,7 +130,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     .argument('<name>', 'the key of the lock')
     .argument(
       '<command...>',
-      'after --; gets the fencing token in BASE_KV_LOCK_TOKEN, and ends, with its children, before the lock does',
+      'the command, after --. It receives the fencing token in BASE_KV_LOCK_TOKEN, and is stopped before the lock can expire',
     )
     .option('--ttl <time>', 'how long the lock outlives a crashed holder', '10s')
     .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
@@ -135,7 +147,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
       'the value that observers see (default: host and pid); after --, a command to run while leading, as in lock',
     )
     .option('--observe', 'print the leader and each change instead; one JSON line each in a pipe')
-    .option('--ttl <time>', 'how long a crashed leader stays in office', '10s')
+    .option('--ttl <time>', 'how long a crashed leader remains the leader', '10s')
     .option('--wait <time>', 'give up with exit code 3 after this time; 0 tries once (default: no limit)')
     .action(async (name: string, words: string[], flags) => {
       // Commander drops the separator, but keeps the whole command line.
