@@ -221,6 +221,8 @@ describe('CSV', () => {
   ])
   refuses({ from: 'csv' }, [
     ['colour,red', /line 1: .*heading or data.*--header 1.*--header none/],
+    ['Item no.,Price ($)', /heading or data/],
+    ['Report\na,1', /line 1: .*remove any titles/],
     ['a,1\nkey,value', /line 1: .*above the header.*--header 2/],
     ['a;1,5\nb;2,5', /could be "," or ";".*--delimiter/],
     ['a\nb', /only one column/],

@@ -1,13 +1,10 @@
 /** Finds the delimiter, the header and the columns of a CSV file from its first rows. */
 import { KvError } from '@base-kv/base/internal'
 import { csvRows, type Dialect, isFilled, QuoteError, type Row } from './csv-rows.ts'
-import type { Input } from './input.ts'
-import { invalid, quoted, type ReadFlags, type Warn } from './record.ts'
+import { type Input, invalid, quoted, type ReadFlags, type Warn } from './record.ts'
 
 const DELIMITERS = [',', ';', '\t', '|']
 const SAMPLE_ROWS = 50
-/** A cell that could be the name of a column, or the padding of a title. */
-const HEADING = /^[#\s]*(?:\p{L}[\p{L}\p{M}\d\s_()-]*)?$/u
 
 export interface Layout extends Dialect {
   readonly header: Row | undefined
@@ -123,13 +120,13 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
     invalid(
       `line ${row.line}`,
       message,
-      `add --header ${line} if line ${line} names the columns, or --header none if every row is data`,
+      `add --header ${line} if line ${line} names the columns, or remove any titles and add --header none if there is no header`,
     )
   const widerThanTitle = rows.find((row) => !isTitle(row)) ?? first
   const header = named ?? ([flags.keyColumn, flags.valueColumn].some(isName) ? widerThanTitle : undefined)
   if (!header) {
     const shown = quoted(first.cells.find(isFilled) ?? '')
-    if (isTitle(first) || first.cells.every((cell) => HEADING.test(cell)))
+    if (isTitle(first) || !looksLikeData(first))
       throw unclear(first, `the row that starts with ${shown} could be a heading or data`, widerThanTitle.line)
     warn(`line ${first.line}`, `no header was found, so the row that starts with ${shown} is imported as data`)
     return undefined
@@ -140,6 +137,10 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   }
   return header
 }
+
+/** A path such as app/port, a URL or a number is unlikely in a header, but may be part of a comment. */
+const looksLikeData = ({ cells }: Row): boolean =>
+  !cells[0]?.startsWith('#') && cells.some((cell) => /^(?:[a-z\d_.:-]*\/\S*|-?\d[\d.,]*)$/.test(cell.trim()))
 
 /** @param row the header, or else the first row @param names empty if there is no header */
 function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn: Warn) {

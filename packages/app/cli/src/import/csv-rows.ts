@@ -1,7 +1,6 @@
 import { parse } from 'csv-parse'
 import { KvError } from '@base-kv/base/internal'
-import type { Input } from './input.ts'
-import { countLineBreaks, RECORD_CHARS_MAX } from './record.ts'
+import { countLineBreaks, type Input, RECORD_CHARS_MAX } from './record.ts'
 
 export interface Row {
   /** The line on which the row starts. */
@@ -27,7 +26,7 @@ export class QuoteError extends KvError {
 }
 
 /** Yields the rows that are not blank, up to the first fault. @throws KvError BadRequest */
-export async function* csvRows(input: Input, { delimiter, trim }: Dialect): AsyncGenerator<Row> {
+export async function* csvRows(input: Input, { delimiter, trim }: Dialect, usualCells = 1): AsyncGenerator<Row> {
   const parsed: { record: string[]; raw: string }[] = []
   const parser = parse({
     delimiter,
@@ -41,8 +40,11 @@ export async function* csvRows(input: Input, { delimiter, trim }: Dialect): Asyn
     // The stream would discard the rows that it has buffered when a later one fails.
     on_record: (row: unknown) => void parsed.push(row as (typeof parsed)[number]),
   }).on('error', () => {})
+  // The parser builds an Error for each row that is not as wide as the first, which is slow below a title. So it first
+  // gets a blank line 0 of the usual width.
+  parser.write(`${delimiter.repeat(usualCells - 1)}\n`)
   // The parser's own count takes a CRLF inside quotes for two lines.
-  let line = 1
+  let line = 0
   function* drain(error: unknown): Generator<Row> {
     for (const { record: cells, raw } of parsed.splice(0)) {
       if (cells.some((cell) => isMisquoted(cell, raw))) throw new QuoteError(line)

@@ -7,7 +7,7 @@ export const readCsv: Reader = async function* (input, flags, warn) {
   const layout = await findLayout(input, flags, warn)
   if (!layout) return
   const names = layout.header && namesOf(layout.header)
-  for await (const row of csvRows(input, layout)) {
+  for await (const row of csvRows(input, layout, names?.length ?? layout.width)) {
     if (row.line < layout.firstLine) continue
     const place = `line ${row.line}`
     const { [layout.key]: key, [layout.value]: value } = row.cells

@@ -4,8 +4,7 @@
  */
 import { KvError } from '@base-kv/base/internal'
 import { parse } from 'dotenv'
-import type { Input } from './input.ts'
-import { countLineBreaks, invalid, type Reader, textBytes } from './record.ts'
+import { countLineBreaks, type Input, invalid, type Reader, textBytes } from './record.ts'
 
 const FILE_CHARS_MAX = 4_000_000
 const BLANK_OR_COMMENT = /^[^\S\n]*(?:#[^\n]*)?\n/

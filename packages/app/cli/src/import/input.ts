@@ -1,17 +1,9 @@
 import { createReadStream, statSync } from 'node:fs'
 import { KvError } from '@base-kv/base/internal'
 import { decodeText } from './decode-text.ts'
+import type { Input } from './record.ts'
 
 const KEPT_BYTES_MAX = 2 ** 30
-
-/** Text that can be read several times: to recognise its format, to check it, and to write it. */
-export interface Input {
-  readonly isFile: boolean
-  /** Starts at the beginning. */
-  text(): AsyncIterable<string>
-  /** Announces that the next reading is the last, so that a pipe's data need not be kept. */
-  stopKeeping(): void
-}
 
 /** @param path a file, a named pipe, or `-` for standard input */
 export function openInput(path: string, encoding: string | undefined): Input {

@@ -1,7 +1,8 @@
 import { type KvError, refuseDuplicateFields } from '@base-kv/base/internal'
-import type { Input } from './input.ts'
-import { atPlace, invalid, quoted, RECORD_CHARS_MAX } from './record.ts'
+import { atPlace, type Input, invalid, quoted, RECORD_CHARS_MAX } from './record.ts'
 
+/** Most of the input is inside strings, where a pattern advances much faster than a loop. */
+const PLAIN_CHARS = /[^"\\\n]+/y
 const SYNTAX_HINT = 'correct the JSON, or export the file again if it was cut off'
 
 export type JsonObject = Readonly<Record<string, unknown>>
@@ -48,8 +49,14 @@ export class JsonCursor {
     }
   }
 
+  async requireObject(place: string, hint: string): Promise<void> {
+    const next = await this.peek()
+    if (next === '{') return
+    throw invalid(place, `not a JSON object, because it ${next ? `starts with ${quoted(next)}` : 'is empty'}`, hint)
+  }
+
   async object(place: string, hint: string): Promise<JsonObject> {
-    if ((await this.peek()) !== '{') throw invalid(place, 'not a JSON object', hint)
+    await this.requireObject(place, hint)
     const { json, text } = await this.value(place)
     try {
       refuseDuplicateFields(text)
@@ -110,6 +117,10 @@ export class JsonCursor {
       const text = this.#text
       let at = this.#at
       for (; at < text.length; at++) {
+        if (isInString && !isEscaped) {
+          PLAIN_CHARS.lastIndex = at
+          if (PLAIN_CHARS.test(text)) at = PLAIN_CHARS.lastIndex - 1
+        }
         const char = text.charAt(at)
         if (isInString) {
           if (char === '\n') throw invalid(this.place, 'invalid JSON: a string is not closed', SYNTAX_HINT)

@@ -10,7 +10,7 @@ const HINT =
 export const readJsonObject: Reader = async function* (input, { nested }) {
   const isExport = (await recognise(input)) !== undefined
   const cursor = new JsonCursor(input)
-  if ((await cursor.peek()) !== '{') throw invalid(cursor.place, 'not a JSON object', HINT)
+  await cursor.requireObject(cursor.place, HINT)
   if (isExport) throw invalid(cursor.place, 'the object has the fields of an export', HINT)
   yield* members(cursor, [], nested)
   if ((await cursor.peek()) !== '') throw invalid(cursor.place, 'text follows the end of the object', HINT)

@@ -1,6 +1,5 @@
-import type { Input } from './input.ts'
 import { JsonCursor } from './json-cursor.ts'
-import type { Format } from './record.ts'
+import type { Format, Input } from './record.ts'
 
 /** More than a record of any of these formats has. */
 const FIELDS_MAX = 8

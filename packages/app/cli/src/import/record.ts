@@ -1,7 +1,6 @@
 /** What the readers of all import formats share. */
 import { coerceQuantity, KvError, limits, toKvError } from '@base-kv/base/internal'
 import type { LiteralFlag } from '../commands/key-flags.ts'
-import type { Input } from './input.ts'
 
 /** A JSON escape takes six characters per byte. */
 export const RECORD_CHARS_MAX = 6 * (limits.keyBytesMax + limits.valueBytesCeiling) + 1024
@@ -18,6 +17,15 @@ export interface ReadFlags extends LiteralFlag {
   readonly nested?: 'json' | 'flatten'
   readonly leased?: string
   readonly emptyValues?: boolean
+}
+
+/** Text that can be read several times: to recognise its format, to check it, and to write it. */
+export interface Input {
+  readonly isFile: boolean
+  /** Starts at the beginning. */
+  text(): AsyncIterable<string>
+  /** Announces that the next reading is the last, so that a pipe's data need not be kept. */
+  stopKeeping(): void
 }
 
 export interface ImportRecord {

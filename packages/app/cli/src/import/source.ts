@@ -3,12 +3,20 @@ import { createHash } from 'node:crypto'
 import { KvError, limits } from '@base-kv/base/internal'
 import { readCsv } from './csv.ts'
 import { readEnv } from './env.ts'
-import type { Input } from './input.ts'
 import { readJsonLines } from './json-lines.ts'
 import { readJsonObject } from './json-object.ts'
 import { readConsul, readEtcd } from './other-stores.ts'
 import { recognise } from './recognise.ts'
-import { type Format, type ImportRecord, invalid, quoted, type Reader, type ReadFlags, type Warn } from './record.ts'
+import {
+  type Format,
+  type ImportRecord,
+  type Input,
+  invalid,
+  quoted,
+  type Reader,
+  type ReadFlags,
+  type Warn,
+} from './record.ts'
 
 const CHUNK_KEYS = 1024
 const CHUNK_BYTES = 4 * 1024 * 1024
