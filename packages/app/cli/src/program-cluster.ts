@@ -41,7 +41,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
       'port of the first broker; implies --mqtt (default: as in the last run, or 1883; with another --base-port, that port + 71)',
     )
     .option('--detach', 'run in the background; return when every node is ready')
-    .option('--fresh', 'delete all data of this cluster first')
+    .option('--fresh', 'first delete all data and saved settings of the cluster, which must be stopped')
     .option('--ranges <n>', 'pre-split the keyspace into n equal ranges with evenly spread leaders')
     .action(async (flags) => {
       const { up } = await import('./cluster/up.ts')

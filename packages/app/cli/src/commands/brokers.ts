@@ -5,6 +5,7 @@ import {
   allPages,
   type BrokerState,
   isCleanSession,
+  isResumable,
   openBrokerState,
   routesOfSession,
   subscribedFilter,
@@ -38,7 +39,7 @@ export async function inboxList(flags: BrokerFlags): Promise<void> {
   const sessions = await withState(flags, async ({ inboxes }) =>
     collect(
       allPages((from) => inboxes.listSessions({ tenant: flags.tenant, from })),
-      (page) => (page.sessions ?? []).filter(({ session }) => session && !isCleanSession(session)),
+      (page) => (page.sessions ?? []).filter(({ session }) => session && isResumable(session, Date.now())),
     ),
   )
   const all = sessions.map(({ client, session }) => sessionJson(client ?? '', session ?? {}))
