@@ -1,5 +1,5 @@
 /** Derives events from two successive placements. A change that is undone between them leaves no event. */
-import { compareKeys } from '@base-kv/base/internal'
+import { compareKeys, shortRangeId } from '@base-kv/base/internal'
 import { parseBytes } from '@base-kv/client/internal'
 import type { LeaderChange } from './leader-changes.ts'
 import type { PlacedRange, Placement } from './placement.ts'
@@ -10,11 +10,11 @@ const KEY_CHARS_MAX = 64
 
 const summaries = {
   unavailable: 'ranges became unavailable',
-  election: 'leader changes',
-  transfer: 'leadership transfers',
-  split: 'splits',
-  merge: 'merges',
-  move: 'replica changes',
+  election: 'ranges elected a leader',
+  transfer: 'ranges were handed to another leader',
+  split: 'ranges were created by splits',
+  merge: 'ranges were merged into others',
+  move: 'ranges changed their replicas',
 }
 
 export interface ClusterEvent {
@@ -59,7 +59,11 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
     const old = gone.get(range)
     gone.delete(range)
     if (old === undefined) {
-      if (rangeAround(before, now.startKey)) yield { kind: 'split', range, message: `Split at ${quote(now.startKey)}` }
+      const parent = rangeAround(before, now.startKey)
+      if (parent) {
+        const message = `Range ${nameOf(parent)} was split at ${quote(now.startKey)}, which created ${nameOf(now)}`
+        yield { kind: 'split', range, message }
+      }
       continue
     }
     if (old.available && !now.available) {
@@ -67,30 +71,30 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
       yield {
         kind: 'unavailable',
         range,
-        message: `No ${leader || !hasMajority ? 'quorum' : 'leader'} for ${describe(now)}`,
+        message: `Range ${describe(now)} has no ${leader || !hasMajority ? 'quorum' : 'leader'}`,
       }
     }
     const moves = memberChanges(old, now)
-    if (moves) yield { kind: 'move', range, message: `Replicas of ${describe(now)}: ${moves}` }
+    if (moves) yield { kind: 'move', range, message: `The replicas of range ${describe(now)} changed: ${moves}` }
   }
   for (const old of gone.values()) {
     const merged = rangeAround(after, old.startKey)
-    if (merged) yield { kind: 'merge', range: merged.id, message: `Merged at ${quote(old.startKey)}` }
-    else if (old.available) yield { kind: 'unavailable', range: old.id, message: `No replica of ${describe(old)}` }
+    if (merged) yield { kind: 'merge', range: merged.id, message: `Range ${describe(old)} was merged into ${nameOf(merged)}` }
+    else if (old.available) yield { kind: 'unavailable', range: old.id, message: `Range ${describe(old)} has no reachable replica` }
   }
 }
 
 function leaderChange({ kind, range, from, to }: LeaderChange): Change {
   const message =
     kind === 'transfer'
-      ? `${from} handed ${describe(range)} to ${to}`
-      : `${to} leads ${describe(range)}${from !== null && from !== to ? `, after ${from}` : ''}`
+      ? `${from} handed the leadership of range ${describe(range)} to ${to}`
+      : `${to} was elected leader of range ${describe(range)}${from !== null && from !== to ? `, replacing ${from}` : ''}`
   return { kind, range: range.id, node: to, message }
 }
 
 function memberChanges(old: PlacedRange, now: PlacedRange): string {
   const roleIn = ({ voters, learners }: PlacedRange, node: string) =>
-    voters.includes(node) ? 'is a voter' : learners.includes(node) ? 'is a learner' : 'was removed'
+    voters.includes(node) ? 'became a voter' : learners.includes(node) ? 'became a learner' : 'was removed'
   return [...new Set([...now.voters, ...now.learners, ...old.voters, ...old.learners])]
     .filter((node) => roleIn(old, node) !== roleIn(now, node))
     .map((node) => `${node} ${roleIn(now, node)}`)
@@ -111,8 +115,10 @@ function rangeAround({ ranges }: Placement, key: string | null): PlacedRange | u
   return range && (range.endKey === null || compareKeys(bytes, parseBytes(range.endKey)) < 0) ? range : undefined
 }
 
-const describe = ({ startKey }: PlacedRange): string =>
-  startKey === null ? 'the first range' : `the range at ${quote(startKey)}`
+const nameOf = ({ id }: PlacedRange): string => shortRangeId(id)
+
+const describe = (range: PlacedRange): string =>
+  range.startKey === null ? nameOf(range) : `${nameOf(range)} (starting at ${quote(range.startKey)})`
 
 const quote = (key: string | null): string =>
   `"${key !== null && key.length > KEY_CHARS_MAX ? `${key.slice(0, KEY_CHARS_MAX)}…` : key}"`

@@ -1,11 +1,9 @@
 /**
- * Distinguishes planned transfers from elections. Descriptors do not say why a term began, so it is inferred: in a transfer, the former
- * leader stays reachable and steps down as another voter wins the very next term.
+ * Distinguishes planned transfers from elections. Descriptors do not say why a term began, so it is inferred: a change of leader is
+ * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
-
-/** How far apart the reports of the former and the new leader may arrive. */
-const TRANSFER_WITHIN_MS = 2_500
+import { GRACE_MS, isLeaving } from './report-grace.ts'
 
 export interface LeaderChange {
   readonly kind: 'election' | 'transfer'
@@ -17,6 +15,7 @@ export interface LeaderChange {
 type Store = PlacementSource['stores'][number]
 
 interface Leadership {
+  /** Null until the first leader of the range is reported, as after a split. */
   readonly node: string | null
   readonly term: number
   /** The leader's process. */
@@ -24,7 +23,6 @@ interface Leadership {
   /** When the range was first seen without this leader. */
   endedMs?: number
   hasFailed?: boolean
-  /** A stopping node hands over its ranges, and may be gone before their new leaders are reported. */
   isLeaving?: boolean
 }
 
@@ -45,28 +43,32 @@ export class LeaderChanges {
     const known = new Map<string, Leadership>()
     this.isPending = false
     for (const range of ranges) {
-      const { id, leader, term } = range
+      const { id, leader, term, available } = range
       const current: Leadership = { node: leader, term, host: storeOf(leader)?.hostId }
       const last = this.#known.get(id) ?? current
       const former = storeOf(last.node)
       known.set(id, last)
-      if (former) last.isLeaving = former.leaving === 'pauses'
-      if (leader === last.node && (leader === null || term === last.term)) {
+      if (former) last.isLeaving = isLeaving(former)
+      if (leader !== null && leader === last.node && term === last.term) {
         last.hasFailed = false
         delete last.endedMs
         continue
       }
       last.endedMs ??= nowMs
-      last.hasFailed ||= former ? former.hostId !== last.host : !last.isLeaving
-      if (leader === null) continue
-      const isTransfer =
-        !last.hasFailed && leader !== last.node && term === last.term + 1 && nowMs - last.endedMs <= TRANSFER_WITHIN_MS
+      last.hasFailed ||= !available || (former ? former.hostId !== last.host : last.node !== null && !last.isLeaving)
+      // The late report of an earlier leader is no change.
+      if (leader === null || (term < last.term && !last.hasFailed)) continue
+      const isSameNode = leader === last.node
       // A stalled leader also looks reachable, but does not step down.
-      if (isTransfer && claims.has(`${former?.id} ${id}`)) {
+      const stillClaims = !isSameNode && claims.has(`${former?.id} ${id}`)
+      if (stillClaims && !last.hasFailed && nowMs - last.endedMs < GRACE_MS) {
         this.isPending = true
         continue
       }
-      changes.push({ kind: isTransfer ? 'transfer' : 'election', range, from: last.node, to: leader })
+      // Transfers to another node and back take at least two terms.
+      const isElection = last.hasFailed || stillClaims || (isSameNode && term === last.term + 1)
+      if (isElection || (last.node !== null && !isSameNode))
+        changes.push({ kind: isElection ? 'election' : 'transfer', range, from: last.node, to: leader })
       known.set(id, current)
     }
     this.#known = known

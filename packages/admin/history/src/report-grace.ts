@@ -8,12 +8,15 @@
 import { isAvailable, type surveyServices } from '@base-kv/health/internal'
 
 /** The pause between two reports of a node, and a second for gossip. */
-const GRACE_MS = 6_000
+export const GRACE_MS = 6_000
 
 export type Survey = ReturnType<typeof surveyServices>[number]
 
+/** Such a node hands over its ranges, and may be gone before their new leaders are reported. */
+export const isLeaving = ({ leaving }: Survey['stores'][number]): boolean => leaving === 'pauses' || leaving === 'forGood'
+
 interface Seen {
-  /** The leader when the range was last reported as available. */
+  /** The leader when the range was last reported as available. Null if it was handing over its ranges in order to stop. */
   readonly leader: string | null
   /** Null while it is reported as available. */
   readonly graceUntilMs: number | null
@@ -27,12 +30,13 @@ export class ReportGrace {
   /** @returns the ranges that count as available although their reports do not show it yet */
   observe({ stores, ranges }: Survey, nowMs: number): Set<string> {
     const up = new Set(stores.map(({ id }) => id))
+    const leaving = new Set(stores.filter(isLeaving).map(({ id }) => id))
     const seen = new Map<string, Seen>()
     const excused = new Set<string>()
     this.dueMs = Number.POSITIVE_INFINITY
     for (const range of ranges) {
       if (isAvailable(range)) {
-        seen.set(range.id, { leader: range.leader, graceUntilMs: null })
+        seen.set(range.id, { leader: leaving.has(range.leader) ? null : range.leader, graceUntilMs: null })
         continue
       }
       const { leader = null, graceUntilMs } = this.#seen?.get(range.id) ?? {}

@@ -8,7 +8,7 @@ import { TrafficLog } from '../src/traffic.ts'
 const KV = 'kv.store'
 const ALL = ['n1', 'n2', 'n3']
 
-/** Store IDs equal node names, and a range's ID is its start key. */
+/** Store IDs equal node names, and the ranges are r0, r1, …. */
 function cluster({
   up = ALL,
   leader = 'n2',
@@ -23,7 +23,7 @@ function cluster({
   const key = (text?: string) => (text ? Buffer.from(text) : null)
   const replicas = (id: string) =>
     ['', ...splits].map((start, i) => ({
-      id: start || 'first',
+      id: `117964800007144517_${i}`,
       startKey: key(start),
       endKey: key(splits[i]),
       role: id === leader || id === stalled ? 'Leader' : 'Follower',
@@ -60,6 +60,8 @@ function observe(sources: PlacementSource[], replicas: object[] = []): History {
   for (; at < sources.length; at++) history.sample()
   return history
 }
+
+const lasting = (seconds: number, source: PlacementSource) => Array.from({ length: seconds }, () => source)
 
 const messages = (...sources: PlacementSource[]) =>
   observe(sources)
@@ -136,11 +138,11 @@ describe('events', () => {
     const up = ['n1', 'n3']
     expect(messages(cluster(), cluster({ up }), cluster({ up, leader: 'n3', term: 2 }))).toEqual([
       'n2 is unreachable',
-      'No leader for the first range',
-      'n3 leads the first range, after n2',
+      'Range r0 has no leader',
+      'n3 was elected leader of range r0, replacing n2',
     ])
     expect(messages(cluster(), cluster({ leader: '' }), cluster({ leader: 'n3', term: 2 }))).toEqual([
-      'n2 handed the first range to n3',
+      'n2 handed the leadership of range r0 to n3',
     ])
   })
 
@@ -149,30 +151,46 @@ describe('events', () => {
   const leaderless = cluster({ leader: '' })
   test.each([
     ['the former leader reports a second later', [stalled, moved], 'transfer'],
-    ['the former leader is stalled', [stalled, stalled, stalled, stalled], 'election'],
-    ['the range is leaderless for seconds', [leaderless, leaderless, leaderless, moved], 'election'],
+    ['the former leader is busy and reports late', [...lasting(5, stalled), moved], 'transfer'],
+    ['the former leader is stalled', lasting(7, stalled), 'election'],
+    ['the new leader is busy and reports late', [...lasting(5, leaderless), moved], 'transfer'],
+    ['the range is leaderless until the reports are overdue', [...lasting(7, leaderless), moved], 'election'],
     ['the former leader fails and returns', [cluster({ up: ['n1', 'n3'] }), moved], 'election'],
-    ['a term has no winner', [cluster({ leader: 'n3', term: 3 })], 'election'],
+    ['two transfers happen between samples', [cluster({ leader: 'n3', term: 3 })], 'transfer'],
   ])('classify a new leader when %s', (_, sources, kind) => {
     const events = observe([cluster(), ...sources]).events(KV)
     expect(events.filter(({ node }) => node === 'n3')).toMatchObject([{ kind }])
   })
 
+  const kinds = (...sources: PlacementSource[]) => observe(sources).events(KV).map(({ kind }) => kind)
+
+  test('report the first leader of a new range only if it was overdue', () => {
+    const [campaigning, led] = [cluster({ splits: ['m'], leader: '' }), cluster({ splits: ['m'] })]
+    expect(kinds(cluster(), campaigning, led)).toEqual(['split'])
+    expect(kinds(cluster(), ...lasting(7, campaigning), led)).toContain('election')
+  })
+
+  test('tell a re-election from a transfer that was undone, and ignore an outdated report', () => {
+    expect(kinds(cluster(), cluster({ term: 2 }))).toEqual(['election'])
+    expect(kinds(cluster(), cluster({ term: 3 }))).toEqual([])
+    expect(kinds(moved, cluster(), moved)).toEqual([])
+  })
+
   test('cover splits, merges and moves', () => {
     expect(
       messages(cluster(), cluster({ splits: ['m'] }), cluster(), cluster({ voters: ['n2'], learners: ['n1'] })),
-    ).toEqual(['Split at "m"', 'Merged at "m"', 'Replicas of the first range: n1 is a learner, n3 was removed'])
+    ).toEqual(['Range r0 was split at "m", which created r1', 'Range r1 (starting at "m") was merged into r0', 'The replicas of range r0 changed: n1 became a learner, n3 was removed'])
   })
 
   test('do not mistake a lost and recovered range for a merge and a split', () => {
     const whole = cluster({ splits: ['m'] })
     const partial = { ...whole, stores: whole.stores.map((store) => ({ ...store, ranges: store.ranges!.slice(0, 1) })) }
-    expect(messages(whole, partial, whole)).toEqual(['No replica of the range at "m"'])
+    expect(messages(whole, partial, whole)).toEqual(['Range r1 (starting at "m") has no reachable replica'])
   })
 
   test('are summarized and bounded', () => {
     const splits = Array.from({ length: 99 }, (_, i) => String(100 + i))
-    expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual(['100 leader changes'])
+    expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual(['100 ranges were handed to another leader'])
     expect(messages(...Array.from({ length: 600 }, (_, i) => cluster({ leader: ALL[i % 3]! })))).toHaveLength(500)
   })
 })
@@ -191,7 +209,6 @@ test('the heat map marks a short outage and keys without a replica, but not a tr
 
 describe('a range whose reports show no leader or quorum', () => {
   const splits = ['m']
-  const lasting = (seconds: number, source: PlacementSource) => Array.from({ length: seconds }, () => source)
   const isMarked = (...sources: PlacementSource[]) =>
     observe(sources)
       .heat(KV)
@@ -211,7 +228,7 @@ describe('a range whose reports show no leader or quorum', () => {
   })
 
   test('has an event once the reports are overdue', () => {
-    expect(messages(cluster(), ...lasting(7, cluster({ leader: '' })))).toEqual(['No leader for the first range'])
+    expect(messages(cluster(), ...lasting(7, cluster({ leader: '' })))).toEqual(['Range r0 has no leader'])
   })
 
   test('is unavailable at once without a majority, and stays so until it has a leader', () => {
