@@ -111,6 +111,7 @@ const routes: Record<string, Rule> = {
   ...each(READ_STORE, 'GET /store/placement', 'GET /store/lag', 'GET /store/history/events'),
   ...each(READ_STORE, 'GET /store/history/heat', 'GET /store/history/traffic', 'GET /store/history/samples'),
   ...each(READ_STORE, 'GET /store/nodes', 'GET /store/history/decisions'),
+  'GET /prefixes': { needs: 'grant' },
   // Their handlers check the keys.
   ...each({ needs: 'grant' }, 'GET /kv', 'GET /kv/:key', 'PUT /kv/:key', 'DELETE /kv/:key', 'GET /watch'),
   ...each({ needs: 'grant' }, 'POST /txn', 'POST /increment', 'POST /renew', 'POST /snapshot', 'DELETE /snapshot'),

@@ -48,6 +48,12 @@ export class User {
   }
 }
 
+/** In key order, and without those that a shorter prefix covers. */
+export function readablePrefixes({ grants }: User, store: string): Buffer[] {
+  const sorted = grants.flatMap((grant) => (applies(grant, 'read', store) ? [grant.prefix] : [])).sort(Buffer.compare)
+  return sorted.filter((prefix, index) => sorted.findIndex((other) => startsWith(prefix, other)) === index)
+}
+
 const applies = (grant: Grant, role: Role, store: string | undefined): boolean =>
   (grant.store === undefined || grant.store === store) && ROLES.indexOf(grant.role) >= ROLES.indexOf(role)
 

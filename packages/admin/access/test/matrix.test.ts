@@ -16,7 +16,7 @@ import { openChannel, type RpcChannel, type RpcServer, startRpcServer, type Unar
 import { endpoints } from '../../http/src/endpoints.ts'
 import { keyRoutes } from '../../http/src/keys/add-key-routes.ts'
 import { rules } from '../src/rules.ts'
-import { AccessControl, hashToken, parsePolicy } from '../src/internal.ts'
+import { AccessControl, hashToken, parsePolicy, readablePrefixes } from '../src/internal.ts'
 
 const CALLERS = ['anonymous', 'wrong', 'user', 'read', 'write', 'admin', 'node']
 const grants = {
@@ -200,6 +200,15 @@ test.each([
   expect(methods.filter((_, i) => verdicts[i] !== 'PermissionDenied').sort()).toEqual(
     allowed.map((name) => `/basekv.v1.${name}`),
   )
+})
+
+test('the readable prefixes are those of the service, in order and without repetition', () => {
+  const granted = [
+    ...['b/', 'a/x/', 'a/', 'b/'].map((prefix) => ({ role: 'write', store: 'kv.store', prefix })),
+    { role: 'read', store: 'retain.store' },
+  ]
+  const { byToken } = parsePolicy(JSON.stringify({ users: { u: { tokens: [hashToken('t')], grants: granted } } }), 'f')
+  expect(readablePrefixes(byToken.get(hashToken('t'))!, 'kv.store').map(String)).toEqual(['a/', 'b/'])
 })
 
 test('a route is checked against the store that its handler would use', async () => {

@@ -18,6 +18,7 @@ import { writeIdOf } from './idempotency-key.ts'
 import type { KeyRoute } from './key-route.ts'
 import { badRequest, KEY_PATH, Parameters, parametersAbout } from './parameters.ts'
 import { listRoute } from './list-route.ts'
+import { prefixesRoute } from './prefixes-route.ts'
 import { snapshotRoutes } from './snapshot-routes.ts'
 import { NO_BODY_BYTES, readBody } from './read-body.ts'
 import { EVENTS_TYPE, keepEventSourceTrying, watchRoute } from './watch-route.ts'
@@ -27,6 +28,7 @@ import { ValueSizes } from './value-sizes.ts'
 export const keyRoutes: readonly KeyRoute[] = [
   ...valueRoutes,
   listRoute,
+  prefixesRoute,
   ...snapshotRoutes,
   watchRoute,
   ...commandRoutes,
