@@ -172,7 +172,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     }
     await shows('Range', 'range-split')
     await open('overview')
-    await shows('Timeline', `Split at "${MARKUP}"`)
+    await shows('Timeline', `was split at "${MARKUP}"`)
     expect(await page.locator('body script').count()).toBe(0)
 
     const writeUntil = (name: string, text: RegExp) =>
@@ -200,7 +200,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await click('Merge…')
     await confirm('Merge')
     await open('overview')
-    await shows('Timeline', 'Merged at "hex:ff00"')
+    await shows('Timeline', '(starting at "hex:ff00") was merged')
   })
 
   const kv = (path: string, init: RequestInit = {}) =>
@@ -365,12 +365,69 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect(await entry('edit/attached')).toMatchObject({ value: 'a\r\n 41', lease: { key: 'edit/lease' } })
   })
 
-  test('lets a user browse only the keys of a grant, and says why it refuses the rest', async () => {
+  /** Runs a navigation, and answers the question that it must cause. */
+  const answer = (reply: 'accept' | 'dismiss', navigate: () => Promise<unknown>) =>
+    Promise.all([page.waitForEvent('dialog').then((question) => question[reply]()), navigate()])
+  const back = () => page.evaluate('history.back()')
+
+  test('asks before Back or a reload discards an edited value, and keeps it when the token expires', async () => {
+    await put('unsaved/key', 'old')
+    await signInAsAdmin()
+    await open('keys?prefix=unsaved/')
+    await follow('key')
+    await click('Edit…')
+    await valueField().fill('mine')
+    for (const navigate of [back, back, () => page.evaluate('location.reload()')]) {
+      await answer('dismiss', navigate)
+      await until(async () => /key=unsaved/.test(await page.evaluate('location.hash')))
+      expect(await valueField().inputValue()).toBe('mine')
+    }
+    await page.route('**/store/placement?*', (route) => route.fulfill({ status: 401, json: {} }))
+    await page.getByText('Stale data').waitFor()
+    expect(await valueField().inputValue()).toBe('mine')
+    await answer('accept', back)
+    await page.getByLabel('Token').waitFor()
+    expect(await entry('unsaved/key')).toMatchObject({ value: 'old' })
+  })
+
+  test('asks before a link, the Service menu or signing out discards an edited rule', async () => {
+    await signInAsAdmin()
+    await open('balancers?balancer=replica-count')
+    const [field, menu] = [page.getByLabel('votersPerRange'), page.getByLabel('Service')]
+    const leave = () => page.getByRole('link', { name: 'Overview' }).click()
+    await field.fill('5')
+    await page.getByLabel('Lose').selectOption('node:n3')
+    await shows('What if', 'Every range keeps its quorum')
+    for (const navigate of [leave, () => menu.selectOption('dist.worker'), () => click('Sign out')]) {
+      await answer('dismiss', navigate)
+      await until(async () => (await menu.inputValue()) === 'kv.store')
+      expect(await field.inputValue()).toBe('5')
+    }
+    await click('Discard')
+    await leave()
+    await shows('Nodes', 'n3')
+  })
+
+  test('finds a range by its short ID, and shows its full ID', async () => {
+    await signInAsAdmin()
+    await openRange('r0')
+    await shows('Placement', /^r0$/)
+    await shows('Range', (await nodes.range()).id)
+  })
+
+  test('leads a user with a grant for a prefix to its keys from every view, and refuses the rest', async () => {
     await put('tenant/a', 'v')
-    await page.goto(`${origin()}/ui/#/keys`)
+    expect((await nodes.admin('n1', '/prefixes')).json).toEqual({ prefixes: [''] })
+    await page.goto(origin())
     await signIn(TENANT)
-    await panel('Keys').getByRole('alert').locator('small').getByText(/\w/).first().waitFor()
-    await page.getByLabel('Prefix').fill('tenant/')
+    await row('a').waitFor()
+    for (const view of ['overview', 'keys', 'keys?prefix=other/']) {
+      await open(view)
+      await page.getByText('You have access to the keys that start with').waitFor()
+      expect(await page.getByRole('alert').count()).toBe(0)
+      await page.getByRole('link', { name: 'tenant/' }).click()
+      await row('a').waitFor()
+    }
     await panel('Keys').getByRole('link', { name: 'a', exact: true }).click()
     await click('Delete…')
     await click('Delete')
@@ -418,7 +475,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     })
     await open('overview')
     await shows('Health', 'Degraded')
-    await shows('Health', /^kv.store: 1 of 1 range under-replicated/)
+    await shows('Health', /^kv.store: 1 of 1 range is under-replicated/)
     await shows('Timeline', `${victim} is unreachable`)
     await open('balancers')
     await shows('Decision log', `No answer from ${victim}:`)

@@ -2,6 +2,7 @@ import { useEffect, useMemo } from 'preact/hooks'
 import { usePoll } from './api/hooks.ts'
 import { token } from './api/request.ts'
 import { Balancers } from './balancers/balancers.tsx'
+import { DeniedView } from './browser/denied.tsx'
 import { KeyBrowser } from './browser/key-browser.tsx'
 import { ClusterContext, usePlacement } from './cluster.ts'
 import { Badge, Empty, Loaded, Select } from './components/basics.tsx'
@@ -12,6 +13,7 @@ import { Overview } from './overview/overview.tsx'
 import { Ranges } from './ranges/ranges.tsx'
 import { linkTo, useRoute } from './route.ts'
 import { ThemeContext, useTheme } from './theme.ts'
+import { discardAllEdits, useHasUnsavedEdits } from './unsaved-edits.ts'
 
 const DEFAULT_SERVICE = 'kv.store'
 
@@ -39,7 +41,9 @@ export function App() {
     document.title = title
   }, [title])
 
-  if (error?.status === 401) return <SignIn error={error} />
+  // When a token expires, the user can still copy what they have typed.
+  const hasUnsavedEdits = useHasUnsavedEdits()
+  if (error?.status === 401 && !hasUnsavedEdits) return <SignIn error={error} />
   return (
     <ThemeContext.Provider value={theme}>
       <header class="top">
@@ -62,7 +66,7 @@ export function App() {
           onChange={(store) => location.assign(linkTo(route.view, { store }))}
         />
         <button onClick={toggleTheme}>{theme === 'dark' ? 'Light' : 'Dark'} theme</button>
-        {token.get() && <button onClick={() => switchToken('')}>Sign out</button>}
+        {token.get() && <button onClick={() => discardAllEdits() && switchToken('')}>Sign out</button>}
       </header>
       <ConnectionBanner placement={placement} />
       <main key={service} class={error && cluster ? 'stale' : ''}>
@@ -75,6 +79,8 @@ export function App() {
               )}
               <KeyBrowser params={route.params} />
             </>
+          ) : !cluster && error?.status === 403 ? (
+            <DeniedView service={service} error={error} />
           ) : (
             <Loaded polled={cluster ? { data: cluster } : placement}>
               {() => (view ? <view.View params={route.params} /> : <Empty>There is no such view.</Empty>)}

@@ -5,6 +5,7 @@ import type { PlacedRange, Placement } from '@base-kv/history/internal'
 import { type Polled, usePoll } from './api/hooks.ts'
 import { request, storePath } from './api/request.ts'
 import { compareNames } from './format.ts'
+import { shortRangeId } from './range-ids.ts'
 
 const POLL_MS = 400
 /** A paused node keeps its connections open, so only a timeout reveals it. */
@@ -15,7 +16,8 @@ export interface Cluster extends Placement {
   readonly service: string
   readonly version: string
   readonly servedBy: string | null
-  readonly rangesById: ReadonlyMap<string, PlacedRange>
+  /** By full and short ID. A short ID that several ranges share maps to undefined. */
+  readonly rangesById: ReadonlyMap<string, PlacedRange | undefined>
   /** The serving node has stopped answering. */
   readonly isStale?: boolean
 }
@@ -23,6 +25,15 @@ export interface Cluster extends Placement {
 export const ClusterContext = createContext<Cluster | undefined>(undefined)
 
 export const useCluster = (): Cluster => useContext(ClusterContext) as Cluster
+
+function indexById(ranges: readonly PlacedRange[]): Cluster['rangesById'] {
+  const byId = new Map<string, PlacedRange | undefined>()
+  for (const range of ranges) {
+    const short = shortRangeId(range.id)
+    byId.set(short, byId.has(short) ? undefined : range).set(range.id, range)
+  }
+  return byId
+}
 
 export const usePlacement = (service: string): Polled<Cluster> =>
   usePoll<Cluster>(storePath(service, 'placement'), POLL_MS, {
@@ -40,7 +51,7 @@ export const usePlacement = (service: string): Polled<Cluster> =>
             compareNames(a.machine ?? '', b.machine ?? '') ||
             compareNames(a.name, b.name),
         ),
-        rangesById: new Map(next.ranges.map((range) => [range.id, range])),
+        rangesById: indexById(next.ranges),
       }
     },
   })

@@ -33,8 +33,10 @@ export function duration(ms: number): string {
 
 export const percentage = (share: number): string => `${Math.round(100 * share)}%`
 
-/** A measurement or limit of a balancer rule, in the unit that the rule's name implies. */
-export function ruleValue(rule: string | null, value: number): string {
-  if (/Ms$/.test(rule ?? '')) return duration(value)
-  return /Bytes|Size|^bytes$/.test(rule ?? '') ? bytes(value) : number(value)
+/** The value of a balancer rule in the unit that the rule's name implies. Undefined if it implies none. */
+export function ruleValue(rule: string, value: number): string | undefined {
+  if (!Number.isFinite(value) || value < 0) return undefined
+  if (rule.endsWith('Ms')) return duration(value)
+  if (rule.includes('Nanos')) return duration(value / 1e6)
+  return /Bytes|Size/.test(rule) ? bytes(value) : undefined
 }

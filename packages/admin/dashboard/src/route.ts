@@ -1,5 +1,6 @@
 /** The view and its selection live in the URL fragment, such as `#/ranges?store=kv.store&key=m`. */
 import { useEffect, useState } from 'preact/hooks'
+import { mayDiscard } from './unsaved-edits.ts'
 
 type Params = Readonly<Record<string, string | undefined>>
 
@@ -16,7 +17,17 @@ function currentRoute(): Route {
 export function useRoute(): Route {
   const [route, setRoute] = useState(currentRoute)
   useEffect(() => {
-    const update = () => setRoute(currentRoute())
+    let shown = { route: currentRoute(), url: location.href }
+    const update = () => {
+      const next = currentRoute()
+      const differs = (param?: string) => param !== undefined && next.params[param] !== shown.route.params[param]
+      const leavesView = next.view !== shown.route.view || differs('store')
+      if (mayDiscard((param) => leavesView || differs(param))) shown = { route: next, url: location.href }
+      // A page cannot cancel Back, so it returns to its URL.
+      else history.pushState(null, '', shown.url)
+      // Rendering again also resets the Service menu after a refusal.
+      setRoute(currentRoute())
+    }
     update()
     addEventListener('hashchange', update)
     return () => removeEventListener('hashchange', update)
@@ -38,7 +49,9 @@ export function linkWith(changes: Params): string {
 }
 
 /** Adds no history entry, and takes effect synchronously, so that an input bound to a parameter loses no keystroke. */
-export function setParams(changes: Params): void {
-  history.replaceState(null, '', linkWith(changes))
+export function redirect(link: string): void {
+  history.replaceState(null, '', link)
   dispatchEvent(new Event('hashchange'))
 }
+
+export const setParams = (changes: Params): void => redirect(linkWith(changes))

@@ -1,13 +1,16 @@
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { showBytes } from '@base-kv/base/internal'
+import { rangeId, shortRangeId as cliRangeId, showBytes } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
+import type { Placement } from '@base-kv/history/internal'
 import { bytes, duration, ruleValue } from '../src/format.ts'
 import { cellAt, heatModel } from '../src/heat/heat-model.ts'
 import { viewOf, zoomed } from '../src/heat/heat-view.ts'
 import { keyBytes, keyLabel, rangeOfKey } from '../src/keys.ts'
 import { nodeUrl } from '../src/node-url.ts'
 import { headline } from '../src/overview/headline.ts'
+import { searchForKey, shortRangeId } from '../src/range-ids.ts'
+import { selectRanges } from '../src/ranges/select-ranges.ts'
 
 /** Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up. */
 const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
@@ -99,6 +102,33 @@ test('a zoomed heat map keeps the range that covered its keys before a split, an
   expect(zoomed(map.keys, view.keys, { center: undefined, factor: 2 })).toEqual({ from: '', to: '' })
 })
 
+test('short range IDs are those of the CLI', () => {
+  const part = fc.oneof(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 10n ** 9n))
+  fc.assert(fc.property(part, part, (epoch, id) => shortRangeId(rangeId(epoch, id)) === cliRangeId(rangeId(epoch, id))))
+})
+
+test('search finds a range by either ID, and the range of a key that looks like an ID', () => {
+  const ranges = [
+    { id: '7_0', startKey: null, endKey: 'g' },
+    { id: '7_109551615', startKey: 'g', endKey: 'm' },
+    { id: '7_209551615', startKey: 'm', endKey: null },
+  ]
+  const search = (key: string) => selectRanges({ ranges } as unknown as Placement, { key }).map(({ id }) => id)
+  expect(search('r0')).toEqual(['7_0'])
+  expect(search('7_109551615')).toEqual(['7_109551615'])
+  expect(search('r09551615')).toEqual(['7_109551615', '7_209551615'])
+  expect(search(searchForKey('r0'))).toEqual(['7_209551615'])
+  expect(search(searchForKey(''))).toEqual(['7_0'])
+})
+
+test.each(['info', 'warning'])('the headline claims no leader that is still awaited, with severity %s', (severity) => {
+  const health = {
+    services: [{ name: 'kv.store', ranges: 4, unavailableRanges: 0, underReplicatedRanges: 0 }],
+    problems: [{ service: 'kv.store', code: 'RangeUnavailable', severity, message: 'r0 has not reported its leader' }],
+  } as unknown as ClusterHealth
+  expect(headline(health, 'kv.store')).not.toContain('every range has a leader')
+})
+
 test('the headline counts the ranges of the selected service, and only names the others', () => {
   const health = {
     services: [
@@ -108,9 +138,9 @@ test('the headline counts the ranges of the selected service, and only names the
     problems: ['dist.worker', 'kv.store'].map((service) => ({ service, severity: 'warning', message: '' })),
   } as unknown as ClusterHealth
   expect(headline(health, 'kv.store')).toBe(
-    'kv.store: 2 of 4 ranges under-replicated. Problems in other services: dist.worker.',
+    'kv.store: 2 of 4 ranges are under-replicated. Other services have problems: dist.worker.',
   )
   expect(headline(health, 'dist.worker')).toBe(
-    'dist.worker: 3 of 3 ranges unavailable. Problems in other services: kv.store.',
+    'dist.worker: 3 of 3 ranges are unavailable. Other services have problems: kv.store.',
   )
 })

@@ -79,8 +79,10 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
   }
   for (const old of gone.values()) {
     const merged = rangeAround(after, old.startKey)
-    if (merged) yield { kind: 'merge', range: merged.id, message: `Range ${describe(old)} was merged into ${nameOf(merged)}` }
-    else if (old.available) yield { kind: 'unavailable', range: old.id, message: `Range ${describe(old)} has no reachable replica` }
+    if (merged)
+      yield { kind: 'merge', range: merged.id, message: `Range ${describe(old)} was merged into ${nameOf(merged)}` }
+    else if (old.available)
+      yield { kind: 'unavailable', range: old.id, message: `Range ${describe(old)} has no reachable replica` }
   }
 }
 

@@ -64,7 +64,11 @@ export function place(
     if (known) return known
     const live = survey.stores.find(({ id }) => id === store)
     const before = previous?.nodes.find((node) => node.store === store)
-    const name = live?.node ?? source.members.find(({ id }) => id === store)?.node ?? before?.name ?? `unknown node (${store.slice(0, 8)})`
+    const name =
+      live?.node ??
+      source.members.find(({ id }) => id === store)?.node ??
+      before?.name ??
+      `unknown node (${store.slice(0, 8)})`
     // A node that came back with an empty disk has two stores until the old one's replicas are replaced.
     const isTaken = [...nodes.values()].some((node) => node.name === name)
     const node = {

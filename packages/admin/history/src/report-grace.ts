@@ -13,7 +13,8 @@ export const GRACE_MS = 6_000
 export type Survey = ReturnType<typeof surveyServices>[number]
 
 /** Such a node hands over its ranges, and may be gone before their new leaders are reported. */
-export const isLeaving = ({ leaving }: Survey['stores'][number]): boolean => leaving === 'pauses' || leaving === 'forGood'
+export const isLeaving = ({ leaving }: Survey['stores'][number]): boolean =>
+  leaving === 'pauses' || leaving === 'forGood'
 
 interface Seen {
   /** The leader when the range was last reported as available. Null if it was handing over its ranges in order to stop. */

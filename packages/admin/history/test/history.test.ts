@@ -162,7 +162,10 @@ describe('events', () => {
     expect(events.filter(({ node }) => node === 'n3')).toMatchObject([{ kind }])
   })
 
-  const kinds = (...sources: PlacementSource[]) => observe(sources).events(KV).map(({ kind }) => kind)
+  const kinds = (...sources: PlacementSource[]) =>
+    observe(sources)
+      .events(KV)
+      .map(({ kind }) => kind)
 
   test('report the first leader of a new range only if it was overdue', () => {
     const [campaigning, led] = [cluster({ splits: ['m'], leader: '' }), cluster({ splits: ['m'] })]
@@ -179,7 +182,11 @@ describe('events', () => {
   test('cover splits, merges and moves', () => {
     expect(
       messages(cluster(), cluster({ splits: ['m'] }), cluster(), cluster({ voters: ['n2'], learners: ['n1'] })),
-    ).toEqual(['Range r0 was split at "m", which created r1', 'Range r1 (starting at "m") was merged into r0', 'The replicas of range r0 changed: n1 became a learner, n3 was removed'])
+    ).toEqual([
+      'Range r0 was split at "m", which created r1',
+      'Range r1 (starting at "m") was merged into r0',
+      'The replicas of range r0 changed: n1 became a learner, n3 was removed',
+    ])
   })
 
   test('do not mistake a lost and recovered range for a merge and a split', () => {
@@ -190,7 +197,9 @@ describe('events', () => {
 
   test('are summarized and bounded', () => {
     const splits = Array.from({ length: 99 }, (_, i) => String(100 + i))
-    expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual(['100 ranges were handed to another leader'])
+    expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual([
+      '100 ranges were handed to another leader',
+    ])
     expect(messages(...Array.from({ length: 600 }, (_, i) => cluster({ leader: ALL[i % 3]! })))).toHaveLength(500)
   })
 })

@@ -6,6 +6,7 @@ import { useCluster } from '../cluster.ts'
 import { Badge, ErrorNote, Form } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { setParams } from '../route.ts'
+import { useUnsavedEdit } from '../unsaved-edits.ts'
 import { ProjectionResult, whatIf } from './projection.tsx'
 import { RuleField } from './rule-field.tsx'
 
@@ -33,6 +34,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
 
   // Only edited rules are sent: setting some rules, even to their default, changes how a balancer decides.
   const [drafts, setDrafts] = useState<ReadonlyMap<string, string>>(new Map())
+  useUnsavedEdit(drafts.size > 0)
   const [preview, setPreview] = useState<Change & { result: Projection | ApiError }>()
   const { run, isBusy, error, clearError } = useAction()
   const edit = (next: ReadonlyMap<string, string>) => {
@@ -62,10 +64,10 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
           {shortName}
         </h3>
         {suspended && <Badge tone="bad">suspended</Badge>}
-        {winners.size > 0 && <Badge tone="warn">yields to {[...winners].join(', ')}</Badge>}
+        {winners.size > 0 && <Badge tone="info">yields to {[...winners].join(', ')}</Badge>}
         {data && enabled === 0 && <Badge tone="muted">disabled</Badge>}
         {enabled > 0 && (
-          <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length}`}</Badge>
+          <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length} nodes`}</Badge>
         )}
         <button
           disabled={balancer.rules.length === 0}

@@ -8,9 +8,19 @@ import { plural, time } from '../format.ts'
 import { setParams } from '../route.ts'
 
 const LISTED_MAX = 100
-/** Decisions of any other kind changed nothing. */
-const outcomes: Record<string, Tone> = { done: 'good', failed: 'bad', refused: 'bad', broken: 'bad' }
-const labels: Record<string, string> = { issue: 'started', backingOff: 'backing off' }
+/** Decisions of any other kind changed nothing. A failed move is no alarm, because the balancer retries it. */
+const outcomes: Record<string, Tone> = { done: 'good', failed: 'muted', refused: 'bad', broken: 'bad' }
+const labels: Record<string, string> = {
+  issue: 'started',
+  backingOff: 'waiting to retry',
+  idle: 'nothing to do',
+  elsewhere: 'left to another node',
+  busy: 'waiting',
+  stale: 'waiting',
+  full: 'waiting',
+  broken: 'balancer error',
+  refused: 'invalid rule',
+}
 
 interface Naming {
   nameOf(className: string): string

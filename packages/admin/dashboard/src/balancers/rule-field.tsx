@@ -1,5 +1,6 @@
 import { useId } from 'preact/hooks'
 import type { Balancer } from '../api/types.ts'
+import { ruleValue } from '../format.ts'
 
 interface RuleFieldProps {
   readonly rule: Balancer['rules'][number]
@@ -14,6 +15,7 @@ export function RuleField({ rule, value, inactive, error, onInput }: RuleFieldPr
   const id = useId()
   // The nominal default of a rule that is unused until it is set would look effective.
   const hasDefault = rule.defaultText !== undefined || inactive === undefined || value !== ''
+  const withUnit = value.trim() && ruleValue(rule.key, Number(value))
   return (
     <div class="rule">
       <div>
@@ -21,7 +23,8 @@ export function RuleField({ rule, value, inactive, error, onInput }: RuleFieldPr
           <code>{rule.key}</code>
         </label>
         <small id={`${id}-about`}>
-          {rule.about} {hasDefault && `Default: ${rule.defaultText ?? rule.default}. `}
+          {rule.about}{' '}
+          {hasDefault && `Default: ${rule.defaultText ?? ruleValue(rule.key, rule.default) ?? rule.default}. `}
           {inactive && (
             <b>
               {value === '' ? 'Not set' : 'Not in effect'}: {inactive}.
@@ -29,15 +32,18 @@ export function RuleField({ rule, value, inactive, error, onInput }: RuleFieldPr
           )}
         </small>
       </div>
-      <input
-        id={id}
-        autocomplete="off"
-        placeholder="no override"
-        value={value}
-        aria-invalid={error !== undefined}
-        aria-describedby={`${id}-${error ? 'error' : 'about'}`}
-        onInput={(event) => onInput(event.currentTarget.value)}
-      />
+      <div>
+        <input
+          id={id}
+          autocomplete="off"
+          placeholder="no override"
+          value={value}
+          aria-invalid={error !== undefined}
+          aria-describedby={`${id}-${error ? 'error' : 'about'}`}
+          onInput={(event) => onInput(event.currentTarget.value)}
+        />
+        {withUnit && <small>= {withUnit}</small>}
+      </div>
       {error && (
         <p id={`${id}-error`} class="note bad" role="alert">
           {error}

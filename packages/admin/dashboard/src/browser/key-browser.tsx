@@ -5,6 +5,7 @@ import { Empty, ErrorNote, Loaded, Panel } from '../components/basics.tsx'
 import { time } from '../format.ts'
 import { keyBytes } from '../keys.ts'
 import { linkWith, type Route, setParams } from '../route.ts'
+import { DeniedKeys } from './denied.tsx'
 import { KeyDetail } from './key-detail.tsx'
 import { KeyEditor } from './key-editor.tsx'
 import { KeyName } from './key-name.tsx'
@@ -59,6 +60,8 @@ export function KeyBrowser({ params: { prefix = '', start = '', key = '' } }: Pi
         <Breadcrumbs prefix={prefix} />
         {keyBytes(prefix) === undefined ? (
           <Empty>This is not valid hex or base64.</Empty>
+        ) : page.error?.status === 403 ? (
+          <DeniedKeys error={page.error} />
         ) : (
           <Loaded polled={page}>
             {({ rows }) =>

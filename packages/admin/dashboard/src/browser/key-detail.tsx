@@ -7,6 +7,7 @@ import { Empty, Loaded, Panel } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { useCloseLink } from '../components/use-close-link.ts'
 import { duration } from '../format.ts'
+import { searchForKey } from '../range-ids.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { KeyEditor } from './key-editor.tsx'
 import { KeyName } from './key-name.tsx'
@@ -48,7 +49,7 @@ export function KeyDetail({ name, onChange }: { name: string; onChange(): void }
                   Edit…
                 </button>
                 <button onClick={() => setDialog(<Delete entry={entry} onClose={onClose} />)}>Delete…</button>
-                <a href={linkTo('ranges', { store: 'kv.store', key: name })}>Find its range</a>
+                <a href={linkTo('ranges', { store: 'kv.store', key: searchForKey(name) })}>Find its range</a>
               </div>
             </>
           )

@@ -4,6 +4,7 @@ import { ApiError } from '../api/request.ts'
 import { Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
 import { keyBytes } from '../keys.ts'
+import { useUnsavedEdit } from '../unsaved-edits.ts'
 import { isJson, isJsonDocument } from './format-json.ts'
 import { KeyName } from './key-name.tsx'
 import { lineEndsName } from './line-ends.ts'
@@ -24,10 +25,14 @@ interface KeyEditorProps {
 /** Writes only if the key is as the user last saw it. After a conflict, it keeps the draft and offers to overwrite. */
 export function KeyEditor({ name: initialName, entry, onSaved, onClose }: KeyEditorProps) {
   const [name, setName] = useState(initialName)
-  const [draft, setDraft] = useState(() => draftOf(bytesOf(entry?.value ?? '')))
-  const [expiry, setExpiry] = useState(entry ? 'keep' : 'never')
+  const [initialDraft] = useState(() => draftOf(bytesOf(entry?.value ?? '')))
+  const [draft, setDraft] = useState(initialDraft)
+  const initialExpiry = entry ? 'keep' : 'never'
+  const [expiry, setExpiry] = useState(initialExpiry)
   const [ttlSeconds, setTtlSeconds] = useState('60')
   const [conflict, setConflict] = useState<{ readonly current: Entry | null }>()
+  const isEdited = name !== initialName || draft.text !== initialDraft.text || expiry !== initialExpiry
+  useUnsavedEdit(isEdited, entry ? 'key' : undefined)
   const expected = conflict ? conflict.current : entry
   const kept = expected ?? entry
   const wasJson = useMemo(() => isJsonDocument(new TextDecoder().decode(bytesOf(expected?.value ?? ''))), [expected])

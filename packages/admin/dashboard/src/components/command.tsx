@@ -2,25 +2,29 @@ import type { Command } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { compareNames } from '../format.ts'
 import { revealControls } from '../keys.ts'
+import { shortRangeId } from '../range-ids.ts'
 import { linkTo } from '../route.ts'
 import { Key } from './basics.tsx'
 
-/** A range that no longer exists, or only in a projection, is shown by its ID. */
+/** A range that no longer exists, or only in a projection, has no link. */
 export function RangeLink({ id }: { id: string }) {
   const range = useCluster().rangesById.get(id)
-  return range ? (
-    <a href={linkTo('ranges', { range: id })}>
-      <Key value={range.startKey} />
+  if (!range) return <span title={id}>{shortRangeId(id)}</span>
+  const title = range.startKey === null ? 'The first range' : `Starts at ${revealControls(range.startKey)}`
+  return (
+    <a href={linkTo('ranges', { range: range.id })} title={title}>
+      {shortRangeId(id)}
     </a>
-  ) : (
-    <Key value={id} charsMax={16} />
   )
 }
+
+/** Quoted keys are matched so that they stay as they are. Nodes of earlier releases send full range and store IDs. */
+const MENTION = /("[^"]*"|\b\d+_\d+\b|\br\d{1,8}\b|store [\da-f-]{36})/
 
 /** A balancer's reason, with node names and links in place of the IDs that it mentions. */
 export function Reason({ text }: { text: string }) {
   const { nodes, rangesById } = useCluster()
-  const parts = text.split(/(\d+_\d+|store [\da-f-]{36})/).map((part, index) => {
+  const parts = text.split(MENTION).map((part, index) => {
     if (rangesById.has(part)) return <RangeLink key={index} id={part} />
     return nodes.find(({ store }) => part === `store ${store}`)?.name ?? revealControls(part)
   })
@@ -29,9 +33,13 @@ export function Reason({ text }: { text: string }) {
 
 export function CommandText({ command }: { command: Command }) {
   const { nodes } = useCluster()
-  const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? id.slice(0, 8)
+  const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? `unknown node (${id.slice(0, 8)})`
   const names = (ids: readonly string[]) => ids.map(name).sort(compareNames).join(', ')
-  const range = <RangeLink id={command.range} />
+  const range = (
+    <>
+      range <RangeLink id={command.range} />
+    </>
+  )
   const { key = '', target = '', voters = [], learners = [] } = command
   switch (command.kind) {
     case 'split':
@@ -41,7 +49,11 @@ export function CommandText({ command }: { command: Command }) {
         </>
       )
     case 'merge':
-      return <>Merge {range} with the next range</>
+      return (
+        <>
+          Merge {range} with {command.right ? <RangeLink id={command.right.range} /> : 'the next range'}
+        </>
+      )
     case 'transferLeader':
       return (
         <>

@@ -32,7 +32,7 @@ export function Confirm({ title, verb, ignoresEscape = false, action, onClose, c
       ref={dialog}
       aria-label={title}
       onClose={onClose}
-      onCancel={(event) => isLocked && event.preventDefault()}
+      onCancel={(event) => (isLocked || ignoresEscape) && event.preventDefault()}
       onKeyDown={(event) => ignoresEscape && event.key === 'Escape' && event.preventDefault()}
     >
       <Form onSubmit={() => run(() => action().then(close))}>

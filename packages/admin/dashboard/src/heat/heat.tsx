@@ -6,6 +6,7 @@ import { useCluster } from '../cluster.ts'
 import { Empty, Key, Loaded, Panel, Select } from '../components/basics.tsx'
 import { useWidth } from '../components/use-width.ts'
 import { compact, number, time } from '../format.ts'
+import { searchForKey } from '../range-ids.ts'
 import { linkTo, type Route, setParams } from '../route.ts'
 import { ThemeContext } from '../theme.ts'
 import { drawHeat } from './draw-heat.ts'
@@ -52,7 +53,7 @@ function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
   const isOutage = ranges.some(({ available }) => !available) && map.columns.at(-1)?.unavailable !== undefined
   const shown = selected ?? busiest
   const open = (cell: Cell | undefined): void => {
-    if (cell) location.assign(linkTo('ranges', { key: keys[cell.row] || 'hex:' }))
+    if (cell) location.assign(linkTo('ranges', { key: searchForKey(keys[cell.row] ?? '') }))
   }
   const under = ({ offsetX, offsetY }: MouseEvent) =>
     cellAt(

@@ -12,7 +12,7 @@ export function headline({ services, problems, summary }: ClusterHealth, service
   const own = services.find(({ name }) => name === service)
   if (!own) return summary.replace(/^(?:healthy|degraded|unavailable): /, '')
   const share = (count: number, state: string) =>
-    count > 0 ? [`${number(count)} of ${plural(own.ranges, 'range')} ${state}`] : []
+    count > 0 ? [`${number(count)} of ${plural(own.ranges, 'range')} ${count === 1 ? 'is' : 'are'} ${state}`] : []
   const faults = [
     ...(own.unservedSpans > 0 ? ['some keys have no reachable replica'] : []),
     ...share(own.unavailableRanges, 'unavailable'),
@@ -20,9 +20,11 @@ export function headline({ services, problems, summary }: ClusterHealth, service
   ]
   const serious = ownFirst(problems, service).filter(({ severity }) => severity !== 'info')
   const cause = serious.find((problem) => (problem.service ?? service) === service)
+  const awaitsLeader = problems.some((problem) => problem.service === service && problem.code === 'RangeUnavailable')
   const state =
-    faults.join(', ') ||
-    (cause ? `every range has a leader, but ${cause.message.replace(`${service}: `, '')}` : 'every range has a leader')
+    faults.join(', and ') ||
+    cause?.message.replace(`${service}: `, '') ||
+    (awaitsLeader ? 'a change of leader is in progress' : 'every range has a leader')
   const others = [...new Set(serious.flatMap((problem) => problem.service ?? []))].filter((name) => name !== service)
-  return `${service}: ${state}.${others.length > 0 ? ` Problems in other services: ${others.join(', ')}.` : ''}`
+  return `${service}: ${state}.${others.length > 0 ? ` Other services have problems: ${others.join(', ')}.` : ''}`
 }

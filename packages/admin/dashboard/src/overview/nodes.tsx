@@ -69,7 +69,11 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
                     {isStale ? (
                       <Badge tone="muted">{node.name === servedBy ? 'no answer' : 'unknown'}</Badge>
                     ) : (
-                      <Badge tone={node.up ? 'good' : 'bad'}>{node.up ? 'up' : 'down'}</Badge>
+                      <Badge
+                        tone={node.up ? 'good' : health?.status === 'healthy' && node.replicas === 0 ? 'muted' : 'bad'}
+                      >
+                        {node.up ? 'up' : 'down'}
+                      </Badge>
                     )}
                     {lifecycle !== 'active' && <Badge tone="info">{lifecycle}</Badge>}
                     {lowDisk && <Badge tone="warn">low disk</Badge>}

@@ -17,7 +17,7 @@ export function Overview({ params }: Pick<Route, 'params'>) {
   return (
     <>
       {health.error?.status === 403 ? (
-        <p class="note muted">Cluster health requires the role read on every service.</p>
+        <p class="note muted">Cluster health requires read access to every service.</p>
       ) : isStale || health.error ? (
         <UnknownHealth error={health.error} />
       ) : (

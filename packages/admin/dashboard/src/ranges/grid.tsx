@@ -2,6 +2,7 @@ import type { PlacedNode, PlacedRange, ReplicaLag } from '@base-kv/history/inter
 import { useCluster } from '../cluster.ts'
 import { Badge, Key } from '../components/basics.tsx'
 import { bytes, compact, number } from '../format.ts'
+import { shortRangeId } from '../range-ids.ts'
 import { linkWith } from '../route.ts'
 
 const WIDE_COLUMNS_MAX = 12
@@ -22,6 +23,7 @@ export function Grid({ rows, lags, selected }: GridProps) {
         <thead>
           <tr>
             <th>Start key</th>
+            <th class="range-id">Range</th>
             <th class="number">Size</th>
             <th class="number">Keys/s</th>
             {nodes.map(({ store, name, zone, up }) => (
@@ -41,6 +43,9 @@ export function Grid({ rows, lags, selected }: GridProps) {
                 </a>{' '}
                 {!range.available && <Badge tone="bad">unavailable</Badge>}
               </th>
+              <td class="range-id">
+                <code title={range.id}>{shortRangeId(range.id)}</code>
+              </td>
               <td class="number">{bytes(range.bytes)}</td>
               <td class="number">{compact(range.load)}</td>
               {nodes.map((node) => {
@@ -73,7 +78,10 @@ function Replica({ node, role, lag }: { node: PlacedNode; role: keyof typeof mar
         ? ['', '']
         : lag.state === 'snapshot'
           ? ['↓', ', receiving a snapshot']
-          : [`−${compact(lag.entries)}`, `, lag ${number(lag.entries)}`]
+          : [
+              `−${compact(lag.entries)}`,
+              `, ${number(lag.entries)} log ${lag.entries === 1 ? 'entry' : 'entries'} behind`,
+            ]
   const label = `${node.name}: ${role}${long}`
   return (
     <span class={`replica ${kind}`} role="img" aria-label={label} title={label}>

@@ -5,6 +5,8 @@ import { request, storePath } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
 import { Key, Select } from '../components/basics.tsx'
 import { Confirm } from '../components/confirm.tsx'
+import { shortRangeId } from '../range-ids.ts'
+import { useUnsavedEdit } from '../unsaved-edits.ts'
 
 interface DialogProps {
   readonly range: PlacedRange
@@ -46,12 +48,13 @@ export function RangeActions({ range }: { range: PlacedRange }) {
 
 const Span = ({ range }: { range: PlacedRange }) => (
   <>
-    the range from <Key value={range.startKey} /> to <Key value={range.endKey} open="end" />
+    range {shortRangeId(range.id)} from <Key value={range.startKey} /> to <Key value={range.endKey} open="end" />
   </>
 )
 
 function Split({ range, change, onClose }: DialogProps) {
   const [key, setKey] = useState('')
+  useUnsavedEdit(key !== '', 'range')
   return (
     <Confirm
       title="Split range"

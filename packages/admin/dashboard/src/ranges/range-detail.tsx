@@ -6,7 +6,8 @@ import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Key, Loaded, Panel } from '../components/basics.tsx'
 import { CommandText, Reason } from '../components/command.tsx'
 import { useCloseLink } from '../components/use-close-link.ts'
-import { bytes, duration, number, ruleValue } from '../format.ts'
+import { bytes, duration, number } from '../format.ts'
+import { shortRangeId } from '../range-ids.ts'
 import { linkTo, linkWith } from '../route.ts'
 import { RangeActions } from './range-actions.tsx'
 
@@ -14,7 +15,7 @@ const tones = {
   ok: 'good',
   move: 'info',
   waiting: 'info',
-  blocked: 'warn',
+  blocked: 'info',
   disabled: 'muted',
   suspended: 'bad',
 } as const
@@ -39,7 +40,7 @@ export function RangeDetail({ id }: { id: string }) {
           <Why id={id} />
         </>
       ) : (
-        <Empty>Range {id} was not found. It may have been merged, or all its replicas may be down.</Empty>
+        <Empty>Range {shortRangeId(id)} was not found. It may have been merged, or all its replicas may be down.</Empty>
       )}
     </Panel>
   )
@@ -48,6 +49,10 @@ export function RangeDetail({ id }: { id: string }) {
 const Facts = ({ range }: { range: PlacedRange }) => (
   <dl class="facts">
     <dt>ID</dt>
+    <dd>
+      <code>{shortRangeId(range.id)}</code>
+    </dd>
+    <dt>Full ID</dt>
     <dd>
       <code>{range.id}</code>
     </dd>
@@ -61,7 +66,8 @@ const Facts = ({ range }: { range: PlacedRange }) => (
     </dd>
     <dt>Leader</dt>
     <dd>
-      {range.leader ?? 'none'}, term {range.term} {!range.available && <Badge tone="bad">unavailable</Badge>}
+      {range.leader ?? (range.available ? 'not reported yet' : 'none')} (Raft term {range.term}){' '}
+      {!range.available && <Badge tone="bad">unavailable</Badge>}
     </dd>
     <dt>Voters</dt>
     <dd>{range.voters.join(', ')}</dd>
@@ -83,33 +89,25 @@ function Why({ id }: { id: string }) {
     <Loaded polled={why}>
       {({ ranges }) => (
         <ul class="list">
-          {ranges[0]?.balancers.map(
-            ({ shortName, status, reason, command, rule, measured, limit, nextAttemptInMs }) => (
-              <li key={shortName}>
-                <div class="grow">
-                  <a href={linkTo('balancers', { balancer: shortName })}>{shortName}</a>
-                  <p>
-                    <Reason text={reason} />
-                  </p>
-                  {command && (
-                    <small>
-                      <CommandText command={command} />
-                    </small>
-                  )}
-                  {measured !== null && (
-                    <small>
-                      {rule}: measured {ruleValue(rule, measured)}
-                      {limit !== null && `, limit ${ruleValue(rule, limit)}`}
-                    </small>
-                  )}
-                  {nextAttemptInMs !== null && (
-                    <small>Next attempt in {duration(Math.ceil(nextAttemptInMs / 1_000) * 1_000)}</small>
-                  )}
-                </div>
-                <Badge tone={tones[status]}>{status}</Badge>
-              </li>
-            ),
-          )}
+          {ranges[0]?.balancers.map(({ shortName, status, reason, command, nextAttemptInMs }) => (
+            <li key={shortName}>
+              <div class="grow">
+                <a href={linkTo('balancers', { balancer: shortName })}>{shortName}</a>
+                <p>
+                  <Reason text={reason} />
+                </p>
+                {command && (
+                  <small>
+                    <CommandText command={command} />
+                  </small>
+                )}
+                {nextAttemptInMs !== null && (
+                  <small>Next attempt in {duration(Math.ceil(nextAttemptInMs / 1_000) * 1_000)}</small>
+                )}
+              </div>
+              <Badge tone={tones[status]}>{status}</Badge>
+            </li>
+          ))}
         </ul>
       )}
     </Loaded>

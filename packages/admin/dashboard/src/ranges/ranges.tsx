@@ -5,6 +5,7 @@ import { useCluster } from '../cluster.ts'
 import { Empty, Panel, Select } from '../components/basics.tsx'
 import { number, plural } from '../format.ts'
 import { keyBytes } from '../keys.ts'
+import { looksLikeRangeId } from '../range-ids.ts'
 import { type Route, setParams } from '../route.ts'
 import { Grid, GridLegend } from './grid.tsx'
 import { RangeDetail } from './range-detail.tsx'
@@ -15,7 +16,8 @@ const PAGE_ROWS = 50
 export function Ranges({ params }: Pick<Route, 'params'>) {
   const cluster = useCluster()
   const { data: lags = [] } = usePoll<ReplicaLag[]>(storePath(cluster.service, 'lag'), 2_000)
-  const { key = '', range: selected } = params
+  const { key = '', range = '' } = params
+  const selected = cluster.rangesById.get(range)?.id ?? range
   const rows = selectRanges(cluster, params)
   const pages = Math.max(1, Math.ceil(rows.length / PAGE_ROWS))
   const pageOfSelected = Math.floor(rows.findIndex(({ id }) => id === selected) / PAGE_ROWS) + 1
@@ -27,13 +29,13 @@ export function Ranges({ params }: Pick<Route, 'params'>) {
   const count = `${rows.length < cluster.ranges.length ? `${number(rows.length)} of ` : ''}${plural(cluster.ranges.length, 'range')}`
   return (
     <div class={selected ? 'with-detail' : ''}>
-      {selected && <RangeDetail key={selected} id={selected} />}
+      {selected && <RangeDetail key={range} id={selected} />}
       <Panel title="Placement" aside={<small role="status">{count}</small>}>
         <div class="row">
           <input
             class="grow"
             type="search"
-            aria-label="Search by key"
+            aria-label="Search by key or range ID"
             placeholder="Key, hex:…, base64:… or range ID"
             spellcheck={false}
             value={key}
@@ -62,6 +64,9 @@ export function Ranges({ params }: Pick<Route, 'params'>) {
             ]}
           />
         </div>
+        {looksLikeRangeId(key) && !cluster.rangesById.has(key) && (
+          <p class="note muted">No range has the ID {key}, so the search treats it as a key.</p>
+        )}
         {rows.length > 0 ? (
           <Grid
             key={page}

@@ -1,5 +1,6 @@
 import type { PlacedRange, Placement } from '@base-kv/history/internal'
 import { rangeOfKey } from '../keys.ts'
+import { shortRangeId } from '../range-ids.ts'
 
 /** The rows of the grid. `key` is a key or a range ID, and takes precedence over the filters. */
 export function selectRanges(
@@ -7,7 +8,9 @@ export function selectRanges(
   { key, node, show, sort }: Readonly<Record<string, string | undefined>>,
 ): readonly PlacedRange[] {
   if (key) {
-    const found = ranges.find(({ id }) => id === key) ?? rangeOfKey(ranges, key)
+    const named = ranges.filter(({ id }) => id === key || shortRangeId(id) === key)
+    if (named.length > 0) return named
+    const found = rangeOfKey(ranges, key)
     return found ? [found] : []
   }
   const down = new Set(nodes.flatMap(({ name, up }) => (up ? [] : name)))
