@@ -138,7 +138,7 @@ export class History {
     for (const survey of surveyServices(source)) {
       const old = this.#services.get(survey.name)
       const grace = old?.grace ?? new ReportGrace()
-      const placement = place(survey, source, old?.placement, grace.observe(survey, monotonicMs))
+      const placement = place(survey, source, old?.placement, grace.observe(survey, monotonicMs, source.leftHosts))
       const history: ServiceHistory = {
         placement,
         stretches: withGaps(placement.ranges),
@@ -159,7 +159,7 @@ export class History {
 
   #recordEvents(history: ServiceHistory, before: Placement, nowMs: number, source = this.#source): void {
     const { placement, leaders, events } = history
-    const changes = leaders.observe(placement, source?.stores ?? [], nowMs)
+    const changes = leaders.observe(placement, source ?? { stores: [] }, nowMs)
     history.events = [...events, ...eventsBetween(before, placement, changes, nowMs)].slice(-EVENTS_MAX)
   }
 

@@ -3,7 +3,7 @@
  * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
-import { GRACE_MS, isLeaving } from './report-grace.ts'
+import { GRACE_MS } from './report-grace.ts'
 
 export interface LeaderChange {
   readonly kind: 'election' | 'transfer'
@@ -23,7 +23,6 @@ interface Leadership {
   /** When the range was first seen without this leader. */
   endedMs?: number
   hasFailed?: boolean
-  isLeaving?: boolean
 }
 
 export class LeaderChanges {
@@ -31,7 +30,11 @@ export class LeaderChanges {
   /** True while a change waits for the former leader's report. `observe` must then be called even if nothing changes. */
   isPending = false
 
-  observe({ nodes, ranges }: Placement, stores: readonly Store[], nowMs: number): LeaderChange[] {
+  observe(
+    { nodes, ranges }: Placement,
+    { stores, leftHosts }: Pick<PlacementSource, 'stores' | 'leftHosts'>,
+    nowMs: number,
+  ): LeaderChange[] {
     const byNode = new Map(nodes.map(({ name, store }) => [name, stores.find(({ id }) => id === store)]))
     const storeOf = (node: string | null): Store | undefined => (node === null ? undefined : byNode.get(node))
     const claims = new Set(
@@ -48,14 +51,14 @@ export class LeaderChanges {
       const last = this.#known.get(id) ?? current
       const former = storeOf(last.node)
       known.set(id, last)
-      if (former) last.isLeaving = isLeaving(former)
       if (leader !== null && leader === last.node && term === last.term) {
         last.hasFailed = false
         delete last.endedMs
         continue
       }
       last.endedMs ??= nowMs
-      last.hasFailed ||= !available || (former ? former.hostId !== last.host : last.node !== null && !last.isLeaving)
+      const isGone = last.node !== null && (!former || former.hostId !== last.host)
+      last.hasFailed ||= !available || (isGone && !leftHosts?.has(last.host ?? ''))
       // The late report of an earlier leader is no change.
       if (leader === null || (term < last.term && !last.hasFailed)) continue
       const isSameNode = leader === last.node

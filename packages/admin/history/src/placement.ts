@@ -7,6 +7,8 @@ import type { Survey } from './report-grace.ts'
 
 export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members'> {
   readonly landscapes: ReadonlyMap<string, Landscape>
+  /** The processes that announced their shutdown. They hand over their ranges first, but the reports of that come later. */
+  readonly leftHosts?: ReadonlySet<string>
 }
 
 export interface PlacedNode {

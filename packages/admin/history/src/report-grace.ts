@@ -12,13 +12,10 @@ export const GRACE_MS = 6_000
 
 export type Survey = ReturnType<typeof surveyServices>[number]
 
-/** Such a node hands over its ranges, and may be gone before their new leaders are reported. */
-export const isLeaving = ({ leaving }: Survey['stores'][number]): boolean =>
-  leaving === 'pauses' || leaving === 'forGood'
-
 interface Seen {
-  /** The leader when the range was last reported as available. Null if it was handing over its ranges in order to stop. */
+  /** The leader when the range was last reported as available, and its process. */
   readonly leader: string | null
+  readonly host: string
   /** Null while it is reported as available. */
   readonly graceUntilMs: number | null
 }
@@ -29,25 +26,24 @@ export class ReportGrace {
   dueMs = Number.POSITIVE_INFINITY
 
   /** @returns the ranges that count as available although their reports do not show it yet */
-  observe({ stores, ranges }: Survey, nowMs: number): Set<string> {
-    const up = new Set(stores.map(({ id }) => id))
-    const leaving = new Set(stores.filter(isLeaving).map(({ id }) => id))
+  observe({ stores, ranges }: Survey, nowMs: number, leftHosts?: ReadonlySet<string>): Set<string> {
+    const up = new Map(stores.map(({ id, hostId }) => [id, hostId]))
     const seen = new Map<string, Seen>()
     const excused = new Set<string>()
     this.dueMs = Number.POSITIVE_INFINITY
     for (const range of ranges) {
       if (isAvailable(range)) {
-        seen.set(range.id, { leader: leaving.has(range.leader) ? null : range.leader, graceUntilMs: null })
+        seen.set(range.id, { leader: range.leader, host: up.get(range.leader) ?? '', graceUntilMs: null })
         continue
       }
-      const { leader = null, graceUntilMs } = this.#seen?.get(range.id) ?? {}
+      const { leader = null, host = '', graceUntilMs } = this.#seen?.get(range.id) ?? {}
       const works = (store: string): boolean => up.has(store) && !range.replicas.get(store)?.damage
       const hasFailure =
-        (leader !== null && !works(leader)) ||
+        (leader !== null && !works(leader) && !leftHosts?.has(host)) ||
         range.voterSets.some((voters) => 2 * voters.filter(works).length <= voters.length)
       // At the first observation, the range may have been unavailable for any length of time.
       const untilMs = hasFailure || !this.#seen ? nowMs : (graceUntilMs ?? nowMs + GRACE_MS)
-      seen.set(range.id, { leader, graceUntilMs: untilMs })
+      seen.set(range.id, { leader, host, graceUntilMs: untilMs })
       if (nowMs >= untilMs) continue
       excused.add(range.id)
       this.dueMs = Math.min(this.dueMs, untilMs)

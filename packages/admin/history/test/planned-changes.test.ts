@@ -11,7 +11,7 @@ async function observedCluster() {
   async function kindsAfter(change: () => unknown): Promise<string[]> {
     const { length } = await events()
     const sample = async () => {
-      for (let waitMs = 1; waitMs < 3_000; waitMs *= 1.4) {
+      for (let waitMs = 1; waitMs < 5_000; waitMs *= 2) {
         await n1.admin.request('/store/placement')
         await sleep(waitMs)
       }

@@ -22,7 +22,8 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, mem
     const links = [...reachable].join()
     if (cached?.view !== view || cached.links !== links) {
       const live = view.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
-      const next = { stores: live, members: membership.roster.members(), landscapes: landscapesOf(view) }
+      const leftHosts = new Set(overlay.members().flatMap((member) => (member.state === 'left' ? member.host : [])))
+      const next = { stores: live, leftHosts, members: membership.roster.members(), landscapes: landscapesOf(view) }
       const previous = cached?.view.retired?.join() === view.retired?.join() ? cached?.source : undefined
       cached = { view, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
     }
