@@ -1,5 +1,5 @@
 # Three nodes on this machine: `docker-compose up -d --build`. Their ports are published on 127.0.0.1 only:
-# gRPC on 7701 to 7703, the admin API on 8091 to 8093. Kill one and watch: `docker-compose kill n2`.
+# gRPC on 7701 to 7703, the admin API on 8091 to 8093. docs/break-it.md shows how to break them and watch them heal.
 # `docker-compose --profile mqtt up -d --build` adds three MQTT brokers on 1883 to 1885, with metrics on 2273 to 2275.
 version: '3.8'
 
@@ -19,6 +19,8 @@ x-environment: &environment
   BASE_KV_INSECURE: 'true'
   # The admin ports are published exactly like the gRPC ports.
   BASE_KV_ADMIN_KEYS: 'true'
+  # For the CLI in a container: `docker-compose exec n1 base-kv status`.
+  BASE_KV_ENDPOINTS: n1:7701,n2:7702,n3:7703
 
 x-broker: &broker
   <<: *node
@@ -67,6 +69,21 @@ services:
       BASE_KV_ADMIN_BIND: 0.0.0.0:8093
     ports: ['127.0.0.1:7703:7703', '127.0.0.1:8093:8093']
     volumes: ['n3:/data']
+  # `docker-compose --profile grow up -d n4` adds a fourth node.
+  n4:
+    <<: *node
+    profiles: ['grow']
+    hostname: n4
+    environment:
+      <<: *environment
+      # It only joins, and never takes part in creating a cluster.
+      BASE_KV_BOOTSTRAP_EXPECT: '0'
+      BASE_KV_NODE_NAME: n4
+      BASE_KV_RPC_BIND: 0.0.0.0:7704
+      BASE_KV_RPC_ADVERTISE: n4:7704
+      BASE_KV_ADMIN_BIND: 0.0.0.0:8094
+    ports: ['127.0.0.1:7704:7704', '127.0.0.1:8094:8094']
+    volumes: ['n4:/data']
   b1:
     <<: *broker
     environment:
@@ -85,7 +102,7 @@ services:
       <<: *broker-environment
       BASE_KV_MQTT_ID: b3
     ports: ['127.0.0.1:1885:1883', '127.0.0.1:2275:2273']
-  # `docker-compose --profile chaos run --rm chaos` breaks the three for a minute; its last line is the verdict.
+  # `docker-compose --profile chaos run --rm chaos` breaks the nodes for a minute; its last line is the verdict.
   chaos:
     image: base-kv
     profiles: ['chaos']
@@ -97,4 +114,4 @@ services:
       - '${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock'
       - './scripts/chaos:/base-kv/scripts/chaos:ro'
 
-volumes: { n1: {}, n2: {}, n3: {} }
+volumes: { n1: {}, n2: {}, n3: {}, n4: {} }
