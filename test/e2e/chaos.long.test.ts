@@ -14,6 +14,13 @@ test('a cluster that is killed, paused and reshaped under load keeps every guara
   // Match the entire output, so that a failure prints it.
   expect(stdout).toMatch(/\nverdict: PASS \d+ operations linearizable .*, \d+ replicas equal key by key\n$/)
   expect(code).toBe(0)
+  // Every planned step is accounted for, and each failed one is marked.
+  const numbers = (pattern: RegExp) => pattern.exec(stdout)!.slice(1).map(Number)
+  const [faults, changes] = numbers(/(\d+) node faults planned, and up to (\d+) range changes/)
+  const [done, failed, skipped] = numbers(/range changes: (\d+) done, (\d+) failed, (\d+) skipped/)
+  expect(done! + failed! + skipped!).toBe(changes)
+  expect(stdout.match(/ s {2}(?:split|merge|move|transfer) failed: /g) ?? []).toHaveLength(failed!)
+  expect(stdout).toContain(`through ${faults! + done!} faults`)
 }, 200_000)
 
 test('no old data comes back when LevelDB compacts during backups, replica moves and consistency checks', async () => {

@@ -1,4 +1,5 @@
 /** One range change, as an operator would make it. `dice` selects the range and nodes. */
+import { shortRangeId } from '@base-kv/base/internal'
 import { openClient } from '@base-kv/client/internal'
 import { clusterView } from '@base-kv/health/internal'
 import { LETTERS } from './letters.ts'
@@ -21,13 +22,13 @@ export async function changeRanges(
     case 'split': {
       const key = pick(LETTERS.split(''), dice) ?? ''
       const { rightId } = await client.split({ key })
-      return `at ${key}, ${rightId} is new`
+      return `at ${key}, ${shortRangeId(rightId)} is new`
     }
     case 'merge': {
       const right = ranges[ranges.indexOf(range) + 1]
       if (!right) return undefined
       await client.merge({ leftId: range.id, rightId: right.id })
-      return `${range.id} has absorbed ${right.id}`
+      return `${shortRangeId(range.id)} has absorbed ${shortRangeId(right.id)}`
     }
     case 'transfer': {
       const to = pick(
@@ -36,13 +37,13 @@ export async function changeRanges(
       )
       if (!to) return undefined
       await client.transfer({ rangeId: range.id, to: to.store })
-      return `${to.node} leads ${range.id}`
+      return `${to.node} leads ${shortRangeId(range.id)}`
     }
     case 'move': {
       const out = pick(nodes, Math.floor(dice / ranges.length))
       const voters = nodes.filter((node) => node !== out && node.store !== '')
       await client.changeReplicas({ rangeId: range.id, voters: voters.map(({ store }) => store) })
-      return `${range.id} is on ${voters.map(({ node }) => node).join(', ')}`
+      return `${shortRangeId(range.id)} is on ${voters.map(({ node }) => node).join(', ')}`
     }
   }
 }

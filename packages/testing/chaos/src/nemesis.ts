@@ -7,6 +7,7 @@ import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
 import type { ClusterView } from '@base-kv/health/internal'
 import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'
+import { FaultTally } from './fault-tally.ts'
 import { setDrained, startCopy } from './operator-faults.ts'
 import { type FaultKind, isRangeChange, losesData, type NodeFault, type PlannedFault } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
@@ -74,11 +75,15 @@ const afterwards: Readonly<Record<Hold, string>> = {
   wrong: 'has a correct clock again',
 }
 
+/** Why the cluster refused an operator's command, or null if the step succeeded. */
+type Failure = string | null
+
 const LATE_MS = 1_000
 
 export class Nemesis {
-  /** How often each kind was executed. Rejected range changes do not count. */
-  readonly counts = new Map<FaultKind, number>()
+  readonly #tally = new FaultTally()
+  /** How often each kind succeeded. */
+  readonly counts: ReadonlyMap<FaultKind, number> = this.#tally.done
   /** Nodes whose files were corrupted. They are expected to say so. */
   readonly corrupted = new Set<string>()
   readonly #cluster: TemporaryCluster
@@ -86,7 +91,7 @@ export class Nemesis {
   readonly #note: (text: string) => void
   readonly #hindrances: Promise<Hindrance>[] = []
   readonly #holds = new Map<string, number>()
-  readonly #queues = new Map<string, Promise<void>>()
+  readonly #queues = new Map<string, Promise<unknown>>()
 
   /** `around` must provide what the schedule needs. */
   constructor(cluster: TemporaryCluster, around: Surroundings, note: (text: string) => void) {
@@ -115,6 +120,7 @@ export class Nemesis {
         }
       })(),
     ])
+    for (const line of this.#tally.describe(schedule)) this.#note(line)
   }
 
   /** Each period lasts until its node served again. */
@@ -134,18 +140,25 @@ export class Nemesis {
     this.#note(`${kind}: ${victims.join(', ')}`)
     const fromMs = sharedClock.monotonicMs()
     for (const name of victims) this.#hold(hold, name, 1)
-    await Promise.all(victims.map((name) => this.#serialize(name, () => this.#begin(kind, name, dice))))
-    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
+    const failures = await Promise.all(
+      victims.map((name) => this.#serialize(name, () => this.#begin(kind, name, dice))),
+    )
+    this.#record(kind, failures.find((failure) => failure !== null) ?? null)
     await end()
     for (const name of victims) {
       // A node stays "held" until its process is there again.
       if (this.#holds.get(`${hold} ${name}`) === 1) {
-        await this.#serialize(name, () => this.#end(hold, name))
-        this.#note(`${name} ${afterwards[hold]}`)
+        const failure = await this.#serialize(name, () => this.#end(hold, name))
+        this.#note(failure === null ? `${name} ${afterwards[hold]}` : `ending ${kind} failed: ${failure}`)
       }
       this.#hold(hold, name, -1)
       if (!harmless.has(hold)) this.#hindrances.push(this.#hindrance(kind, name, fromMs))
     }
+  }
+
+  #record(kind: FaultKind, failure: Failure): void {
+    this.#tally.add(kind, failure === null ? 'done' : 'failed')
+    if (failure !== null) this.#note(`${kind} failed: ${failure}`)
   }
 
   async #hindrance(kind: NodeFault, name: string, fromMs: number): Promise<Hindrance> {
@@ -154,7 +167,7 @@ export class Nemesis {
     return { name, fromMs, toMs: sharedClock.monotonicMs() + (losesData(kind) ? REPLACED_WITHIN_MS : 0) }
   }
 
-  async #begin(kind: NodeFault, name: string, dice: number): Promise<void> {
+  async #begin(kind: NodeFault, name: string, dice: number): Promise<Failure> {
     const { networks, disks, clocks } = this.#around
     const number = this.#numberOf(name)
     const hold = holds[kind]
@@ -163,8 +176,7 @@ export class Nemesis {
         await this.#takeDown(kind, name, dice)
         break
       case 'drained':
-        this.#note(await setDrained(this.#cluster, name, true))
-        break
+        return setDrained(this.#cluster, name, true)
       case 'still':
         this.#cluster.pause(name)
         break
@@ -188,9 +200,10 @@ export class Nemesis {
         clocks?.set(number, (dice % (2 * CLOCK_JUMP_SECONDS_MAX)) - CLOCK_JUMP_SECONDS_MAX)
         break
     }
+    return null
   }
 
-  async #end(hold: Hold, name: string): Promise<void> {
+  async #end(hold: Hold, name: string): Promise<Failure> {
     const { networks, disks, clocks } = this.#around
     const number = this.#numberOf(name)
     switch (hold) {
@@ -198,8 +211,7 @@ export class Nemesis {
         await this.#cluster.start(name)
         break
       case 'drained':
-        this.#note(await setDrained(this.#cluster, name, false))
-        break
+        return setDrained(this.#cluster, name, false)
       case 'still':
         this.#cluster.resume(name)
         break
@@ -227,6 +239,7 @@ export class Nemesis {
         clocks?.set(number, 0)
         break
     }
+    return null
   }
 
   async #takeDown(kind: NodeFault, name: string, dice: number): Promise<void> {
@@ -264,7 +277,7 @@ export class Nemesis {
   }
 
   /** Serializes the actions on one node. */
-  #serialize(name: string, work: () => Promise<void>): Promise<void> {
+  #serialize(name: string, work: () => Promise<Failure>): Promise<Failure> {
     const done = (this.#queues.get(name) ?? Promise.resolve()).then(work)
     this.#queues.set(name, done)
     return done
@@ -298,11 +311,11 @@ export class Nemesis {
     try {
       const words = await changeRanges(this.#cluster.endpoints, { kind, dice })
       if (words === undefined) return
-      this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
+      this.#record(kind, null)
       this.#note(`${kind}: ${words}`)
     } catch (thrown) {
       // A dead node or a concurrent change can cause a rejection.
-      this.#note(`${kind}: ${toKvError(thrown).message}`)
+      this.#record(kind, toKvError(thrown).message)
     }
   }
 

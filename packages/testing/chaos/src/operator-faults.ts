@@ -9,10 +9,11 @@ import { waitFor } from './health.ts'
 
 const TIMEOUT_MS = 60_000
 
-/** @returns the command's output: it may be refused while other faults last */
-export async function setDrained(cluster: TemporaryCluster, name: string, isDrained: boolean): Promise<string> {
+/** @returns why the command failed, as it may while other faults last, or null if it succeeded */
+export async function setDrained(cluster: TemporaryCluster, name: string, isDrained: boolean): Promise<string | null> {
   const flags = ['--no-wait', '--timeout', '10s', '-o', 'table', '--endpoints', cluster.endpoints.join()]
-  return (await run(['node', isDrained ? 'drain' : 'undrain', name, ...flags])).output
+  const { code, output } = await run(['node', isDrained ? 'drain' : 'undrain', name, ...flags])
+  return code === 0 ? null : output
 }
 
 /** Restarts a node and starts a copy of its data directory beside it. @throws KvError unless the copy is fenced */

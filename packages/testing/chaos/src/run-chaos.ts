@@ -10,6 +10,7 @@ import { openClient } from '@base-kv/client/internal'
 import { DataLoad } from '@base-kv/data-load/internal'
 import { checkLinearizability, type GetOperation, seededRandom } from '@base-kv/test-kit/internal'
 import { compactionEnvironment, runCompaction } from './compaction/run-compaction.ts'
+import { describePlan } from './fault-tally.ts'
 import { hastenReplacement } from './hasten-replacement.ts'
 import { LETTERS } from './letters.ts'
 import { Load } from './load.ts'
@@ -39,7 +40,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   const { seconds, seed, profile } = options
   const missing = leftOut(profile)
   const schedule = planFaults(options).filter(({ kind }) => !missing.has(needOf(kind) as Need))
-  say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${schedule.length} faults planned`)
+  say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${describePlan(schedule)}`)
   for (const text of missing.values()) say(`skipped: ${text}`)
   const interrupted = interruption()
   const isCompaction = profile === 'compaction'
