@@ -32,8 +32,13 @@ const project = 'com.docker.compose.project'
 const { Config } = await engine('GET', `/containers/${hostname()}/json`)
 const filters = JSON.stringify({ label: [`${project}=${Config.Labels[project]}`, 'com.docker.compose.oneoff=False'] })
 const nodes = (await engine('GET', `/containers/json?all=1&filters=${encodeURIComponent(filters)}`))
-  .map(({ Id, Labels }) => ({ id: Id, name: Labels['com.docker.compose.service'] }))
+  .map(({ Id, State, Labels }) => ({ id: Id, state: State, name: Labels['com.docker.compose.service'] }))
   .filter(({ name }) => /^n\d$/.test(name))
+if (nodes.length === 0 || nodes.some(({ state }) => state !== 'running')) {
+  const states = nodes.map(({ name, state }) => `${name}: ${state}`).join(', ') || 'there are none'
+  console.error(`error UNREACHABLE: all nodes must be running (${states}); start them with docker-compose up -d`)
+  process.exit(69)
+}
 const tell = (node, what) => engine('POST', `/containers/${node.id}/${what}`)
 
 const any = (list) => list[Math.floor(Math.random() * list.length)]
@@ -95,12 +100,16 @@ await readWhenHealed('chaos')
 console.log(`chaos: ${seconds} s against ${nodes.map(({ name }) => name).join(', ')}`)
 const writers = Array.from({ length: WRITERS }, (_, number) => write(number))
 const counts = {}
-for (const untilMs = Date.now() + seconds * 1_000; Date.now() < untilMs; await awhile()) {
+// The current fault is ended first, so that no node stays paused or dead.
+let isInterrupted = false
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => (isInterrupted = true))
+for (const untilMs = Date.now() + seconds * 1_000; Date.now() < untilMs && !isInterrupted; await awhile()) {
   const [name, node] = [any(Object.keys(faults)), any(nodes)]
   console.log(name === 'kill all' ? name : `${name} ${node.name}`)
   counts[name] = (counts[name] ?? 0) + 1
   await faults[name](node)
 }
+if (isInterrupted) process.exit(130)
 isOver = true
 
 const lost = []

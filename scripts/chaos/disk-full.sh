@@ -1,17 +1,38 @@
 #!/usr/bin/env bash
-# Root only. A cluster of its own on a disk that is nearly full: writes are refused before it is too late, reads go on, and with
-# more room so do writes.
-set -euo pipefail
-export BASE_KV_DATA=$(mktemp -d) BASE_KV_ENDPOINTS=127.0.0.1:17701
-mount -t tmpfs -o size=1g small-disk "$BASE_KV_DATA"
-trap 'npx base-kv cluster down; umount "$BASE_KV_DATA"; rmdir "$BASE_KV_DATA"' EXIT
-npx base-kv cluster up --detach --base-port 17700
+# Needs root. Runs a temporary cluster on a disk that becomes nearly full. Writes are refused, and reads continue.
+. "$(dirname "$0")/common.sh"
+require_root
 
-npx base-kv put before 'there is room'
+step 'Create a small disk'
+BASE_KV_DATA=$(mktemp -d)
+export BASE_KV_DATA
+clean_up() {
+  kv cluster down > /dev/null
+  umount "$BASE_KV_DATA"
+  rmdir "$BASE_KV_DATA"
+}
+mount -t tmpfs -o size=1g small-disk "$BASE_KV_DATA"
+use_local_cluster --base-port 17700
+write before written
+
+step 'Shrink the disk, and expect a write to be refused'
 mount -o remount,size=$(($(du -sm "$BASE_KV_DATA" | cut -f1) + 100))m "$BASE_KV_DATA"
-sleep 2 # Nodes look once a second.
-if npx base-kv put during 'there is none' --timeout 2s; then exit 1; fi
-npx base-kv get before
+# Nodes check their free space once a second.
+for _ in $(seq 20); do
+  answer=$(kv put "${prefix}during" written 2>&1) || break
+  sleep 1
+done
+echo "$answer"
+[[ $answer == *NO_SPACE* ]]
+
+step 'Read from the full disk'
+expect_value before written
+
+step 'Enlarge the disk, and write again'
 mount -o remount,size=1g "$BASE_KV_DATA"
-npx base-kv put after 'there is room again' --timeout 20s
-echo 'PASS: writes were refused while the disk was nearly full, reads were not'
+for _ in $(seq 20); do
+  write after written 2> /dev/null && break
+  sleep 1
+done
+expect_value after written
+echo 'PASS: writes were refused while the disk was nearly full, and reads were not'

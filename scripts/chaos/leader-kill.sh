@@ -1,13 +1,21 @@
 #!/usr/bin/env bash
-# The leader dies. Writes wait for about a second, until another one leads; what was acknowledged is still there.
-set -euo pipefail
-npx base-kv cluster up --detach
+# Kills a leader. Writes wait until another node leads, and acknowledged writes are still there.
+. "$(dirname "$0")/common.sh"
+use_local_cluster
 
-npx base-kv put capital Vienna
-dead=$(npx base-kv cluster kill leader | grep -o 'n[0-9]*' | head -1)
-time npx base-kv put river Danube
-[ "$(npx base-kv get capital)" = Vienna ]
+step 'Write a key'
+write capital Vienna
+killed=$(leader)
 
-npx base-kv cluster start "$dead"
-npx base-kv status
-echo "PASS: $dead was killed while it led, and nothing is lost"
+step "Kill its leader, $killed"
+clean_up() { kv cluster start "$killed" > /dev/null; }
+kv cluster kill "$killed"
+
+step "Write and read without $killed"
+write river Danube
+expect_value capital Vienna
+
+step "Restart $killed"
+kv cluster start "$killed"
+expect_value river Danube
+echo "PASS: the leader $killed was killed, and no write was lost"

@@ -1,20 +1,23 @@
 #!/usr/bin/env bash
-# Root only. The port of one node falls silent and comes back, five times: connections break and are made again, and writes
-# go on with the majority.
-set -euo pipefail
-npx base-kv cluster up --detach
+# Needs root and iptables. Blocks a node's TCP port five times. The argument is the port, by default that of n2.
+. "$(dirname "$0")/common.sh"
+require_root
+use_local_cluster
 
-port=${1:-7702}
+step 'Check that the port belongs to a node'
+address=$(node_field n2 rpc)
+port=${1-${address##*:}}
+[[ $BASE_KV_ENDPOINTS, == *":$port,"* ]] || exit 2
+
 rule=(-i lo -p tcp --dport "$port" -j DROP)
-trap 'iptables -D INPUT "${rule[@]}" 2>/dev/null || true' EXIT
-run=$(date +%s%N) # What an earlier run wrote does not count.
+clean_up() { iptables -D INPUT "${rule[@]}" 2> /dev/null; }
 for round in 1 2 3 4 5; do
+  step "Block port $port, write a key, and unblock the port ($round of 5)"
   iptables -I INPUT "${rule[@]}"
   sleep 2
-  npx base-kv put "$run flap $round" 'is survived' --timeout 20s
+  write round "$round"
   iptables -D INPUT "${rule[@]}"
   sleep 1
+  expect_value round "$round"
 done
-[ "$(npx base-kv scan --prefix "$run " --keys-only -o raw | wc -l)" -eq 5 ]
-npx base-kv status
-echo "PASS: port $port came and went, and every write went through"
+echo "PASS: every write succeeded while port $port was blocked"

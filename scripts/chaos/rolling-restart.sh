@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# One node after the other is restarted, as for a new release. Each hands over first what it leads, so every write goes through.
-set -euo pipefail
-npx base-kv cluster up --detach
+# Restarts the nodes one at a time, as for an upgrade. Each transfers its leaderships first, so every write succeeds.
+. "$(dirname "$0")/common.sh"
+use_local_cluster
 
-run=$(date +%s%N) # What an earlier run wrote does not count.
-for node in n1 n2 n3; do
-  npx base-kv cluster stop "$node"
-  npx base-kv put "$run while $node is away" 'it can be written'
-  npx base-kv cluster start "$node"
+clean_up() { kv cluster start "$node" > /dev/null; }
+for node in $nodes; do
+  step "Stop $node, write a key, and start $node again"
+  kv cluster stop "$node"
+  write "without-$node" written
+  kv cluster start "$node"
 done
-[ "$(npx base-kv scan --prefix "$run " --keys-only -o raw | wc -l)" -eq 3 ]
-npx base-kv status
-echo 'PASS: every node was restarted, and every write went through'
+
+step 'Read the keys'
+for name in $nodes; do expect_value "without-$name" written; done
+echo 'PASS: every node was restarted, and every write succeeded'

@@ -1,15 +1,18 @@
 #!/usr/bin/env bash
-# One follower stands still for half of the time, as on a machine that swaps. The others are a majority: nobody waits for it.
-set -euo pipefail
-npx base-kv cluster up --detach
+# Pauses a node repeatedly, as on a machine that swaps. The other nodes are a majority and do not wait for it.
+. "$(dirname "$0")/common.sh"
+use_local_cluster
 
-leader=$(npx base-kv range list -o json | grep -m1 -A3 '"leader"' | grep -o '"n[0-9]*"' | tr -d '"')
-for slow in n1 n2 n3; do [ "$slow" != "$leader" ] && break; done
+step 'Choose a node other than the leader'
+leading=$(leader)
+for slow in $nodes; do [ "$slow" != "$leading" ] && break; done
+
+clean_up() { kv cluster resume "$slow" > /dev/null; }
 for round in 1 2 3 4 5; do
-  npx base-kv cluster pause "$slow"
-  time npx base-kv put "round $round" 'is quick'
-  npx base-kv cluster resume "$slow"
-  sleep 1
+  step "Pause $slow, write a key, and resume $slow ($round of 5)"
+  kv cluster pause "$slow"
+  write round "$round"
+  kv cluster resume "$slow"
+  expect_value round "$round"
 done
-npx base-kv status
-echo "PASS: $slow was slow, the cluster was not"
+echo "PASS: every write succeeded while $slow was paused"

@@ -1,0 +1,64 @@
+# Sourced by the scripts in this directory, which docs/break-it.md describes.
+set -euo pipefail
+
+base_kv=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/bin/base-kv.mjs
+# A script writes only under this prefix, so that it neither overwrites a user's keys nor counts those of an earlier run.
+prefix=chaos/$(date +%s)-$$/
+
+kv() { node "$base_kv" "$@"; }
+
+# Announces a step, and remembers it for the verdict.
+step() {
+  current_step=$1
+  echo "== $1"
+}
+
+# A script redefines this to end its fault, also if a step fails or the user interrupts it.
+clean_up() { :; }
+
+finish() {
+  local code=$?
+  clean_up || true
+  if [ "$code" != 0 ]; then echo "FAIL: this step ended with exit code $code: $current_step"; fi
+}
+trap finish EXIT
+trap 'exit 130' INT TERM
+
+require_root() {
+  step 'Check that this script runs as root'
+  [ "$(id -u)" = 0 ] || exit 78
+}
+
+# Prints a JavaScript expression, in which `json` is the standard input.
+from_json() { node -p "const json = JSON.parse(fs.readFileSync(0, 'utf8')); $1"; }
+
+# The arguments go to `cluster up`. Requests then go to this cluster, even if the user's environment names another.
+use_local_cluster() {
+  step 'Start the local cluster, unless it is running'
+  kv cluster up --detach "$@" > /dev/null
+  local status
+  status=$(kv cluster status -o json)
+  nodes=$(from_json 'json.nodes.map((node) => node.name).join(" ")' <<< "$status")
+  BASE_KV_ENDPOINTS=$(from_json 'json.nodes.map((node) => node.rpc).join()' <<< "$status")
+  export BASE_KV_ENDPOINTS
+}
+
+# Prints a field of a node, such as `rpc` or `admin`.
+node_field() { kv cluster status -o json | from_json "json.nodes.find((node) => node.name === '$1').$2"; }
+
+# Prints the node that leads the range of this script's keys.
+leader() {
+  local admin port
+  admin=$(node_field "${nodes%% *}" admin)
+  port=$(curl -fsS --retry 10 --retry-all-errors --retry-delay 1 "$admin/store/routes?key=$prefix" | from_json 'String(json.leader.port)')
+  kv cluster status -o json | from_json "json.nodes.find((node) => node.rpc.endsWith(':$port')).name"
+}
+
+write() { kv put "$prefix$1" "$2" --timeout 20s -o table; }
+
+expect_value() {
+  local found
+  found=$(kv get "$prefix$1" --timeout 20s -o raw)
+  echo "$1 is $found"
+  [ "$found" = "$2" ]
+}

@@ -1,0 +1,41 @@
+/** The shell scripts in scripts/chaos. */
+import { spawnSync } from 'node:child_process'
+import { tmpdir } from 'node:os'
+import { expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
+import { TestCluster } from '../harness/cluster.ts'
+
+const WITHIN_MS = 240_000
+const hasCurl = spawnSync('curl', ['--version']).status === 0
+const isRoot = process.getuid?.() === 0 && spawnSync('iptables', ['-S']).status === 0
+if (!hasCurl) process.stderr.write('skipped, the chaos scripts: curl is not on PATH\n')
+if (!isRoot) process.stderr.write('skipped, the chaos scripts for networks and disks: they need root and iptables\n')
+const withCurl = hasCurl ? test : test.skip
+const asRoot = isRoot ? test : test.skip
+
+/** The script starts outside the clone, with endpoints in its environment that it must ignore. */
+function runScript(name: string, cluster: TestCluster) {
+  const env = { ...process.env, ...cluster.environment, BASE_KV_ENDPOINTS: 'not:an:address' }
+  const options = { env, cwd: tmpdir(), encoding: 'utf8', timeout: WITHIN_MS } as const
+  const { status, stdout, stderr } = spawnSync(`${root}scripts/chaos/${name}.sh`, options)
+  return { status, output: stderr + stdout }
+}
+
+async function passes(name: string) {
+  await using cluster = await TestCluster.up()
+  expect(runScript(name, cluster)).toEqual({ status: 0, output: expect.stringMatching(/\nPASS: .*\n$/) })
+}
+
+withCurl.each(['leader-kill', 'rolling-restart', 'slow-node', 'split-brain'])('%s.sh passes', passes, WITHIN_MS)
+asRoot.each(['network-flap', 'disk-full'])('%s.sh passes', passes, WITHIN_MS)
+
+withCurl(
+  'a script names the step that failed, and ends its fault',
+  async () => {
+    await using cluster = await TestCluster.up({ nodes: 1 })
+    const output = expect.stringMatching(/\nFAIL: .*: Write and read without n1\n$/)
+    expect(runScript('leader-kill', cluster)).toEqual({ status: 69, output })
+    expect(await cluster.kv.count({ prefix: 'chaos/' })).toBe(1)
+  },
+  WITHIN_MS,
+)
