@@ -1,13 +1,17 @@
 /** docker-compose.yml for real: three nodes and three brokers, some of them killed. Needs an engine, and the ports that the file publishes. */
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
+import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import { root, runCli } from '../harness/cli.ts'
+import { codeBlocks, patternOf, stepsOf } from '../harness/listings.ts'
+import { Terminal } from '../harness/terminal.ts'
 
 const BUILD_MS = 8 * 60_000
-const PORTS = [7701, 7702, 7703, 8091, 8092, 8093, 1883, 1884, 1885, 2273, 2274, 2275]
+const PORTS = [7701, 7702, 7703, 7704, 8091, 8092, 8093, 8094, 1883, 1884, 1885, 2273, 2274, 2275]
 const PROJECT = 'base-kv-test'
 
 // For docker-compose.yml: where the engine listens.
@@ -25,8 +29,9 @@ async function whyNot(): Promise<string | null> {
   try {
     execFileSync('docker', ['info'], { stdio: 'ignore', timeout: 10_000 })
     execFileSync('docker-compose', ['version'], { stdio: 'ignore', timeout: 10_000 })
+    for (const tool of ['curl', 'jq']) execFileSync(tool, ['--version'])
   } catch {
-    return 'docker or docker-compose is missing, or its engine does not run'
+    return 'docker, docker-compose, curl or jq is missing, or the Docker engine does not run'
   }
   const taken = await Promise.all(PORTS.map(isTaken))
   return taken.includes(true) ? `one of the ports ${PORTS.join(', ')} is taken` : null
@@ -45,24 +50,44 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
 
 ;(why === null ? describe : describe.skip)('nodes as containers', () => {
   beforeAll(() => {
-    compose('up', '-d', '--build')
+    compose('build')
   }, BUILD_MS)
   afterAll(() => {
-    compose('--profile', 'mqtt', 'down', '-v', '--rmi', 'local')
+    compose('--profile', 'mqtt', '--profile', 'grow', 'down', '-v', '--rmi', 'local')
   }, 60_000)
 
+  test('docs/break-it.md prints what it shows', async () => {
+    compose('--profile', 'mqtt', 'down', '-v')
+    await using terminal = new Terminal({ COMPOSE_PROJECT_NAME: PROJECT, DOCKER_SOCKET })
+    const steps = codeBlocks(readFileSync(`${root}docs/break-it.md`, 'utf8'), 'console').flatMap(stepsOf)
+    expect(steps.at(-1)?.command).toContain('down -v')
+    for (const { command, listing } of steps) {
+      const check = async () => {
+        const before = terminal.lines.length
+        const code = await terminal.type(command, BUILD_MS)
+        const printed = terminal.lines.slice(before).map((line) => `${stripVTControlCharacters(line)}\n`)
+        // The page omits the output of some commands. The command is included so that a failure names it.
+        expect(`${command}\n${printed.join('')}`).toMatch(patternOf(`${command}\n${listing || '…\n'}`))
+        expect({ command, failed: code !== 0 }).toEqual({ command, failed: listing.startsWith('error') })
+        return true
+      }
+      await (command.includes('# repeat') ? until(command, check, 180_000) : check())
+    }
+  }, 1_200_000)
+
   test('serve on the published ports, survive a killed one, and stop on request', async () => {
+    compose('up', '-d')
     const healthy = () => compose('ps').match(/\(healthy\)/g)?.length === 3
     await until('all containers are healthy', healthy, 90_000)
     expect(await runCli(['put', 'greeting', 'hello'])).toMatchObject({ code: 0 })
 
     compose('kill', 'n1')
+    expect(() => compose('--profile', 'chaos', 'run', '--rm', 'chaos')).toThrow(/must be running .*n1: exited/)
     expect(await runCli(['put', 'still', 'here'])).toMatchObject({ code: 0 })
     expect(await runCli(['get', 'greeting'])).toMatchObject({ code: 0, stdout: 'hello\n' })
 
     compose('up', '-d', 'n1')
     await until('the killed one is back', healthy, 90_000)
-    expect(compose('--profile', 'chaos', 'run', '--rm', 'chaos', '20')).toContain('verdict: PASS')
     expect(await runCli(['get', 'greeting'])).toMatchObject({ code: 0, stdout: 'hello\n' })
     compose('stop')
     expect(compose('logs', 'n2')).toContain('"msg":"stopped"')

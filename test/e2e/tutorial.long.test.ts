@@ -7,6 +7,7 @@ import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { root, startCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
+import { codeBlocks, patternOf, stepsOf } from '../harness/listings.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { Terminal } from '../harness/terminal.ts'
 
@@ -21,7 +22,7 @@ function blocksOf(page: string, language: string, cluster: TestCluster): string[
     .replaceAll(/127\.0\.0\.1:809(\d)/g, (_, digit) => cluster.adminAddress(`n${digit}`))
     .replaceAll('rm -r .base-kv', `rm -r ${cluster.folder}`)
     .replaceAll('cluster up', `cluster up --base-port ${cluster.basePort}`)
-  return Array.from(text.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')), ([, block]) => block!)
+  return codeBlocks(text, language)
 }
 
 /** Expects the command to succeed. @returns the lines that it printed, each with a newline */
@@ -36,23 +37,17 @@ async function run(terminal: Terminal, command: string): Promise<string> {
 /** Skips the time that npx and the launcher add to every command. foreground.test.ts runs the real npx. */
 const NPX = `npx() { test "$1" = base-kv && "${process.execPath}" "${root}packages/app/cli/main.mjs" "\${@:2}"; }`
 
-/** In a listing, `…` stands for any text, and a line of its own for any number of lines. */
-function patternOf(listing: string): RegExp {
-  const literal = listing.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
-  return new RegExp(`^${literal.replaceAll(/(?<=^|\n)…\n/g, '(?:.*\n)*').replaceAll('…', '.*')}$`)
-}
-
-test('the quick start of the README works as written', async () => {
+withCurl('the quick start of the README works as written', async () => {
   await using cluster = await TestCluster.up()
   await using terminal = new Terminal(cluster.environment)
-  await run(terminal, NPX)
   // The first block has `npm start`, for which the cluster above stands in.
-  const [, load, changes, cleanUp] = blocksOf('README.md', 'sh', cluster).map((block) => block.trimEnd())
-  const loading = startCli(load!.replace('npx base-kv ', '').split(' '), { env: cluster.environment })
+  const [, load, changes, admin, cleanUp] = blocksOf('README.md', 'sh', cluster).map((block) => block.trimEnd())
+  const loading = startCli(load!.replace('bin/base-kv ', '').split(' '), { env: cluster.environment })
   try {
     await until('the load writes', async () => (await cluster.kv.count({ prefix: 'base-kv-load/' })) > 0)
     for (const command of changes!.split('\n')) await run(terminal, command)
     expect(terminal.lines).toContain('hello')
+    expect(await run(terminal, `${admin}\necho`)).toMatch(/range-split[^]*"hostId"/)
     expect(loading.child.exitCode).toBeNull()
   } finally {
     loading.child.kill('SIGINT')
@@ -73,14 +68,13 @@ withCurl('the tutorial prints what it shows', async () => {
   await using terminal = new Terminal(cluster.environment)
   await run(terminal, `cd ${project.path}; ${NPX}`)
 
-  const steps = blocksOf('docs/tutorial.md', 'console', cluster).flatMap((block) => block.split(/^\$ /m).slice(1))
+  const steps = blocksOf('docs/tutorial.md', 'console', cluster).flatMap(stepsOf)
   // The page supposes that n3 leads.
   let killed: string | undefined
-  for (const step of steps) {
-    const [command, ...listing] = step.split('\n')
-    const printed = await run(terminal, command!.replace('start n3', `start ${killed}`))
+  for (const { command, listing } of steps) {
+    const printed = await run(terminal, command.replace('start n3', `start ${killed}`))
     killed ??= /^killed (n\d)/m.exec(printed)?.[1]
-    expect(printed).toMatch(patternOf(listing.join('\n').replace('killed n3', `killed ${killed}`)))
+    expect(printed).toMatch(patternOf(listing.replace('killed n3', `killed ${killed}`)))
   }
   expect(killed).toBeDefined()
 })

@@ -36,13 +36,17 @@ export class Terminal implements AsyncDisposable {
   }
 
   /** Resolves when the command has ended, or runs in the background. @returns its exit code */
-  async type(command: string): Promise<number> {
+  async type(command: string, withinMs?: number): Promise<number> {
     const ended = `${ENDED}${++this.#count} `
     this.#typed.write(`${command}\necho "${ended}$?"\n`)
-    return until(`"${command}" has ended`, () => {
-      const line = this.#lines.find((one) => one.startsWith(ended))
-      return line === undefined ? undefined : Number(line.slice(ended.length))
-    })
+    return until(
+      `"${command}" has ended`,
+      () => {
+        const line = this.#lines.find((one) => one.startsWith(ended))
+        return line === undefined ? undefined : Number(line.slice(ended.length))
+      },
+      withinMs,
+    )
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
