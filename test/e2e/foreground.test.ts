@@ -85,7 +85,7 @@ describe('cluster up in the foreground', () => {
   ])('through %s: a SIGINT that reaches only that process stops everything', async (program, ...args) => {
     await using cluster = await TestCluster.reserve({ nodes: 1 })
     const { child, ended, printed } = await startThrough(cluster, program, args)
-    expect(printed).toContain('  npx base-kv put greeting')
+    expect(printed).toContain(`  ${program === 'npm' ? 'bin/' : 'npx '}base-kv put greeting`)
     child.kill('SIGINT')
     await allExit(cluster)
     expect(await ended).toEqual([130, null])

@@ -71,7 +71,7 @@ test.each([
   [{ _: './node_modules/.bin/base-kv' }, './node_modules/.bin/base-kv'],
   [{ _: '/app/node_modules/.bin/base-kv' }, 'npx base-kv'],
   [{ npm_command: 'exec', npm_lifecycle_script: '"base-kv"' }, 'npx base-kv'],
-  [{ npm_command: 'start', npm_lifecycle_script: 'node scripts/launch.mjs start' }, 'npx base-kv'],
+  [{ npm_command: 'start', npm_lifecycle_script: 'node scripts/launch.mjs start' }, 'bin/base-kv'],
   [{ npm_command: 'exec', npm_lifecycle_script: 'jest', _: '/usr/bin/base-kv' }, 'base-kv'],
 ])('with %j the program is called %s', (env, name) => {
   expect(programName({ PATH: '/usr/bin:/app/node_modules/.bin', ...env })).toBe(name)
