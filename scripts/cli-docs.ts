@@ -81,7 +81,7 @@ a client option again, the last value applies. A command refuses any option that
 
 Keys and values are UTF-8 text. For other bytes, start the key or value with \`hex:\` or \`base64:\`. This works in arguments, and
 in the JSON that \`txn\` reads and \`export\` writes. \`--literal\` turns this decoding off, so use it for text that you do not control.
-A value that \`put\` reads from a file or standard input is never decoded.
+A value that \`put\` reads from a file or standard input is never decoded. \`import\` decodes these prefixes only in a base-kv export.
 
 \`\`\`sh
 base-kv put raw hex:00ff                        # two bytes
@@ -106,9 +106,8 @@ npm script runs it. It does the same on systems other than Linux. In a key or va
 
 ## Range IDs
 
-A full range ID has up to 39 characters. Tables and messages show a short form, such as \`r0\` or \`r09551615\`, which consists of
-\`r\` and the last digits of the ID. Every option that takes a range ID accepts both forms. Use the full ID in scripts; the
-\`wide\`, \`json\`, \`yaml\` and \`raw\` formats print it.
+Tables and messages show [short range IDs](concepts.md#range-ids), such as \`r0\` or \`r09551615\`. Every option that takes a range
+accepts the short or the full ID. Use the full ID in scripts; the \`wide\`, \`json\`, \`yaml\` and \`raw\` formats print it.
 
 ## Output
 
@@ -138,7 +137,7 @@ the output. On a terminal, \`raw\` escapes control characters other than newline
 
 [Errors](errors.md) gives the exit code of each error.
 
-A command can lose the reader of its output, as in \`base-kv scan | head\`. What happens then depends on the command:
+If a pipe is closed early, as in \`base-kv scan | head\`, the result depends on the command:
 
 - \`scan\`, \`watch\`, \`elect --observe\` and \`cluster logs\` stop and exit with 0.
 - \`export\`, \`backup export\`, \`backup create -\` and \`node salvage\` exit with 74, because their output is incomplete.
@@ -160,7 +159,7 @@ slash, \`--prefix test\` also deletes \`test2/\`. To see the keys first, run \`s
 ### import
 
 \`import\` reads the output of \`export\`, the exports of etcd and Consul, CSV, \`.env\` files and JSON objects. See
-[Importing data](import.md).
+[Import data](import.md).
 
 ### completion
 

@@ -126,8 +126,8 @@ ${ruleRows.join('\n')}
 ## Value formats
 
 These formats apply to the file and to environment variables. You can write numbers, durations and sizes in the same way in CLI flags
-and in \`balancer rules set\`. The admin API accepts them as JSON strings, such as \`"2s"\`, for rules and durations. There is one
-difference: in a CLI flag, a duration without a unit is in seconds.
+and in \`balancer rules set\`. In a CLI flag, however, a duration without a unit is in seconds. In the admin API, write a rule or
+a duration that has a unit as a JSON string, such as \`"2s"\`.
 
 | Type | Accepted forms |
 | --- | --- |

@@ -26,7 +26,8 @@ const MEANINGS = {
   NotFound: 'The key, range, store or node does not exist.',
   BadVersion: 'The range changed while the request was on its way, or an HTTP condition does not hold.',
   TryLater: 'The cluster cannot serve the request now, for example during an election or under overload.',
-  NoSpace: 'A disk is nearly full, or the cluster has no room for another override or pin.',
+  NoSpace:
+    'A disk is nearly full, or the cluster has reached its [limit on administrative records](limits.md#cluster-wide-records).',
   OutcomeUnknown: 'The response was lost, or the leader changed before it could confirm the write.',
   DeadlineExceeded: 'No response arrived before the timeout.',
   Unreachable: 'No connection could be made, so the request was not sent.',

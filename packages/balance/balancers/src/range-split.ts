@@ -35,7 +35,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 0.8,
     ...share,
     about:
-      'CPU usage at which a node is too busy to split a range for load. If you set this rule, the leader of the range must be below it. If you do not, only one voter must be below it, and the default load-based splitting ignores the rule.',
+      'CPU usage at which a node is too busy for a split. If you set this rule, a hot range is not split while its leader is that busy. If you do not, a split for maxLoadPerRange, maxIODensityPerRange or a popular MQTT filter waits while all voters are that busy. The default splitting of hot ranges does not wait.',
   },
   {
     key: 'maxIODensityPerRange',
@@ -51,7 +51,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 30_000,
     ...notNegative,
     about:
-      'Prevents a split while one key access takes this many nanoseconds or more. If you set this rule, it applies to all splits for load. If you do not, it applies only to splits caused by maxIODensityPerRange.',
+      'A hot range is not split while accessing one key takes this many nanoseconds or more. Until you set this rule, it restricts only the splits that maxIODensityPerRange causes.',
   },
   {
     key: 'maxRangesPerStore',
@@ -59,7 +59,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
     about:
-      'Number of ranges on a store at which splitting stops. If you set this rule, all ranges count. If you do not, only small, busy ranges without a pin count, and a range that is too large is still split.',
+      'Number of ranges on a store at which splitting stops. If you set this rule, all ranges count. By default, large and pinned ranges do not count, four times as many are allowed if the additional ones are cold, and a range that is too large is still split.',
   },
   {
     key: 'maxSizePerRange',
@@ -74,7 +74,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 1_000,
     ...notNegative,
     about:
-      'If you set this rule, a range is split when more than this many of its keys are read or written per second. If you do not, a range is split only when its leader does more work than 1,000 reads of small values per second and another node can take over part of it. 0 disables both.',
+      'If you set this rule, a range is split when more than this many of its keys are read or written per second. By default, a range is split when its leader is busy and another node can take over part of the load. A node is busy if it is short of CPU, or does more work than 1,000 reads of small values per second. 0 disables these splits.',
   },
 ]
 

@@ -41,7 +41,7 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     allows: (value: number): boolean => Object.values<number>(copysetModes).includes(value),
     allowed: '0, 1 or 2',
     about:
-      'Groups the nodes into sets that hold the same ranges, which saves CPU time. 0 disables this. With 1, a range moves to such a set when it has to move anyway. With 2, all other ranges move too.',
+      'Groups the nodes into sets that hold the same ranges, which saves CPU time. 0 disables this. With 1, a range moves to such a set when it has to move anyway. With 2, the balancer also moves ranges that have no other reason to move. The rule has no effect if ranges have learners or only one voter.',
   },
 ]
 
