@@ -139,8 +139,8 @@ the output. On a terminal, \`raw\` escapes control characters other than newline
 
 If a pipe is closed early, as in \`base-kv scan | head\`, the result depends on the command:
 
-- \`scan\`, \`watch\`, \`elect --observe\` and \`cluster logs\` stop and exit with 0.
-- \`export\`, \`backup export\`, \`backup create -\` and \`node salvage\` exit with 74, because their output is incomplete.
+- \`scan\`, \`export\`, \`backup export\`, \`watch\`, \`elect --observe\` and \`cluster logs\` stop and exit with 0.
+- \`backup create -\` and \`node salvage\` exit with 74, because their output is incomplete.
 - \`elect\` resigns and exits with 74 if it cannot print that it leads.
 - Other commands finish their work and exit as usual.
 
