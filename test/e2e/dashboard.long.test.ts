@@ -523,9 +523,12 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await signInAsAdmin()
     await open('balancers?balancer=range-split')
     const balancer = page.getByRole('group', { name: 'range-split' })
-    await balancer.getByText('Not set: not used unless it is set.').waitFor()
-    expect(await balancer.getByLabel('maxIODensityPerRange', { exact: true }).inputValue()).toBe('')
-    expect(await balancer.innerText()).toContain('Default: 64 to 256 MiB.')
+    await balancer
+      .getByText(/^Not set: /)
+      .first()
+      .waitFor()
+    expect(await balancer.getByLabel('maxSizePerRange', { exact: true }).inputValue()).toBe('')
+    expect(await balancer.innerText()).toContain('Default: 64 MiB to 16 GiB.')
   })
 
   test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {

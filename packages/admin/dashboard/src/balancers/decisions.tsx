@@ -13,7 +13,7 @@ const outcomes: Record<string, Tone> = { done: 'good', failed: 'muted', refused:
 const labels: Record<string, string> = {
   issue: 'started',
   backingOff: 'waiting to retry',
-  idle: 'nothing to do',
+  idle: 'no move',
   elsewhere: 'left to another node',
   busy: 'waiting',
   stale: 'waiting',

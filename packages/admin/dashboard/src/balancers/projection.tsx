@@ -34,8 +34,8 @@ export function ProjectionResult({ projection }: { projection: Projection }) {
         {!converged && <Badge tone="warn">Still moving when the simulation ended</Badge>}
       </p>
       {projection.caveats?.map((caveat) => (
-        <p key={caveat} class="note warn">
-          {caveat}
+        <p key={caveat} class="note muted">
+          <b>This result is uncertain:</b> {caveat}
         </p>
       ))}
       <NodeChanges projection={projection} />

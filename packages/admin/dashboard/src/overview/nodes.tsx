@@ -17,11 +17,15 @@ interface Change {
 }
 
 export function Nodes({ health }: { health: ClusterHealth | undefined }) {
-  const { nodes, service, servedBy, isStale } = useCluster()
+  const { nodes, ranges, service, servedBy, isStale } = useCluster()
   const refreshOn = String(nodes.filter(({ up }) => up).length)
   const { data: resources } = usePoll<NodeResources[]>(storePath(service, 'nodes'), 3_000, { refreshOn })
   const [change, setChange] = useState<Change>()
   const loadMax = Math.max(1, ...nodes.map(({ load }) => load))
+  // A partial sum, as just after a split, would look like lost data.
+  const unmeasured = new Set(
+    ranges.flatMap((range) => (range.bytes === null ? [...range.voters, ...range.learners] : [])),
+  )
   const hasZones = nodes.some(({ zone }) => zone !== null)
   const hasMachines = nodes.some(({ machine }) => machine)
   return (
@@ -58,7 +62,7 @@ export function Nodes({ health }: { health: ClusterHealth | undefined }) {
                 bytes(diskFreeBytes ?? null),
                 number(node.leaders),
                 number(node.replicas),
-                bytes(node.bytes),
+                bytes(unmeasured.has(node.name) ? null : node.bytes),
               ]
               return (
                 <tr key={node.store}>
