@@ -49,7 +49,7 @@ test.each([
   ['elect e --observe', 0],
   ['put k v', 0],
   ['cas greeting --absent --value v', 3],
-  ['export', 74],
+  ['export', 0],
   ['elect e', 74],
 ])('%s without a reader exits with %d', async (line, code) => {
   const { child, ended } = startCli([...line.split(' '), '--timeout', '1m'], { env: cluster.environment })

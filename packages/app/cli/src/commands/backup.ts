@@ -21,6 +21,7 @@ import { printError } from '../output/print-error.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { showBytesCount } from '../output/show-units.ts'
+import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { table } from '../output/table.ts'
 import { readStandardInput, takeStandardOutput } from './backup-pipes.ts'
 import { recordLine } from './export-import.ts'
@@ -120,6 +121,7 @@ export async function exportKeys(directory: string, flags: SpanFlags): Promise<v
   const { span } = checkScan(spanOf(flags))
   const { exportBackup } = await import('@base-kv/daemon/internal')
   let count = 0
+  endWhenReaderLeaves()
   const manifest = await interruptibly((signal) =>
     exportBackup(sourceOf(directory, signal), span, {
       progress: progress('read', signal),

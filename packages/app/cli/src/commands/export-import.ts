@@ -8,6 +8,7 @@ import { atPlace, type ImportRecord, type ReadFlags } from '../import/record.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'
+import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { reading, withKeys } from './data.ts'
 import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
@@ -19,6 +20,7 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
     throw new KvError('BadRequest', 'export always writes JSON Lines', { hint: 'remove -o' })
   const range = { ...spanOf(flags), metadata: true }
   const progress = new Progress('exported')
+  endWhenReaderLeaves()
   let guessed = 0
   await withKeys(flags, (client) =>
     reading(async () => {
