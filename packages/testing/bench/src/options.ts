@@ -1,7 +1,7 @@
 /** The command line. */
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, overriddenOptions } from '@base-kv/base/internal'
 import {
   defaultSuites,
   defaultWorkloads,
@@ -155,7 +155,8 @@ const SUITE_FLAGS = [
 
 /** @returns 'help' when that was asked for. @throws KvError BadRequest */
 export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
-  const { values } = parse(args)
+  const { values, tokens } = parse(args)
+  for (const warning of overriddenOptions(tokens, values)) console.error(warning)
   if (values.help) return 'help'
   const suites = suitesOf(values.suite ?? [])
   const alone = suites.find(runsAlone)
@@ -237,6 +238,7 @@ function parse(args: readonly string[]) {
   try {
     return parseArgs({
       args: [...args],
+      tokens: true,
       options: {
         suite: { type: 'string', multiple: true },
         only: { type: 'string' },

@@ -1,6 +1,6 @@
 /** The command line. */
 import { parseArgs } from 'node:util'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, overriddenOptions } from '@base-kv/base/internal'
 import { faultsInWords, type ProfileName, profiles } from './schedule.ts'
 
 export interface ChaosOptions {
@@ -48,7 +48,8 @@ export const list = (): string =>
 
 /** @returns 'help' or 'list' when that was asked for @throws KvError BadRequest */
 export function parseOptions(args: readonly string[]): ChaosOptions | 'help' | 'list' {
-  const { values } = parse(args)
+  const { values, tokens } = parse(args)
+  for (const warning of overriddenOptions(tokens, values)) console.error(warning)
   if (values.help) return 'help'
   if (values.list) return 'list'
   return {
@@ -62,6 +63,7 @@ function parse(args: readonly string[]) {
   try {
     return parseArgs({
       args: [...args],
+      tokens: true,
       options: {
         seconds: { type: 'string' },
         seed: { type: 'string' },

@@ -1,5 +1,6 @@
 /** The options of `npm run sim`. */
 import { parseArgs } from 'node:util'
+import { overriddenOptions } from '@base-kv/base/internal'
 
 export const usage = `Runs base-kv on a simulated clock, network and disk. The same seed always produces the same run.
 
@@ -61,9 +62,15 @@ export interface SimOptions {
 export function readOptions(): SimOptions {
   let values
   let names
+  let tokens
   try {
-    ;({ values, positionals: names } = parseArgs({
+    ;({
+      values,
+      tokens,
+      positionals: names,
+    } = parseArgs({
       allowPositionals: true,
+      tokens: true,
       options: {
         stores: { type: 'boolean' },
         liveness: { type: 'boolean' },
@@ -91,6 +98,8 @@ export function readOptions(): SimOptions {
   } catch (thrown) {
     throw new UsageError(thrown instanceof Error ? thrown.message.split(/\.\s/)[0] : String(thrown))
   }
+  for (const warning of overriddenOptions(tokens, values)) console.error(warning)
+  requireOneMode(values)
   const from = wholeNumber('--from', values.from ?? '1', 0)
   return {
     from,
@@ -125,6 +134,22 @@ export function readOptions(): SimOptions {
     names,
     help: values.help ?? false,
   }
+}
+
+/** The flags that choose what is simulated. Those of one row may be given together. */
+const MODES: readonly (readonly string[])[] = [
+  ['stores', 'liveness'],
+  ['nodes', 'hours', 'brokers'],
+  ['nodes', 'hours', 'data', 'data-scenarios'],
+  ['gossip'],
+  ['balance'],
+  ['workloads'],
+]
+
+function requireOneMode(values: object): void {
+  const given = Object.keys(values).filter((flag) => MODES.flat().includes(flag))
+  if (MODES.some((flags) => given.every((flag) => flags.includes(flag)))) return
+  throw new UsageError(`--${given.join(' and --')} choose different simulations, so run them one at a time`)
 }
 
 function wholeNumber(name: string, text: string, min: number): number {

@@ -30,6 +30,7 @@ test.each([
   [['--seeds', 'many'], "error: --seeds must be an integer from 1 to 4294967295, not 'many'; see --help"],
   [['--from', '-1'], /^error: .*--from.*; see --help$/],
   [['--speed', '9'], /^error: Unknown option '--speed'; see --help$/],
+  [['--stores', '--nodes'], /^error: --stores and --nodes choose different simulations/],
   [['--mutant', 'nobody'], 'error: unknown mutant nobody; --mutants lists them; see --help'],
 ])('wrong usage %j is one clear line and exit code 2', async (words, line) => {
   const { code, err, out } = await sim(...words)
@@ -37,6 +38,11 @@ test.each([
   expect(err.trim().split('\n')).toHaveLength(1)
   expect(out).toBe('')
   expect(code).toBe(2)
+})
+
+test('an overridden value gets a warning', async () => {
+  const { err } = await sim('--seeds', '9', '--from', '5', '--seeds=1')
+  expect(err).toBe('warning: --seeds 1 overrides --seeds 9\n')
 })
 
 test('help shows examples', async () => {
