@@ -58,7 +58,9 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
 
   test('docs/break-it.md prints what it shows', async () => {
     compose('--profile', 'mqtt', 'down', '-v')
+    // Compose's cursor movements would hide the end of a command from the harness.
     await using terminal = new Terminal({ COMPOSE_PROJECT_NAME: PROJECT, DOCKER_SOCKET })
+    await terminal.type('docker-compose() { command docker-compose --ansi never "$@"; }')
     const steps = codeBlocks(readFileSync(`${root}docs/break-it.md`, 'utf8'), 'console').flatMap(stepsOf)
     expect(steps.at(-1)?.command).toContain('down -v')
     for (const { command, listing } of steps) {
