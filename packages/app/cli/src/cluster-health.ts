@@ -5,6 +5,7 @@ import {
   assessHealth,
   brokerProblems,
   type ClusterHealth,
+  type ClusterObservation,
   type ClusterView,
   clusterView,
   type HealthProblem,
@@ -36,6 +37,8 @@ interface HealthReport {
   readonly view: ClusterView
   /** Null if no node provides it, as with older releases. */
   readonly mqtt: BrokerList | null
+  /** Running nodes that only this machine cannot reach. If there are any, `health` is a node's report and `view` is incomplete. */
+  readonly hiddenNodes: readonly string[]
 }
 
 export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
@@ -63,9 +66,34 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     listBrokers(flags, answering).catch(() => null),
   ])
   const observation = observeCluster([own, ...others], context)
+  const view = clusterView(own)
+  const hiddenNodes = context
+    ? await hiddenFromHere({ ...flags, endpoints: answering.join() }, observation, context)
+    : []
+  if (context && hiddenNodes.length > 0) return { health: context, view, mqtt, hiddenNodes }
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
   const served = context && { servedServices: servedServices(observation, context) }
-  return { health: assessHealth({ ...observation, ...served, reported }), view: clusterView(own), mqtt }
+  return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
+}
+
+/**
+ * The nodes that did not answer the CLI but do answer a peer, as behind a port forward or in containers. Empty if any of them
+ * is silent to the peer too, because the peer's report has then missed a failure.
+ */
+async function hiddenFromHere(
+  flags: ClientFlags,
+  { stores }: ClusterObservation,
+  { nodes }: ClusterHealth,
+): Promise<string[]> {
+  const silent = nodes.flatMap(({ name, state }) =>
+    state === 'up' && !stores.some(({ node }) => node === name) ? name : [],
+  )
+  if (silent.length === 0) return []
+  const asked = await callAdmin(flags, { path: '/store/nodes' }).catch(() => [])
+  // Only a node that has just answered has an uptime.
+  return silent.every((name) => asked.some(({ node, uptimeMs }) => node === name && uptimeMs !== undefined))
+    ? silent
+    : []
 }
 
 /** The selected service's description is empty if the endpoints answer but none of them hosts it. */

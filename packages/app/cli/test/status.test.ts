@@ -1,6 +1,6 @@
 /** What `base-kv status` and `base-kv members` show about the members of a scripted cluster. */
 import { expect, jest } from '@jest/globals'
-import { converged, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { ClientProcess, converged, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { Store } from '@base-kv/store/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { ok, run } from './simulated-cli.ts'
@@ -39,6 +39,37 @@ test('status names a rejected copy, and exits with 69 because the copy forms no 
     code: 69,
     stdout: expect.stringContaining(`node n3 at ${copy.address} is rejected`),
   })
+})
+
+/** As from outside Compose: the CLI reaches the given nodes at published ports, and no node at its advertised address. */
+function publishing(c: NodeCluster, names: string[]) {
+  const { openChannel } = c.wiring
+  return jest.spyOn(c.wiring, 'openChannel').mockImplementation((caller, address, ...rest) => {
+    const name = names.find((one) => address === `published-${one}:1`)
+    const target = caller instanceof ClientProcess ? (name ? c.named(name).address : 'nowhere:1') : address
+    return openChannel.call(c.wiring, caller, target, ...rest)
+  })
+}
+
+test('status lists a node once if only its published port is reachable', async () => {
+  const c = await startNodes(3)
+  using _ = publishing(c, ['n1', 'n2', 'n3'])
+  const { nodes } = JSON.parse(await ok(c, 'status --endpoints published-n1:1,published-n2:1,published-n3:1'))
+  expect(nodes).toMatchObject(['n1', 'n2', 'n3'].map((node) => ({ node, state: 'up' })))
+})
+
+test('status reports no outage for nodes that only the CLI cannot reach, but at once when they die', async () => {
+  const c = await startNodes(3)
+  await sleep(5_000)
+  using _ = publishing(c, ['n1'])
+  const line = 'status -o table --endpoints published-n1:1'
+  const { code, stdout, stderr } = await run(c, line)
+  expect(stdout).toMatch(/^healthy: 3 of 3/)
+  expect(stdout).not.toMatch(/NO LEADER|unreachable/)
+  expect(stderr).toContain('this machine cannot reach n2, n3')
+  expect(code).toBe(0)
+  for (const node of c.others(c.named('n1'))) node.crash()
+  expect(await run(c, line)).toMatchObject({ code: 69, stderr: '' })
 })
 
 test('status shows no key count for a range that has not been scanned yet', async () => {

@@ -32,7 +32,14 @@ const tabs = (rows: readonly (readonly Cell[])[]): string => rows.map((row) => r
 /** @returns exit code 69 if any service is unavailable */
 export async function status(flags: ClientFlags): Promise<number> {
   const format = parseFormat(flags.output)
-  const { health, view, mqtt: list } = await clusterHealth(flags)
+  const { health, view, mqtt: list, hiddenNodes } = await clusterHealth(flags)
+  const isComplete = hiddenNodes.length === 0
+  if (!isComplete) {
+    printWarning(
+      `this machine cannot reach ${hiddenNodes.join(', ')}, but the cluster can; ` +
+        'for the details of nodes and ranges, give --endpoints a reachable address of every node',
+    )
+  }
   const mqtt = list && (await withTenants(list))
   const { summary, nodes: members, ...details } = health
   const healthy = health.status !== 'unavailable'
@@ -49,8 +56,7 @@ export async function status(flags: ClientFlags): Promise<number> {
     table: (screen) =>
       [
         showHealth(screen ? briefHealth(health, flags.store ?? 'kv.store') : health),
-        nodesTable(view, health),
-        firstRangesTable(view, format, screen),
+        ...(isComplete ? [nodesTable(view, health), firstRangesTable(view, format, screen)] : []),
         ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),
     raw: () => `${summary}\n`,

@@ -87,8 +87,14 @@ async function describeNode(
 /** Keeps one result per store, since an endpoint and an advertised address may be the same node. */
 function dedupe(descriptions: readonly NodeDescription[]): NodeDescription[] {
   const seen = new Set<string>()
-  const one = descriptions.filter(({ store }) => {
-    if (!store?.id) return true
+  const answered = new Set(descriptions.flatMap(({ store }) => store?.id ?? []))
+  const peers = descriptions.flatMap((node) => node.peers ?? [])
+  const answeredElsewhere = (address: string): boolean => {
+    const there = peers.filter((peer) => peer.address === address)
+    return there.length > 0 && there.every(({ storeId }) => answered.has(storeId ?? ''))
+  }
+  const one = descriptions.filter(({ store, address, error }) => {
+    if (!store?.id) return error?.reason === 'foreignCluster' || !answeredElsewhere(address)
     const isNew = !seen.has(store.id)
     seen.add(store.id)
     return isNew
