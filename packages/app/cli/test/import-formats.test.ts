@@ -183,7 +183,9 @@ describe('a JSON object', () => {
 describe('.env', () => {
   accepts({ from: 'env' }, [
     ['# note\r\n\r\nexport A = 1 # note\r\nB=\r\nC=x=y z', ['A=1', 'B=', 'C=x=y z']],
-    [`A="x\\ny#"\nB='C:\\new\\' # it's\nC="1\nD=2"`, ['A=x\ny#', 'B=C:\\new\\', 'C=1\nD=2']],
+    [`A="x\\ny#"\nB='C:\\new\\' # it's\nC="1\nD=2"`, ['A=x\ny#', 'B=C:\\new\\', 'C=1\nD=2', /line 1: .*line break/]],
+    ['A=`it\'s`\nB="1\\r\\n2"', ["A=it's", 'B=1\r\n2', /line 2: .*line break/]],
+    ...['1;', '1 B=2', 'x\\'].map((value): [string, (string | RegExp)[]] => [`A=${value}`, [`A=${value}`, /a shell/]]),
     ['app/key=base64:MQ==\n__proto__=1', ['app/key=base64:MQ==', '__proto__=1']],
     ["A='$B'\nC=$B", ['A=$B', 'C=$B', /^line 2: .*not expanded/]],
   ])
@@ -192,6 +194,12 @@ describe('.env', () => {
     ['MY KEY=1', /expected NAME=value/],
     ['A=pass#word', /has a #/],
     ['A=#fff', /has a #/],
+    ['A="C:\\repos\\node"', /backslash/],
+    ['A="..\\node_modules"', /backslash/],
+    ['A="build\\release"', /backslash/],
+    ['A=`pwd`', /backticks/],
+    [Buffer.concat([Buffer.from('A=1\n'), Buffer.from('B=2\n', 'utf16le')]), /line 2: .*mixes UTF-8 and UTF-16/],
+    ['A=1\nB=2\x1a', /line 2: .*Ctrl-Z/],
     ['A="1\nB=2', /line 1: .*no closing quote/],
     ['A="1\nB="2"', /line 1: .*no closing quote/],
     ['A="say \\"hi\\""', /backslash/],
@@ -221,6 +229,9 @@ describe('CSV', () => {
   ])
   refuses({ from: 'csv' }, [
     ['colour,red', /line 1: .*heading or data.*--header 1.*--header none/],
+    ['key,value\na,1\n\ufeffb,2', /line 3: .*byte order mark/],
+    ['key,value\na,1\x1a', /line 2: .*Ctrl-Z/],
+    ['| key | value |\n|---|:--|\n| a | 1 |', /line 2: .*Markdown/],
     ['Item no.,Price ($)', /heading or data/],
     ['Report\na,1', /line 1: .*remove any titles/],
     ['a,1\nkey,value', /line 1: .*above the header.*--header 2/],

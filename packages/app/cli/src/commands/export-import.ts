@@ -93,6 +93,9 @@ export const recordLine = ({ key, value, ttlMs }: Omit<ImportRecord, 'place'>): 
     ...(ttlMs !== undefined && { ttlMs: Math.max(ttlMs, limits.ttlMinMs) }),
   })
 
+const REPEAT_HINT =
+  'more keys may have been written; check `base-kv status`, then import again, if necessary with a longer --timeout'
+
 export async function importKeys(
   path: string,
   flags: ClientFlags & ReadFlags & { readonly ifAbsent?: boolean },
@@ -113,7 +116,8 @@ export async function importKeys(
       for await (const chunk of chunks) kept += await writeChunk(client, chunk, { ifAbsent, progress })
     } catch (thrown) {
       const { code, message, hint } = toKvError(thrown)
-      throw new KvError(code, `${message} (${progress.text})`, { hint, cause: thrown })
+      const advice = code === 'OutcomeUnknown' || code === 'DeadlineExceeded' ? REPEAT_HINT : hint
+      throw new KvError(code, `${message} (${progress.text})`, { hint: advice, cause: thrown })
     } finally {
       progress.clear()
     }

@@ -19,7 +19,7 @@ export const isFilled = (cell: string): boolean => cell.trim() !== ''
 /** A fault that another delimiter might not have. */
 export class QuoteError extends KvError {
   constructor(line: number) {
-    super('BadRequest', `line ${line}: a quoted cell is not closed, or text follows its closing quote`, {
+    super('BadRequest', `line ${line}: a quoted cell is not closed, or has text or spaces outside its quotes`, {
       hint: 'put the whole cell in double quotes, and write each quote inside it twice',
     })
   }

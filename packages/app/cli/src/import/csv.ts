@@ -1,6 +1,7 @@
 /** A table with a column of keys and a column of values. */
 import { findLayout, type Layout, namesOf } from './csv-layout.ts'
 import { csvRows, isFilled, type Row } from './csv-rows.ts'
+import { refuseJoinMarks } from './joined-files.ts'
 import { invalid, type Reader, textBytes, ttlField } from './record.ts'
 
 export const readCsv: Reader = async function* (input, flags, warn) {
@@ -24,6 +25,9 @@ export const readCsv: Reader = async function* (input, flags, warn) {
       warn(place, 'a repeated header is skipped')
       continue
     }
+    refuseJoinMarks(place, row.cells.join(layout.delimiter))
+    if (layout.delimiter === '|' && [key, value].every((cell) => /^\s*:?--+:?\s*$/.test(cell)))
+      throw invalid(place, 'this is a Markdown table', 'save the table as CSV')
     if (key !== key.trim() || value !== value.trim()) warn(place, 'the white space around a key or value is kept')
     const ttl = layout.ttlMs === undefined ? undefined : row.cells[layout.ttlMs]?.trim() || undefined
     const ttlMs = ttlField(place, ttl && /^\d+$/.test(ttl) ? Number(ttl) : ttl)

@@ -4,6 +4,7 @@
  */
 import { KvError } from '@base-kv/base/internal'
 import { parse } from 'dotenv'
+import { refuseJoinMarks } from './joined-files.ts'
 import { countLineBreaks, type Input, invalid, type Reader, textBytes } from './record.ts'
 
 const FILE_CHARS_MAX = 4_000_000
@@ -11,12 +12,15 @@ const BLANK_OR_COMMENT = /^[^\S\n]*(?:#[^\n]*)?\n/
 /** The groups are the name, a quoted value if there is one, and the rest of the line. */
 const ASSIGNMENT =
   /^[^\S\n]*(?:export[ \t]+)?([\p{L}\p{M}\p{N}_./:-]+)(?<!:)[^\S\n]*=(?:[^\S\n]*('[^']*'|"[^"]*"|`[^`]*`))?([^\n]*\n)/u
+/** Any backslash other than that of a line break, and the start of a Windows path such as C:\new. */
+const UNCLEAR_BACKSLASH = /\\(?!n|r\\n)|^"(?:[A-Za-z]:|\.\.?|~|%\w+%)\\/
 const QUOTE_HINT = 'put the exact value in single quotes, or in backticks if it contains a single quote'
 
 export const readEnv: Reader = async function* (input, _flags, warn) {
   let text = await readAll(input)
   for (let line = 1; text !== '';) {
     const place = `line ${line}`
+    refuseJoinMarks(place, text.slice(0, text.indexOf('\n')).trimStart())
     const match = BLANK_OR_COMMENT.exec(text) ?? ASSIGNMENT.exec(text)
     if (!match) {
       throw invalid(
@@ -35,6 +39,10 @@ export const readEnv: Reader = async function* (input, _flags, warn) {
     const { value = '' } = parse(`value=${inQuotes ?? rest}`)
     if (!inQuotes?.startsWith("'") && /\$[{(A-Za-z_]/.test(value))
       warn(place, 'the value is stored with its $ as written, because variables are not expanded')
+    if (inQuotes?.startsWith('"') && inQuotes.includes('\\n'))
+      warn(place, '\\n in double quotes is stored as a line break')
+    if (inQuotes === undefined && /[;\\]$|\s\w+=/.test(value))
+      warn(place, 'the value is stored as written, although a shell would read this line differently')
     yield { place, key: textBytes(place, name), value: textBytes(place, value) }
   }
 }
@@ -47,8 +55,9 @@ function faultOfUnquoted(text: string): string | undefined {
 }
 
 function faultOfQuoted(text: string, rest: string): string | undefined {
-  if (text.startsWith('"') && /\\[^nr]/.test(text))
+  if (text.startsWith('"') && UNCLEAR_BACKSLASH.test(text))
     return 'has a backslash in double quotes, which programs read in different ways'
+  if (text.startsWith('`') && !text.includes("'")) return 'is in backticks, which a shell would run as a command'
   return BLANK_OR_COMMENT.test(rest) ? undefined : 'has no closing quote, or text after it'
 }
 
