@@ -25,10 +25,18 @@ const TIME_UNITS = [
   ['s', 1_000],
 ] as const
 
+/** "3.75 s", "3 min 43 s" or "2 days 5 h". */
 export function duration(ms: number): string {
-  // Days only from two on, so that the plural is right.
-  const [unit, unitMs] = TIME_UNITS.find(([name, size]) => ms >= (name === 'days' ? 2 : 1) * size) ?? ['ms', 1]
-  return `${Number((ms / unitMs).toPrecision(3))} ${unit}`
+  for (const [index, [unit, unitMs]] of TIME_UNITS.entries()) {
+    const smaller = TIME_UNITS[index + 1]
+    // Days only from two on, so that the plural is right.
+    if (!smaller || 1_000 * Math.round(ms / 1_000) < (unit === 'days' ? 2 : 1) * unitMs) continue
+    const [restUnit, restMs] = smaller
+    const roundedMs = restMs * Math.round(ms / restMs)
+    const rest = (roundedMs % unitMs) / restMs
+    return `${Math.floor(roundedMs / unitMs)} ${unit}${rest > 0 ? ` ${rest} ${restUnit}` : ''}`
+  }
+  return ms < 1_000 ? `${Number(ms.toPrecision(3))} ms` : `${Number((ms / 1_000).toPrecision(3))} s`
 }
 
 export const percentage = (share: number): string => `${Math.round(100 * share)}%`

@@ -72,7 +72,8 @@ test('the heat map marks a split, and fills only the gap before the first measur
 })
 
 test('durations and rule values have human units', () => {
-  expect([0.25, 3_750, 90_000, 2_591_960_000].map(duration)).toEqual(['0.25 ms', '3.75 s', '1.5 min', '30 days'])
+  expect([0.25, 3_750, 90_000, 2_591_960_000].map(duration)).toEqual(['0.25 ms', '3.75 s', '1 min 30 s', '30 days'])
+  expect([222_600, 3_599_900, 5_400_000].map(duration)).toEqual(['3 min 43 s', '1 h', '1 h 30 min'])
   expect(ruleValue('maxSizePerRange', 67_108_864)).toBe('64 MiB')
 })
 

@@ -56,11 +56,16 @@ export class BalancerNames {
     ])
   }
 
+  /** Also knows the nodes that were removed since this one started. */
+  nodeOf(store: string): string | undefined {
+    return this.#live.get(store) ?? this.#node.steering().nodeOf?.(store) ?? this.#memberName(store)
+  }
+
   /** Replaces store and range IDs. A name that only looks like one, such as that of a machine or zone, stays as it is. */
   text(text: string): string {
     return text.replaceAll(ID, (match, prefix?: string, store?: string) => {
       if (store === undefined) return this.#epochs.has(epochOf(match)) ? this.#rangeName(match) : match
-      const name = this.#live.get(store) ?? this.#node.steering().nodeOf?.(store) ?? this.#memberName(store)
+      const name = this.nodeOf(store)
       // A node that came back with an empty disk is running, although this store is down.
       if (name && !this.#live.has(store) && [...this.#live.values()].includes(name))
         return `the former store of ${name}`

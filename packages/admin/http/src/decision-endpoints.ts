@@ -9,7 +9,7 @@ import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { historyOf } from './history-endpoints.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
 import { base64, boundaryJson, boundarySchema, keyText, rangeJson, rangeSchema } from './range-json.ts'
-import { integer, listOf, named, orNull, record, text, word } from './schema.ts'
+import { integer, listOf, mapOf, named, orNull, record, text, word } from './schema.ts'
 
 const PLAN = '/store/balancer/plan'
 const LOG = '/store/balancer/log'
@@ -47,7 +47,10 @@ const decisionSchema = named(
       reason: text('Explanation'),
       command: orNull(commandSchema),
     },
-    figuresField,
+    {
+      ...figuresField,
+      skipped: text('Explanation for people, if the move failed only because its range had just changed'),
+    },
   ),
 )
 
@@ -102,7 +105,7 @@ export const decisionEndpoints = [
       const own = ownDecisions(node, store_name)
       const names = new BalancerNames(node, store_name)
       const all = isOn(local) ? own : inOrder([own, ...(await askOthers<Decision[]>(node, localLog(store_name)))])
-      return all.map((one) => names.explained(one))
+      return all.map((one) => decisionJson(one, names))
     },
   }),
 
@@ -114,7 +117,10 @@ export const decisionEndpoints = [
     takes: ['store_name'],
     answers: named(
       'DecisionHistory',
-      record({ decisions: listOf(decisionSchema), unanswered: listOf(text('Name of a node that did not answer')) }),
+      record(
+        { decisions: listOf(decisionSchema), unanswered: listOf(text('Name of a node that did not answer')) },
+        { nodeNames: mapOf(text('Node name'), 'The nodes in the commands by store ID, including removed ones') },
+      ),
     ),
     async handle(node, { store_name = DEFAULT_STORE }) {
       const { nodes, servedBy } = historyOf(node, store_name).placement(store_name)
@@ -126,8 +132,10 @@ export const decisionEndpoints = [
         }),
       )
       const names = new BalancerNames(node, store_name)
+      const decisions = inOrder(logs.map((log) => log ?? []))
       return {
-        decisions: inOrder(logs.map((log) => log ?? [])).map((one) => names.explained(one)),
+        decisions: decisions.map((one) => decisionJson(one, names)),
+        nodeNames: Object.fromEntries(decisions.flatMap(storesIn).map((store) => [store, names.nodeOf(store)])),
         unanswered: nodes.flatMap(({ name }, index) => (logs[index] ? [] : name)),
       }
     },
@@ -136,7 +144,21 @@ export const decisionEndpoints = [
 
 interface Decision extends Reasoned {
   readonly at: string
+  readonly what: string
+  readonly command: { readonly voters?: string[]; readonly learners?: string[]; readonly target?: string } | null
 }
+
+const storesIn = ({ command }: Decision): string[] =>
+  [command?.voters, command?.learners, command?.target].flatMap((stores) => stores ?? [])
+
+/** A log has only the text of a BadVersion error. */
+const VERSION_CONFLICT = /^range \S+ is now at version /
+
+const decisionJson = (decision: Decision, names: BalancerNames): object => ({
+  ...names.explained(decision),
+  ...(decision.what === 'failed' &&
+    VERSION_CONFLICT.test(decision.reason) && { skipped: 'the range had just changed, so the balancer decides again' }),
+})
 
 const localLog = (service: string): string => `${LOG}?store_name=${encodeURIComponent(service)}&local`
 

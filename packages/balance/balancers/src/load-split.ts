@@ -27,7 +27,7 @@ import {
   reliefOf,
   reliefText,
 } from './boundary-relief.ts'
-import { servedText, workText } from './load-text.ts'
+import { servedText } from './load-text.ts'
 import { payoff } from './payoff.ts'
 import { spanningBatches, spanningRequests } from './spanning-requests.ts'
 import { divides, hintOf, indivisible, inside, type Split, sustainedCost } from './split-hints.ts'
@@ -119,17 +119,16 @@ export class LoadSplits {
     }
     const served = servedText(usage)
     if (load.measured <= load.limit && (store.statistics['cpu.usage'] < CPU_FULL || load.measured === 0)) {
-      const threshold = `the load at which splits are considered (${workText(load.limit)})`
       return workOf('current') > load.limit
         ? {
             ...load,
             status: 'waiting',
-            reason: `${served}; ${store.node} must stay above ${threshold} for 8 of 10 seconds`,
+            reason: `${served}; ${store.node} is busy enough for a split, but must stay so for 8 of 10 seconds`,
           }
         : {
             ...load,
             status: 'ok',
-            reason: `${served}; ${store.node} has ${percentText(load.measured / load.limit)} of ${threshold}`,
+            reason: `${served}; ${store.node} is not busy enough for a split (${percentText(load.measured / load.limit)} of the threshold)`,
           }
     }
     const own = {

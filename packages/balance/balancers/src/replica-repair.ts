@@ -202,7 +202,7 @@ function noStore(
       return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
     })
   const waits = problems.flatMap(({ waitMs }) => waitMs ?? [])
-  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no other node; start or add one'}`
+  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no spare node; start or add one'}`
   return waits.length > 0 ? { reason, waitMs: Math.min(...waits) } : { reason }
 }
 

@@ -332,6 +332,15 @@ describe('operators', () => {
     expect(logged().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
   })
 
+  test('see no wait for a move that is done, although the landscape does not show it yet', () => {
+    const bench = new Bench([stubBalancer('moving', (view) => ({ moves: pass(view, 1, 2) }))])
+    bench.tell()
+    bench.time.advance(1_000)
+    bench.answer({ done: true })
+    bench.time.advance(1_000)
+    expect(bench.controller.decided().at(-1)?.what).toBe('done')
+  })
+
   test('see each decision logged once, with its reason and result, up to a thousand', () => {
     let reason = 'nothing'
     const bench = new Bench([

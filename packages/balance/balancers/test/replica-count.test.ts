@@ -164,7 +164,7 @@ describe('replica count balancer: dead stores', () => {
     model.nowMs += 600_000
     const { moves, reason } = evaluator.look(model)
     expect(moves).toEqual([])
-    expect(reason).toMatch(/is down, but there is no other node; start or add one$/)
+    expect(reason).toMatch(/is down, but there is no spare node; start or add one$/)
     expect(model.range(1).voters).toEqual([1, 2, 3])
   })
 

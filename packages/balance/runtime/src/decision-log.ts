@@ -43,6 +43,7 @@ export class DecisionLog {
       current.add(key)
       if (other !== undefined && this.#previous.has(other)) current.add(other)
       if (verdict !== 'issue' && isKnown) continue
+      if (verdict === 'stale' && command !== null && this.#isDone(command)) continue
       this.add({
         atWallMs,
         balancer,
@@ -54,7 +55,18 @@ export class DecisionLog {
     }
     this.#previous = current
   }
+
+  /** A balancer proposes a completed move again until the landscape shows its result. */
+  #isDone(command: Command): boolean {
+    const move = moveKey(command)
+    const last = this.#decided.findLast((one) => one.command?.range === command.range && moveKey(one.command) === move)
+    return last?.what === 'done'
+  }
 }
+
+/** Leaves out the versions, which rise during a move, and the split key, which each evaluation may choose anew. */
+const moveKey = (command: Command): string =>
+  JSON.stringify(command, ['kind', 'range', 'right', 'voters', 'learners', 'target'])
 
 /** The deduplication key of a disabled balancer with or without moves, then the opposite key. */
 const offKeys = (balancer: string, would: boolean): readonly [string, string] => [

@@ -101,7 +101,7 @@ export class RangeGuards implements GuardedRanges {
     if (failures !== undefined && nowMs < failures.untilMs) {
       return {
         verdict: 'backingOff',
-        why: `it will be retried after a pause, because ${countText(failures.count, 'attempt')} failed`,
+        why: `it will be retried after a pause, because ${countText(failures.count, 'attempt')} did not complete`,
         leftMs: failures.untilMs - nowMs,
       }
     }

@@ -86,7 +86,7 @@ export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
         <p class="note warn">No answer from {log.data.unanswered.join(', ')}: decisions made there are missing.</p>
       )}
       <Loaded polled={log}>
-        {({ decisions }) => {
+        {({ decisions, nodeNames }) => {
           const shown = withMotives(decisions)
             .filter(({ what }) => show === 'all' || what in outcomes)
             .slice(-LISTED_MAX)
@@ -94,16 +94,16 @@ export function DecisionLog({ nameOf, show }: Naming & { show: string }) {
           if (shown.length === 0) return <Empty>No recent {show === 'all' ? 'decisions' : 'moves or errors'}.</Empty>
           return (
             <ol class="list scroll" tabIndex={0}>
-              {shown.map(({ at, what, balancer, command, reason }, index) => (
+              {shown.map(({ at, what, balancer, command, reason, skipped }, index) => (
                 <li key={index}>
                   <time>{time(at)}</time>
                   <div class="grow">
-                    {command && <CommandText command={command} />}
+                    {command && <CommandText command={command} nodeNames={nodeNames} />}
                     <small>
-                      {nameOf(balancer)}: <Reason text={reason} />
+                      {nameOf(balancer)}: <Reason text={skipped ?? reason} />
                     </small>
                   </div>
-                  <Badge tone={outcomes[what] ?? 'muted'}>{labels[what] ?? what}</Badge>
+                  <Badge tone={outcomes[what] ?? 'muted'}>{skipped ? 'skipped' : (labels[what] ?? what)}</Badge>
                 </li>
               ))}
             </ol>

@@ -1,4 +1,4 @@
-import type { Command } from '../api/types.ts'
+import type { Command, DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { compareNames } from '../format.ts'
 import { revealControls } from '../keys.ts'
@@ -31,9 +31,10 @@ export function Reason({ text }: { text: string }) {
   return <>{parts}</>
 }
 
-export function CommandText({ command }: { command: Command }) {
+export function CommandText({ command, nodeNames }: { command: Command; nodeNames?: DecisionHistory['nodeNames'] }) {
   const { nodes } = useCluster()
-  const name = (id: string) => nodes.find(({ store }) => store === id)?.name ?? `unknown node (${id.slice(0, 8)})`
+  const name = (id: string) =>
+    nodes.find(({ store }) => store === id)?.name ?? nodeNames?.[id] ?? `unknown node (${id.slice(0, 8)})`
   const names = (ids: readonly string[]) => ids.map(name).sort(compareNames).join(', ')
   const range = (
     <>

@@ -1,21 +1,42 @@
 /** Shows balancer rules so that a rule that does not apply never looks effective. */
+import { coerceQuantity, isDurationName } from '@base-kv/base/internal'
 import type { Read } from '../call-admin.ts'
+import { type Format, isTable } from '../output/print.ts'
 
 export type BalancerState = Read['/store/balancer'][string][string]
 
-export const rulesText = (rules: Readonly<Record<string, number>>): string =>
+const SIZE_UNITS = ['TiB', 'GiB', 'GB', 'MiB', 'MB', 'KiB', 'kB']
+const TIME_UNITS = ['d', 'h', 'm', 's', 'ms']
+
+/** Uses the largest unit that gives a whole number, so that `rules set` reads back exactly the same value. */
+export function ruleValueText(rule: string, value: number): string {
+  for (const unit of isDurationName(rule) ? TIME_UNITS : SIZE_UNITS) {
+    const size = coerceQuantity(rule, `1${unit}`)
+    if (typeof size === 'number' && value > 0 && Number.isSafeInteger(value) && value % size === 0)
+      return `${value / size}${unit}`
+  }
+  return String(value)
+}
+
+/** Only tables have units. */
+export const rulesText = (rules: Readonly<Record<string, number>>, format: Format): string =>
   Object.entries(rules)
-    .map(([key, value]) => `${key}=${value}`)
+    .map(([key, value]) => `${key}=${isTable(format) ? ruleValueText(key, value) : value}`)
     .join(' ')
 
 /** The effective rules, then those that have a value but do not apply. */
-export function stateRulesText({ disable, suspended, loadRules, inactiveRules = {} }: BalancerState): string {
+export function stateRulesText(
+  { disable, suspended, loadRules, inactiveRules = {} }: BalancerState,
+  format: Format,
+): string {
   const isRunning = !disable && suspended === undefined
   const unused = Object.entries(inactiveRules).flatMap(([key, { value }]) =>
     value === undefined ? [] : [[key, value]],
   )
-  const inactive = rulesText({ ...(!isRunning && loadRules), ...Object.fromEntries(unused) })
-  return [isRunning ? rulesText(loadRules) : '', inactive && `(not in effect: ${inactive})`].filter(Boolean).join(' ')
+  const inactive = rulesText({ ...(!isRunning && loadRules), ...Object.fromEntries(unused) }, format)
+  return [isRunning ? rulesText(loadRules, format) : '', inactive && `(not in effect: ${inactive})`]
+    .filter(Boolean)
+    .join(' ')
 }
 
 /** Why a rule that was set to `value` applies on no store. Undefined if it does, or if no store has reported on it yet. */

@@ -9,7 +9,13 @@ import { type Cell, table } from '../output/table.ts'
 import { distinctRules, parseRules } from '../parse-rules.ts'
 import { asTyped } from '../program-name.ts'
 import { Names, nodeNames } from './balancer-names.ts'
-import { type BalancerState as State, rulesText, stateRulesText, whyInactive } from './balancer-rules-text.ts'
+import {
+  type BalancerState as State,
+  rulesText,
+  ruleValueText,
+  stateRulesText,
+  whyInactive,
+} from './balancer-rules-text.ts'
 
 type States = Read['/store/balancer']
 
@@ -46,7 +52,7 @@ export async function list(flags: ClientFlags): Promise<void> {
           ...all.map(({ shortName, className, stores }) => [
             shortName,
             stateWords(Object.values(stores)),
-            [...new Set(Object.values(stores).map(stateRulesText))].join(' | '),
+            [...new Set(Object.values(stores).map((one) => stateRulesText(one, format)))].join(' | '),
             className,
           ]),
         ],
@@ -90,7 +96,7 @@ export async function state(name: string | undefined, flags: ClientFlags): Promi
         : said.suspended === undefined
           ? enabledWords([said])
           : `suspended: ${said.suspended}`
-      return [[shown(className), node, shortStore(store), runs, stateRulesText(said)]]
+      return [[shown(className), node, shortStore(store), runs, stateRulesText(said, format)]]
     }),
   )
   await print(format, {
@@ -130,13 +136,22 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
   const format = parseFormat(flags.output)
   const rules = await callAdmin(flags, { path: RULES, query: { balancer_factory_class: name } })
   const states = isTable(format) ? await statesIfKnown(flags, name) : []
-  const rows = Object.entries(rules).map(([rule, value]): Cell[] => [rule, value, whyInactive(states, rule, value)])
+  const rows = Object.entries(rules).map(([rule, value]): Cell[] => [
+    rule,
+    ruleValueText(rule, value),
+    whyInactive(states, rule, value),
+  ])
   const hasInactive = rows.some(([, , reason]) => reason !== undefined)
   await print(format, {
     json: rules,
     table: () =>
-      hasInactive ? table(['RULE', 'VALUE', 'NOT IN EFFECT'], rows) : table(['RULE', 'VALUE'], Object.entries(rules)),
-    raw: () => `${rulesText(rules)}\n`,
+      hasInactive
+        ? table(['RULE', 'VALUE', 'NOT IN EFFECT'], rows)
+        : table(
+            ['RULE', 'VALUE'],
+            rows.map((row) => row.slice(0, 2)),
+          ),
+    raw: () => `${rulesText(rules, format)}\n`,
   })
 }
 
@@ -150,7 +165,13 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
       return reason === undefined ? [] : `${rule} is not in effect: ${reason}`
     })
   }
-  await change(flags, name, { method: 'PUT', path: RULES, body }, `${name}: set ${rulesText(body)}`, remarks)
+  await change(
+    flags,
+    name,
+    { method: 'PUT', path: RULES, body },
+    `${name}: set ${rulesText(body, parseFormat(flags.output))}`,
+    remarks,
+  )
 }
 
 /** @param given names of rules; none: all */
@@ -213,18 +234,27 @@ const OUTCOME_WORDS: Readonly<Record<string, string>> = {
 
 export async function log(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const { decisions: json, unanswered } = await fetchDecisions(flags)
+  const { decisions: json, unanswered, nodeNames: remembered = {} } = await fetchDecisions(flags)
   const [nodes, shown] = await Promise.all([nodeNames(flags), shownNames(flags)])
   const names = new Names(
     format,
-    nodes,
+    isTable(format) ? new Map([...Object.entries(remembered), ...nodes]) : nodes,
     json.flatMap(({ command }) => command?.range ?? []),
   )
-  const rows = json.map(({ at, store, balancer, what, reason, command }): Cell[] => [
+  const entries = json.map((one) =>
+    isTable(format)
+      ? {
+          ...one,
+          what: one.skipped ? 'skipped' : (OUTCOME_WORDS[one.what] ?? one.what),
+          reason: one.skipped ?? one.reason,
+        }
+      : one,
+  )
+  const rows = entries.map(({ at, store, balancer, what, reason, command }): Cell[] => [
     at.slice(0, -1).replace('T', ' '),
     store && names.node(store),
     shown(balancer),
-    isTable(format) ? (OUTCOME_WORDS[what] ?? what) : what,
+    what,
     command && names.command(command),
     names.reason(reason),
   ])
@@ -233,17 +263,20 @@ export async function log(flags: ClientFlags): Promise<void> {
     table(screen) {
       if (!screen) return table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'MOVE', 'WHY'], rows)
       // Two columns of prose would leave each only a few words per line.
-      const listed = json
+      const listed = entries
         .filter(({ what }) => what !== 'idle')
         .map((one) => [
           one.at.slice(11, 19),
           one.store && names.node(one.store),
           shown(one.balancer),
-          OUTCOME_WORDS[one.what] ?? one.what,
+          one.what,
           names.decision(one),
         ])
       const idle = rows.length - listed.length
-      const text = table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'WHY'], listed, { screen })
+      const text =
+        listed.length === 0
+          ? 'no recent moves\n'
+          : table(['UTC', 'NODE', 'BALANCER', 'WHAT', 'WHY'], listed, { screen })
       return idle === 0 ? text : `${text}(-o wide adds ${idle} idle ${idle === 1 ? 'entry' : 'entries'})\n`
     },
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
