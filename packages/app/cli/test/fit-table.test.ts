@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import stringWidth from 'string-width'
 import type { ClusterHealth } from '@base-kv/health/internal'
-import { briefHealth } from '../src/output/show-health.ts'
+import { briefHealth, showHealth } from '../src/output/show-health.ts'
 import { pagedTable, table } from '../src/output/table.ts'
 
 test('columns align by display width', () => {
@@ -36,15 +36,33 @@ test.each(['v'.repeat(2 ** 20), '語'.repeat(100_000), '👩‍👩‍👧'.repe
 })
 
 test('on a terminal, status has one line for each cause, about the selected service', () => {
-  const problem = (service: string) => ({
+  const problem = (service: string, index: number) => ({
     code: 'UnderReplicated',
-    range: '1_0',
+    range: `1_${index}`,
     service,
     message: `${service}: short`,
   })
   const health = { problems: ['dist.worker', 'kv.store', 'kv.store'].map(problem) } as unknown as ClusterHealth
   expect(briefHealth(health, 'kv.store').problems.map(({ message }) => message)).toEqual([
-    'kv.store: short (and more ranges of kv.store, dist.worker; see -o wide)',
+    'kv.store: short (and more ranges of dist.worker, kv.store; see -o wide)',
+  ])
+})
+
+test('problems and hints wrap at spaces, but not inside quotes', () => {
+  const problems = [
+    { severity: 'info', message: 'the  key "a  b c d" is lost', hint: 'now run `df -h /var/lib`, then wait' },
+  ]
+  expect(
+    showHealth({ summary: 'degraded', problems, nodes: [] } as unknown as ClusterHealth, { columns: 24 }).split('\n'),
+  ).toEqual([
+    'degraded',
+    '  info: the  key',
+    '        "a  b c d" is',
+    '        lost',
+    '    hint: now run',
+    '          `df -h /var/lib`,',
+    '          then wait',
+    '',
   ])
 })
 

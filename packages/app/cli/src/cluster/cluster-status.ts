@@ -1,6 +1,7 @@
 /** The status of a local cluster, from its directory, its processes and the nodes that respond. */
-import { type ClusterView, shortStore } from '@base-kv/health/internal'
+import { type ClusterHealth, type ClusterView, shortStore } from '@base-kv/health/internal'
 import { table } from '../output/table.ts'
+import { nodeState, replicaColumns } from '../output/show-nodes.ts'
 import { showTime } from '../output/show-units.ts'
 import { brokerTable, type LocalBroker, localBroker } from './broker-status.ts'
 import type { ClusterFile } from './cluster-folder.ts'
@@ -25,6 +26,8 @@ export interface LocalCluster {
   readonly nodes: readonly LocalNode[]
   readonly brokers: readonly LocalBroker[]
   readonly view: ClusterView | undefined
+  /** The report that `health` summarizes. */
+  readonly details?: ClusterHealth | undefined
   readonly health: string
   readonly healthy: boolean
 }
@@ -65,6 +68,7 @@ export async function localCluster(
     nodes,
     brokers: await brokers,
     view,
+    details: report?.health,
     healthy,
     health: view && down > 0 ? `${down} of ${nodes.length} nodes down; ${health}` : health,
   }
@@ -74,22 +78,23 @@ function storeOf(view: ClusterView | undefined, name: string): string {
   return view?.ranges.flatMap((range) => range.voters).find((voter) => voter.node === name)?.store ?? ''
 }
 
-export function localClusterTable({ nodes, brokers }: LocalCluster, { hasWide = false } = {}): string {
+export function localClusterTable({ nodes, brokers, view, details }: LocalCluster, { hasWide = false } = {}): string {
+  const replicas = replicaColumns(view)
   const lines = table(
-    ['NODE', 'STORE', 'STATE', 'ROLE', 'GRPC', 'ADMIN', 'PID', 'APPLIED', 'UPTIME'],
+    ['NODE', 'STORE', 'STATE', ...replicas.header, 'GRPC', 'ADMIN', 'PID', 'UPTIME'],
     nodes.map((node) => [
       node.name,
       shortStore(node.store),
-      node.state,
-      node.role,
+      nodeState(node.name, node.state, details),
+      ...replicas.cells(node),
       node.rpc,
       node.admin,
       node.pid || undefined,
-      node.appliedIndex ?? undefined,
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
     ]),
     { optional: ['STORE', 'APPLIED', 'UPTIME'], hasWide },
   )
   const stopped = nodes.filter((node) => node.state === 'stopped').map(showStopped)
-  return lines + stopped.join('') + (brokers.length > 0 ? `\n${brokerTable(brokers)}` : '')
+  const scope = details && details.services.length > 1 ? '(ROLE covers only kv.store)\n' : ''
+  return lines + scope + stopped.join('') + (brokers.length > 0 ? `\n${brokerTable(brokers)}` : '')
 }

@@ -1,5 +1,5 @@
 /** status, members, landscape and range list. */
-import { KvError, showBytes, showBytesShort } from '@base-kv/base/internal'
+import { KvError, showBytes } from '@base-kv/base/internal'
 import {
   assessHealth,
   type ClusterHealth,
@@ -17,7 +17,8 @@ import { type Format, parseFormat, print, type Screen } from '../output/print.ts
 import { printWarning } from '../output/print-warning.ts'
 import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
-import { namesFor } from '../output/show-names.ts'
+import { boundaryCells, namesFor } from '../output/show-names.ts'
+import { nodeState, replicaColumns } from '../output/show-nodes.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { clusterHealth } from '../cluster-health.ts'
@@ -42,6 +43,10 @@ export async function status(flags: ClientFlags): Promise<number> {
   }
   const mqtt = list && (await withTenants(list))
   const { summary, nodes: members, ...details } = health
+  const service = flags.store ?? 'kv.store'
+  const heading = health.services.some(({ name }) => name !== service)
+    ? `Nodes and ranges of ${service} (--service selects another service):\n`
+    : ''
   const healthy = health.status !== 'unavailable'
   await print(format, {
     json: {
@@ -55,8 +60,8 @@ export async function status(flags: ClientFlags): Promise<number> {
     },
     table: (screen) =>
       [
-        showHealth(screen ? briefHealth(health, flags.store ?? 'kv.store') : health),
-        ...(isComplete ? [nodesTable(view, health), firstRangesTable(view, format, screen)] : []),
+        showHealth(screen ? briefHealth(health, service) : health, screen),
+        ...(isComplete ? [heading + nodesTable(view, health), firstRangesTable(view, format, screen)] : []),
         ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),
     raw: () => `${summary}\n`,
@@ -67,16 +72,16 @@ export async function status(flags: ClientFlags): Promise<number> {
 function nodesTable(view: ClusterView, health: ClusterHealth): string {
   const machines = new Map(health.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : [])))
   const sharesMachines = new Set(machines.values()).size < machines.size
+  const replicas = replicaColumns(view)
   return table(
-    ['NODE', ...(sharesMachines ? ['MACHINE'] : []), 'STORE', 'ADDRESS', 'STATE', 'ROLE', 'APPLIED', 'UPTIME', 'PID'],
+    ['NODE', ...(sharesMachines ? ['MACHINE'] : []), 'STORE', 'ADDRESS', 'STATE', ...replicas.header, 'UPTIME', 'PID'],
     view.nodes.map((node) => [
       node.node,
       ...(sharesMachines ? [machines.get(node.node)] : []),
       shortStore(node.store),
       node.address,
-      node.state,
-      node.role,
-      node.appliedIndex ?? undefined,
+      nodeState(node.node, node.state, health),
+      ...replicas.cells(node),
       node.uptimeMs === null ? undefined : showTime(node.uptimeMs),
       node.pid ?? undefined,
     ]),
@@ -121,8 +126,7 @@ function rangesTable(all: readonly RangeView[], format: Format, rowsMax = all.le
   const rows = ranges.map((range) => [
     names.range(range.id),
     range.leader && names.members([range.leader]),
-    range.startKey ? showBytesShort(range.startKey) : '(first)',
-    range.endKey ? showBytesShort(range.endKey) : '(last)',
+    ...boundaryCells(range),
     formatVersion(range.ver),
     stateCell(range),
     names.members(range.voters),

@@ -8,7 +8,7 @@ import { type ClientFlags, parseDuration, withClient } from '../client-options.t
 import { names } from '../endpoints.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print } from '../output/print.ts'
-import { namesFor } from '../output/show-names.ts'
+import { boundaryCells, namesFor } from '../output/show-names.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
@@ -18,6 +18,7 @@ type CopyFlags = ClientFlags & { readonly isTimeoutDefault?: boolean }
 
 /** The longest that the client library accepts. */
 const TIMEOUT_MS_MAX = 24 * 3_600_000
+const VERSION_NOTE = '(VER is the version: it counts splits and merges, then other changes since)\n'
 
 export async function transfer(flags: ClientFlags & RangeSelector & { to: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
@@ -108,8 +109,13 @@ export async function printRange(
   // Both halves of a split begin with the same version.
   const right = rightId === undefined ? undefined : shown(view, rightId, { high: left.verHigh, low: left.verLow })
   const show = namesFor(format, [...ids, ...view.ranges.map(({ id }) => id)])
+  const boundary = (id: string) => {
+    const known = id === range.id ? range : view.ranges.find((one) => one.id === id)
+    return known ? boundaryCells(known) : [undefined, undefined]
+  }
   const row = ({ id, verHigh, verLow, state, leader, voters, learners }: ReturnType<typeof shown>) => [
     show.range(id),
+    ...boundary(id),
     `${verHigh}-${verLow}`,
     state,
     leader && show.members([leader]),
@@ -119,9 +125,14 @@ export async function printRange(
   await print(format, {
     json: right ? { ...left, right } : left,
     table: () =>
-      table(['RANGE', 'VER', 'STATE', 'LEADER', 'VOTERS', 'LEARNERS'], [left, ...(right ? [right] : [])].map(row), {
-        optional: ['STATE'],
-      }),
+      table(
+        ['RANGE', 'START', 'END', 'VER', 'STATE', 'LEADER', 'VOTERS', 'LEARNERS'],
+        [left, ...(right ? [right] : [])].map(row),
+        {
+          optional: ['STATE'],
+          truncated: ['START', 'END'],
+        },
+      ) + VERSION_NOTE,
     raw: () => `${left.ver}\n`,
   })
 }

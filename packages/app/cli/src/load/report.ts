@@ -1,7 +1,9 @@
 /** Runs a workload, and prints its progress and result. */
+import { codeWord } from '@base-kv/base/internal'
 import { callAdmin } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
 import type { NodeLoad } from '../commands/balancer-explain.ts'
+import { printWarning } from '../output/print-warning.ts'
 import { type Format, isTable, print } from '../output/print.ts'
 import { type Cell, pagedTable, table } from '../output/table.ts'
 import type { Workload } from './workload.ts'
@@ -43,6 +45,12 @@ export async function runAndReport(workload: Workload, report: Report, signal: A
     table: () => table(['SECONDS', ...names, 'ERRORS', 'OPS/S', 'P50 MS', 'P99 MS'], [row]),
     raw: () => `${row.join('\t')}\n`,
   })
+  if (workload.errorsByCode.size > 1) {
+    const codes = [...workload.errorsByCode]
+      .sort(([, a], [, b]) => b - a)
+      .map(([code, count]) => `${count} ${codeWord(code)}`)
+    printWarning(`the errors were ${codes.join(', ')}; the last one follows`)
+  }
   if (workload.lastError) throw workload.lastError
   return signal.aborted ? 130 : 0
 }
@@ -68,13 +76,19 @@ export const storeLoad = (flags: ClientFlags): Promise<{ nodes: NodeLoad[]; rang
 
 /** @returns a function that stops it */
 function showProgress(workload: Workload, report: Report): () => void {
-  const lines = pagedTable(['SECONDS', 'OPS/S', 'ERRORS', ...report.progressHeader])
+  const lines = pagedTable(['SECONDS', 'OPS/S', 'NEW ERRORS', ...report.progressHeader])
   let ticks = 0
   let done = 0
+  let failed = 0
   let isStopped = false
   const show = async (): Promise<void> => {
     const { succeeded, errors } = workload
-    const row = [(++ticks * PROGRESS_MS) / 1_000, Math.round((1_000 * (succeeded - done)) / PROGRESS_MS), errors]
+    const row = [
+      (++ticks * PROGRESS_MS) / 1_000,
+      Math.round((1_000 * (succeeded - done)) / PROGRESS_MS),
+      errors - failed,
+    ]
+    failed = errors
     done = succeeded
     const own = await report.progress()
     if (!isStopped) process.stderr.write(lines([[...row, ...own]]))

@@ -21,6 +21,7 @@ export class Workload {
   succeeded = 0
   errors = 0
   lastError: KvError | null = null
+  readonly errorsByCode = new Map<KvError['code'], number>()
   readonly #latencyMicros = createHistogram()
   readonly #options: WorkloadOptions
   readonly #operation: Operation
@@ -61,6 +62,8 @@ export class Workload {
     } catch (thrown) {
       this.errors++
       this.lastError = toKvError(thrown)
+      const { code } = this.lastError
+      this.errorsByCode.set(code, (this.errorsByCode.get(code) ?? 0) + 1)
     }
   }
 }

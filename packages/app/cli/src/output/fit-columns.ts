@@ -10,9 +10,15 @@ export function fitWidths(natural: readonly number[], narrowest: readonly number
 }
 
 /** Breaks text into lines at spaces. A longer word overflows. */
-export function wrap(text: string, width: number): string[] {
+export const wrap = (text: string, width: number): string[] => fillLines(text.split(' '), width)
+
+/** As `wrap`, but a command in backticks or a key in double quotes stays on one line, so that it can be copied. */
+export const wrapSentence = (text: string, width: number): string[] =>
+  fillLines(text.match(/(?<=^| )(?:`[^`]*`|"[^"]*"|[^ ])*/g) ?? [], width)
+
+function fillLines(words: readonly string[], width: number): string[] {
   const lines: string[] = []
-  for (const word of text.split(' ')) {
+  for (const word of words) {
     const joined = `${lines.at(-1)} ${word}`
     if (lines.length > 0 && joined.length <= CODE_UNITS_PER_COLUMN * width && stringWidth(joined) <= width)
       lines[lines.length - 1] = joined

@@ -1,35 +1,43 @@
 import type { ClusterHealth } from '@base-kv/health/internal'
+import { asTyped } from '../program-name.ts'
+import { wrapSentence } from './fit-columns.ts'
+import type { Screen } from './print.ts'
 
 /** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
 
 /** The summary, the problems with one hint for each kind, and the nodes that are out of service. */
-export function showHealth({ summary, problems, nodes }: ClusterHealth): string {
-  const lines = [summary]
+export function showHealth({ summary, problems, nodes }: ClusterHealth, screen: Screen | null): string {
+  const labelled = (label: string, text: string): string =>
+    label + (screen ? wrapSentence(text, screen.columns - label.length).join(`\n${' '.repeat(label.length)}`) : text)
+  const lines = [labelled('', summary)]
   for (const code of new Set(problems.map((problem) => problem.code))) {
     const group = problems.filter((problem) => problem.code === code)
-    lines.push(...group.slice(0, SHOWN_MAX).map(({ severity, message }) => `  ${severity}: ${message}`))
+    lines.push(...group.slice(0, SHOWN_MAX).map(({ severity, message }) => labelled(`  ${severity}: `, message)))
     if (group.length > SHOWN_MAX) lines.push('  … and more; see -o json')
     // Its problems have different causes.
-    const hints = code === 'CannotConnect' ? new Set(group.map(({ hint }) => hint)) : [group[0]?.hint]
-    for (const hint of hints) lines.push(`    hint: ${hint}`)
+    const hints = code === 'CannotConnect' ? new Set(group.map(({ hint }) => hint)) : [group[0]?.hint ?? '']
+    for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
   for (const { name, lifecycle, replicas, leaders } of nodes) {
     if (lifecycle !== 'active')
-      lines.push(`  info: node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)`)
+      lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)`))
   }
   return `${lines.join('\n')}\n`
 }
 
-/** Keeps one problem for each code, preferably of `service`, and names the services of the rest. */
+/** Shows one range for each code, preferably of `service`, and names the services of the rest. */
 export function briefHealth(health: ClusterHealth, service: string): ClusterHealth {
   const problems = [...new Set(health.problems.map(({ code }) => code))].flatMap((code) => {
     const group = health.problems.filter((problem) => problem.code === code)
-    const first = group.find((problem) => problem.service === service) ?? group[0]
+    const ofRanges = group.filter(({ range }) => range)
+    const first = ofRanges.find((problem) => problem.service === service) ?? ofRanges[0]
+    const hidden = ofRanges.filter((problem) => problem.service !== first?.service || problem.range !== first?.range)
+    if (!first || hidden.length === 0) return group
+    const services = [...new Set(hidden.map((problem) => problem.service))].join(', ')
+    const message = `${first.message} (and more ranges of ${services}; see -o wide)`
     // Problems of nodes are few, and each needs its own action.
-    if (!first?.range || group.length === 1) return group
-    const services = [...new Set([first, ...group].map((problem) => problem.service))].join(', ')
-    return { ...first, message: `${first.message} (and more ranges of ${services}; see -o wide)` }
+    return group.flatMap((problem) => (problem === first ? { ...first, message } : problem.range ? [] : problem))
   })
   return { ...health, problems }
 }

@@ -1,4 +1,4 @@
-import { rangeNamer } from '@base-kv/base/internal'
+import { rangeNamer, showBytesShort } from '@base-kv/base/internal'
 import { nodeOrStore, showRef, type StoreRef } from '@base-kv/health/internal'
 import type { Format } from './print.ts'
 
@@ -13,3 +13,12 @@ export const namesFor = (format: Format, rangeIds: readonly string[]): Names =>
   format === 'wide'
     ? { range: (id) => id, members: (members) => members.map(showRef).join(', ') }
     : { range: rangeNamer(rangeIds), members: (members) => members.map(nodeOrStore).join(' ') }
+
+/** The START and END cells of a range. */
+export const boundaryCells = ({
+  startKey,
+  endKey,
+}: Partial<Record<'startKey' | 'endKey', Uint8Array | null>>): string[] => [
+  startKey ? showBytesShort(startKey) : '(first)',
+  endKey ? showBytesShort(endKey) : '(last)',
+]

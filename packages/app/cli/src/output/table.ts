@@ -39,7 +39,7 @@ export function table(header: readonly string[], rows: Rows, fit: Fit = {}): str
   const widths = widthsOf(header, shortRows)
   const hidden: string[] = []
   const visible = <T>(cells: readonly T[]): T[] => cells.filter((_, column) => !hidden.includes(header[column] ?? ''))
-  for (const name of optional) if (!fits(visible(widths))) hidden.push(name)
+  for (const name of optional) if (header.includes(name) && !fits(visible(widths))) hidden.push(name)
   const text = pagedTable(visible(header), narrowing)(shortRows.map(visible))
   if (rows.length > 0 && text.split('\n').some((line) => width(line) > screen.columns))
     return shortRows.map((row) => block(header, row, narrowing)).join('\n')

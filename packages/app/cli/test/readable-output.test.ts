@@ -1,0 +1,123 @@
+/** What `status`, `range`, `balancer` and `load` tell a person, while programs get the same values as before. */
+import { expect, jest } from '@jest/globals'
+import { KvError } from '@base-kv/base/internal'
+import type { KvClient } from '@base-kv/client/internal'
+import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { ok, run, start } from './simulated-cli.ts'
+
+await import('../src/commands/node-list.ts')
+
+async function onTerminal(c: NodeCluster, line: string): Promise<string> {
+  const { result } = start(c, line)
+  Object.assign(process.stdout, { isTTY: true, columns: 80 })
+  return (await result).stdout
+}
+
+const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ')
+
+test('status names the nodes that are low on disk, and the service of its tables', async () => {
+  const c = await startNodes(3, { settings: { stores: ['kv.store', 'retain.store'] } })
+  await sleep(10_000)
+  for (const name of ['n2', 'n3']) c.named(name).disk.fill('low')
+  await sleep(10_000)
+  const status = await onTerminal(c, 'status')
+  expect(status).toMatch(/node n2 is low on disk space\n.*node n3 is low on disk space/)
+  expect(unwrapped(status)).toContain('(and more ranges of retain.store; see -o wide)')
+  expect(status).toContain('Nodes and ranges of kv.store')
+  expect(status.split('\n').filter((line) => line.length > 80 || line.split('`').length % 2 === 0)).toEqual([])
+  for (const text of [status, await onTerminal(c, 'node list')]) expect(text).toMatch(/^n2 .* up, low disk /m)
+  expect(await ok(c, 'node list -o raw')).not.toContain('low disk')
+})
+
+test('with several ranges, every node has a count of leaders and no applied index', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await ok(c, 'range split --key m')
+  await ok(c, 'range replicas --key a --voters n1')
+  await sleep(30_000)
+  const status = await ok(c, 'status -o table')
+  expect(status).toMatch(/^n2 .* leads [01] of 1 /m)
+  expect(status).not.toMatch(/^NODE.*APPLIED/m)
+  expect(JSON.parse(await ok(c, 'status')).nodes[1].role).toMatch(/^(Leader|Follower)$/)
+})
+
+test('tables show rules with units that `rules set` accepts', async () => {
+  const c = await startNodes(1)
+  const rules = 'maxSizeToMerge=3MiB coldForMs=90s'
+  expect(await ok(c, `balancer rules set range-merge ${rules} -o table`)).toContain(rules)
+  await sleep(3_000)
+  for (const verb of ['list', 'state']) expect(await ok(c, `balancer ${verb} -o table`)).toContain(rules)
+  expect(await ok(c, 'balancer rules get range-merge -o table')).toMatch(/coldForMs +90s/)
+  expect(await ok(c, 'balancer state -o raw')).toContain('maxSizeToMerge=3145728 coldForMs=90000')
+  expect(await ok(c, 'balancer rules set range-merge maxSizeToMerge=1025 -o table')).toContain('=1025\n')
+})
+
+test('the log names a removed node', async () => {
+  const c = await startNodes(3)
+  const n4 = await c.add().start()
+  await sleep(70_000)
+  await ok(c, 'node decommission n1')
+  await sleep(30_000)
+  await c.add().start()
+  await sleep(70_000)
+  await ok(c, 'node decommission n4')
+  await sleep(30_000)
+  n4.crash()
+  await sleep(120_000)
+  const log = await ok(c, 'balancer log -o table')
+  expect(log).toMatch(/replicas of r0: \S*n4/)
+  expect(log).not.toMatch(/[ ,][\da-f]{8}\b/)
+})
+
+test('a log without moves says so', async () => {
+  const c = await startNodes(1)
+  await sleep(30_000)
+  expect(await onTerminal(c, 'balancer log')).toMatch(/^no recent moves\n\(-o wide adds \d+ idle/)
+})
+
+test('a split shows the boundaries and explains the version', async () => {
+  const c = await startNodes(1, { settings: noBalancers })
+  const split = await onTerminal(c, 'range split --key m')
+  expect(split).toMatch(/^RANGE +START +END +VER .*\nr0 +\(first\) +m +\d+-\d+ .*\nr\d+ +m +\(last\) .*\n\(VER /)
+})
+
+test('a move that meets a newer version of its range is skipped, and still a failure in JSON', async () => {
+  const c = await startNodes(1)
+  for (let i = 0; i < 50; i++) await c.client.put(`k${i}`, Buffer.alloc(1_000))
+  const { range } = await c.leaderOf('')
+  jest.spyOn(range.admin, 'split').mockImplementationOnce(async () => {
+    throw new KvError('BadVersion', 'range r0 is now at version 3-4')
+  })
+  await ok(c, 'balancer rules set range-split maxSizePerRange=40KiB')
+  await sleep(90_000)
+  for (const log of [await onTerminal(c, 'balancer log'), await ok(c, 'balancer log -o wide')]) {
+    expect(log).toMatch(/ skipped +split /)
+    expect(log).not.toContain('failed')
+  }
+  expect(JSON.parse(await ok(c, 'balancer log'))).toContainEqual(expect.objectContaining({ what: 'failed' }))
+})
+
+test('why says how far a node is from a split for load', async () => {
+  const c = await startNodes(3)
+  await sleep(30_000)
+  for (let i = 0; i < 150; i++) await Promise.all([c.client.get(`k${i}`), sleep(100)])
+  expect(await ok(c, 'balancer why -o table')).toMatch(
+    /n\d is not busy enough for a split \([\d.]+% of the threshold\)/,
+  )
+})
+
+test('load shows the errors of each interval, and counts each error code', async () => {
+  const c = await startNodes(1, { settings: noBalancers })
+  const { result } = start(c, 'load --rate 10 --duration 12s --reads 100 -o table')
+  await sleep(1_000)
+  using get = jest.spyOn(Object.getPrototypeOf(c.client) as KvClient, 'get')
+  for (const code of ['TryLater', 'TryLater', 'Unreachable'] as const)
+    get.mockRejectedValueOnce(new KvError(code, 'no'))
+  const { stderr } = await result
+  expect(stderr).toMatch(/NEW ERRORS.*\n5 +\d+ +3 .*\n10 +\d+ +0 /)
+  expect(stderr).toContain('2 TRY_LATER, 1 UNREACHABLE')
+})
+
+test('a transfer to an unknown node lists the nodes', async () => {
+  const { stderr } = await run(await startNodes(1), 'range transfer --range r0 --to n9')
+  expect(stderr).toContain('no node or store "n9" in this service; choose from n1 (')
+})
