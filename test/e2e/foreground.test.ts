@@ -41,13 +41,16 @@ describe('cluster up in the foreground', () => {
     await until('it tells who leads', () => /n\d is the leader/.test(cli.stdout))
 
     await cluster.ok(['cluster', 'kill', 'n2'])
-    await until('it tells the death', () => /n2 exited: killed by SIGKILL; last log line: ./.test(cli.stdout))
+    await until('it tells the death', () => cli.stdout.includes('n2 exited: killed by SIGKILL'))
     expect(running(cluster)).toEqual(['n1', 'n3'])
     await cluster.ok(['cluster', 'start', 'n2'])
     await until('it tells the return', () => cli.stdout.includes('n2 is serving again'))
     await cluster.ok(['cluster', 'add'])
     await until('it reports the new node', () => cli.stdout.includes('n4 is serving'))
     expect(cli.stdout).not.toContain('n4 is serving again')
+    await cluster.ok(['cluster', 'remove', 'n4'])
+    await until('it reports the removal', () => /n4 (was removed|exited)/.test(cli.stdout))
+    expect(cli.stdout).not.toMatch(/n4 exited|cluster start n4|last log line/)
 
     cli.child.kill('SIGINT')
     expect((await cli.ended).code).toBe(130)

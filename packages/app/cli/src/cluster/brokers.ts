@@ -84,6 +84,7 @@ export async function removeBroker(folder: string, name: string, say: (text: str
   await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     const broker = findBroker(cluster, name)
+    writeCluster(folder, { ...cluster, removingPid: broker.pid })
     await stopNodes([broker])
     writeCluster(folder, { ...cluster, brokers: (cluster.brokers ?? []).filter((one) => one !== broker) })
     rmSync(nodeFolder(folder, name), { recursive: true, force: true })

@@ -37,6 +37,8 @@ export interface ClusterFile {
   readonly place: string
   /** The `cluster up` in the foreground that the nodes end with; null for a detached cluster. */
   readonly supervisor: ProcessIdentity | null
+  /** The process that `cluster remove` is stopping, so that the supervisor does not report its exit as a failure. */
+  readonly removingPid?: number
 }
 
 /** `--data`, else BASE_KV_DATA, else `.base-kv` in the clone or, for an installed package, in the working directory. */

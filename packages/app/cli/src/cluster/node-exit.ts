@@ -37,9 +37,15 @@ export function showExit(exit: NodeExit | undefined): string {
   return exit.signal ? `killed by ${exit.signal}` : `exit code ${exit.code}`
 }
 
+/** Whether the log may explain the exit. A process that aborts, as when its heap is full, ends by a signal too. */
+export const mayHaveFailed = (exit: NodeExit | undefined): boolean =>
+  exit?.code !== 0 && exit?.signal !== 'SIGKILL' && exit?.signal !== 'SIGTERM'
+
 /** The line below a status table. */
-export const showStopped = (one: { name: string; exit: NodeExit | null; lastLogLine: string }): string =>
-  `${one.name}: ${showExit(one.exit ?? undefined)}; last log line: ${one.lastLogLine || '(none)'}\n`
+export function showStopped(one: { name: string; exit: NodeExit | null; lastLogLine: string }): string {
+  const note = one.exit?.signal === 'SIGKILL' ? ', which leaves no trace in the log' : ''
+  return `${one.name}: ${showExit(one.exit ?? undefined)}${note}; last log line: ${one.lastLogLine || '(none)'}\n`
+}
 
 /** @throws KvError with the code that fits the exit code of the node that ended */
 export function requireAllAlive(folder: string, spawned: ReadonlyMap<string, SpawnedNode>): void {

@@ -1,4 +1,4 @@
-/** Describes changes of leader and outages for the foreground of `cluster up`. The nodes judge both; a failed poll is no event. */
+/** Describes changes of leader, outages and rejected writes for the foreground of `cluster up`. The nodes judge them; a failed poll is no event. */
 import { shortRangeId } from '@base-kv/base/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
 
@@ -26,6 +26,7 @@ export class RangeEvents {
   /** By service and range ID. A range without a leader keeps its last one. */
   readonly #leaders = new Map<string, ReadonlyMap<string, Leadership>>()
   #isUnavailable = false
+  #rejectsWrites = false
 
   /** @param endpoints of the running nodes @returns one line for each event since the last call */
   async poll(endpoints: readonly string[]): Promise<string[]> {
@@ -37,7 +38,24 @@ export class RangeEvents {
       .map(({ name }) => name)
       .sort((a, b) => Number(b === MAIN_SERVICE) - Number(a === MAIN_SERVICE))
     const changes = await Promise.all(names.map((service) => this.#leaderChanges(report.endpoint, service)))
-    return [...showChanges(changes.flat()), ...this.#availability(status === 'unavailable', summary)]
+    return [
+      ...showChanges(changes.flat()),
+      ...this.#availability(status === 'unavailable', summary),
+      ...this.#writability(report.health),
+    ]
+  }
+
+  #writability({ status, problems, nodes }: Report['health']): string[] {
+    const problem = problems.find(({ code, range }) => code === 'LowDisk' && range !== undefined)
+    const rejectsWrites = problem !== undefined
+    if (rejectsWrites === this.#rejectsWrites) return []
+    // The report does not say whether a range without a leader would accept writes.
+    if (!rejectsWrites && (status === 'unavailable' || problems.some(({ code }) => code === 'RangeUnavailable')))
+      return []
+    this.#rejectsWrites = rejectsWrites
+    if (!problem) return ['every range accepts writes again']
+    const low = nodes.flatMap(({ name, lowDisk }) => (lowDisk ? name : []))
+    return [`${problem.message} (${low.join(', ')}); ${problem.hint}`]
   }
 
   #availability(isUnavailable: boolean, summary: string): string[] {

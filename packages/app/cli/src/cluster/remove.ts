@@ -82,7 +82,9 @@ export async function remove(folder: string, name: string, say: (text: string) =
   await withFolderLock(folder, async () => {
     // The node may have been restarted meanwhile.
     const now = needCluster(folder)
-    await stopNodes(now.nodes.filter((one) => one.name === name))
+    const current = findNode(now, name)
+    writeCluster(folder, { ...now, removingPid: current.pid })
+    await stopNodes([current])
     writeCluster(folder, { ...now, nodes: now.nodes.filter((one) => one.name !== name) })
     rmSync(nodeFolder(folder, name), { recursive: true, force: true })
   })

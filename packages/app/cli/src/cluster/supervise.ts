@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { escapeControls } from '../output/escape.ts'
 import { brokerProblem } from './broker-status.ts'
 import { stopBrokersAndNodes } from './brokers.ts'
-import { clusterCommand, exitPath, readCluster } from './cluster-folder.ts'
+import { clusterCommand, type ClusterFile, exitPath, readCluster } from './cluster-folder.ts'
 import type { Interruption } from './interruption.ts'
-import { lastLogLine, noteExit, readExit, showExit } from './node-exit.ts'
+import { lastLogLine, mayHaveFailed, noteExit, readExit, showExit } from './node-exit.ts'
 import { isAlive, isPaused, type ProcessIdentity } from './process-identity.ts'
 import { RangeEvents } from './range-events.ts'
 import { nodeAnswers } from './readiness.ts'
@@ -47,6 +47,7 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
       report(`${folder} was deleted: stopping`)
       break
     }
+    reportRemovals(cluster, reported, report)
     const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
     const endpoints = running.map((node) => node.rpc)
     // Polled before the processes are checked, so that an exit is printed before its effects.
@@ -80,6 +81,18 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
 const stateOf = async (one: ProcessIdentity, serves: () => boolean | Promise<boolean>): Promise<string> =>
   !isAlive(one) ? 'stopped' : isPaused(one) ? 'paused' : (await serves()) ? 'serves' : 'starting'
 
+const isListed = ({ nodes, brokers = [] }: ClusterFile, name: string): boolean =>
+  [...nodes, ...brokers].some((one) => one.name === name)
+
+function reportRemovals(cluster: ClusterFile, { states, served }: Reported, report: (text: string) => void): void {
+  for (const name of states.keys()) {
+    if (isListed(cluster, name)) continue
+    states.delete(name)
+    served.delete(name)
+    report(`${name} was removed`)
+  }
+}
+
 function reportState(
   folder: string,
   { name, pid }: { readonly name: string; readonly pid: number },
@@ -94,8 +107,12 @@ function reportState(
   const again = served.has(name) ? ' again' : ''
   if (state === 'serves') served.add(name)
   if (state === 'stopped') {
-    const how = showExit(readExit(folder, name))
-    report(`${name} exited: ${how}; last log line: ${lastLogLine(folder, name) || '(none)'}`)
+    // Read again, because a removal may have begun or ended during this poll.
+    const cluster = readCluster(folder)
+    if (!cluster || cluster.removingPid === pid || !isListed(cluster, name)) return
+    const exit = readExit(folder, name)
+    const cause = mayHaveFailed(exit) ? `; last log line: ${lastLogLine(folder, name) || '(none)'}` : ''
+    report(`${name} exited: ${showExit(exit)}${cause}`)
     report(`  to restart: ${clusterCommand(folder, `start ${name}`)}`)
   } else if (state === 'serves') {
     report(before === `paused ${pid}` ? `${name} resumed` : `${name} is serving${again} (pid ${pid})`)
