@@ -1,7 +1,7 @@
 /** Computes a cluster's health from an observation. Pure. */
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import { isChanging, withReshapedReplicas } from './changing-ranges.ts'
+import { isChanging, withMovedReplicas, withReshapedReplicas } from './changing-ranges.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -64,6 +64,8 @@ const CORRUPT_HINT =
   'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage`; then run `base-kv cluster recover --dry-run`'
 const STALLED_HINT = 'repair the disk or the network of those nodes, or wait while they catch up'
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
+const STARTING_HINT =
+  'this is normal for a few seconds after a node starts; ask `base-kv node can-stop` before you stop another'
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
@@ -75,12 +77,20 @@ export const healthProblem = (
   code: HealthProblem['code'],
   message: string,
   details: Partial<HealthProblem> = {},
-): HealthProblem => ({ code, severity: healthSeverities[code], message, hint: hints[code], ...details })
+): HealthProblem => ({
+  code,
+  severity: healthSeverities[code],
+  message,
+  hint: hints[code].replace('NAME', () => details.node ?? 'NAME'),
+  ...details,
+})
 
 export function assessHealth(observation: ClusterObservation): ClusterHealth {
   const isServed = ({ name }: ServiceSurvey): boolean => observation.servedServices?.has(name) ?? false
   const surveys = surveyServices(observation).map((survey) =>
-    isServed(survey) ? withReshapedReplicas(survey) : survey,
+    isServed(survey)
+      ? withMovedReplicas(withReshapedReplicas(survey), observation.completeRanges?.get(survey.name))
+      : survey,
   )
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
@@ -99,8 +109,13 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
     ...assessed.flatMap((one) => one.problems),
     ...(machines.size > 0 ? surveys.flatMap((survey) => machineProblems(survey, machines)) : []),
     ...nodes.flatMap((node) => nodeProblems(node, observation)),
-    ...linkProblems(observation),
-    ...degradations(surveys).map(({ node, message }) => healthProblem('NodeDegraded', message, { node })),
+    ...linkProblems(observation, surveys),
+    ...degradations(surveys).map(({ node, message }) =>
+      healthProblem('NodeDegraded', message, {
+        node,
+        ...(observation.startingNodes?.has(node) && { hint: STARTING_HINT }),
+      }),
+    ),
     ...(observation.reported ?? []),
   ]).map(withBootstrapObstacle)
   const worst = problems[0]?.severity
@@ -253,10 +268,13 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
 
 function nodeProblems(
   { name: node, address, state, lifecycle, lowDisk, replicas }: NodeHealth,
-  { stores }: ClusterObservation,
+  { stores, startingNodes }: ClusterObservation,
 ) {
   const problems: HealthProblem[] = []
-  if (state === 'down') {
+  if (state === 'down' && replicas === 0 && startingNodes?.has(node)) {
+    const details = { node, severity: 'info', hint: STARTING_HINT } as const
+    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is joining`, details))
+  } else if (state === 'down') {
     const severity = replicas > 0 ? 'warning' : 'info'
     const hint = lifecycle === 'decommissioning' && {
       hint: 'it is being removed, and need not be started; see `base-kv balancer plan`',
@@ -280,12 +298,21 @@ function nodeProblems(
 }
 
 /** One for each direction in which a reachable node cannot connect to another. */
-function linkProblems({ stores }: ClusterObservation): HealthProblem[] {
+function linkProblems(
+  { stores, startingNodes }: ClusterObservation,
+  surveys: readonly ServiceSurvey[],
+): HealthProblem[] {
   const nodeOf = new Map(stores.map(({ id, node }) => [id, node]))
+  const votes = (node: string): boolean =>
+    surveys.some(({ ranges }) => ranges.some(({ voterSets }) => voterSets.flat().some((id) => nodeOf.get(id) === node)))
   return stores.flatMap(({ node, disconnected }) =>
     (disconnected ?? []).flatMap((store) => {
       const peer = nodeOf.get(store)
-      return node && peer ? healthProblem('LinkDown', `node ${node} cannot reach ${peer}`, { node }) : []
+      if (!node || !peer) return []
+      const starting = [node, peer].filter((name) => startingNodes?.has(name))
+      if (starting.length === 0) return healthProblem('LinkDown', `node ${node} cannot reach ${peer}`, { node })
+      const details = { node, severity: starting.every(votes) ? 'warning' : 'info', hint: STARTING_HINT } as const
+      return healthProblem('LinkDown', `node ${node} has not connected to ${peer} yet`, details)
     }),
   )
 }
@@ -327,9 +354,11 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
         : ''
     return `${head}${count}; ${first?.message}`
   }
-  const idle = nodes.length - counted.length
-  const down = idle === 0 ? '' : `; ${idle} more ${idle === 1 ? 'node is' : 'nodes are'} down, without replicas`
-  const spare = toleranceText(health) + down
+  const joining = problems.filter(({ code, hint }) => code === 'NodeDown' && hint === STARTING_HINT).length
+  const idle = nodes.length - counted.length - joining
+  const more = (count: number, state: string): string =>
+    count === 0 ? '' : `; ${count} more ${count === 1 ? 'node is' : 'nodes are'} ${state}`
+  const spare = toleranceText(health) + more(joining, 'joining') + more(idle, 'down, without replicas')
   if (status === 'healthy') {
     const changing = problems.filter(({ code }) => code === 'RangeUnavailable').length
     const leaders =

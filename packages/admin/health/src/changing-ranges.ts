@@ -1,5 +1,5 @@
 /**
- * Allows for transfers, splits and merges in progress. The stores report at different moments, so an observation can show a range
+ * Allows for transfers, splits, merges and moves in progress. The stores report at different moments, so an observation can show a range
  * without its leader or some of its replicas although no request fails. One observation cannot tell that from the start of an
  * outage, so this applies only to the `servedServices` of an observation.
  */
@@ -26,6 +26,27 @@ export function withReshapedReplicas(survey: ServiceSurvey): ServiceSurvey {
       return larger ? [[store, larger] as const] : []
     })
     return found.length === 0 ? range : { ...range, replicas: new Map([...range.replicas, ...found]) }
+  })
+  return { ...survey, ranges }
+}
+
+/**
+ * Counts the running voters of ranges that were complete a moment ago. A replica becomes a voter only after it has caught up, and
+ * is deleted only after it has been removed, but its own report of either can arrive before or after the leader's.
+ */
+export function withMovedReplicas(survey: ServiceSurvey, complete: ReadonlySet<string> | undefined): ServiceSurvey {
+  if (!complete?.size) return survey
+  const running = new Set(survey.stores.map(({ id }) => id))
+  const ranges = survey.ranges.map((range) => {
+    if (!complete.has(range.id) || range.descriptor.damage) return range
+    const late = range.voterSets
+      .flat()
+      .filter((store) => running.has(store) && !hasReplica(range, store) && !range.replicas.get(store)?.damage)
+    if (late.length === 0) return range
+    return {
+      ...range,
+      replicas: new Map([...range.replicas, ...late.map((store) => [store, range.descriptor] as const)]),
+    }
   })
   return { ...survey, ranges }
 }

@@ -103,6 +103,10 @@ export interface ClusterObservation {
   readonly votersPerRange?: ReadonlyMap<string, number | null>
   /** The services in which a node that watches them continuously sees no outage. Their ranges may be changing leader. */
   readonly servedServices?: ReadonlySet<string>
+  /** By service, the ranges that had all their replicas a moment ago. One of them may be moving. */
+  readonly completeRanges?: ReadonlyMap<string, ReadonlySet<string>>
+  /** The nodes that have just started, to which the others may still be connecting. */
+  readonly startingNodes?: ReadonlySet<string>
   /** Problems that descriptors do not show. */
   readonly reported?: readonly HealthProblem[]
 }

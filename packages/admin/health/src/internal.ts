@@ -28,4 +28,4 @@ export {
 } from './recovery/recovery-checks.ts'
 export { type RecoveryPlanner, type RecoveryRound, runRecovery } from './recovery/recovery-loop.ts'
 export { decommissionObstacles, planRemoval, type ReplicaMove } from './removal-plan.ts'
-export { allMembers, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './survey.ts'
+export { allMembers, hasReplica, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './survey.ts'

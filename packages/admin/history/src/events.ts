@@ -19,7 +19,7 @@ const summaries = {
 
 export interface ClusterEvent {
   readonly atMs: number
-  readonly kind: 'down' | 'up' | keyof typeof summaries
+  readonly kind: 'down' | 'up' | 'removed' | keyof typeof summaries
   readonly message: string
   readonly node?: string
   readonly range?: string
@@ -27,13 +27,15 @@ export interface ClusterEvent {
 
 type Change = Omit<ClusterEvent, 'atMs'>
 
+/** @param departing the stores that were leaving permanently at the time of `before` */
 export function eventsBetween(
   before: Placement,
   after: Placement,
   leaders: readonly LeaderChange[],
   atMs: number,
+  departing: ReadonlySet<string>,
 ): ClusterEvent[] {
-  const changes = [...nodeChanges(before, after)]
+  const changes = [...nodeChanges(before, after, departing)]
   const ofRanges = [...rangeChanges(before, after), ...leaders.map(leaderChange)]
   for (const kind of Object.keys(summaries) as (keyof typeof summaries)[]) {
     const all = ofRanges.filter((change) => change.kind === kind)
@@ -45,9 +47,14 @@ export function eventsBetween(
 
 const upNodes = ({ nodes }: Placement) => new Set(nodes.flatMap(({ name, up }) => (up ? name : [])))
 
-function* nodeChanges(before: Placement, after: Placement): Iterable<Change> {
+function* nodeChanges(before: Placement, after: Placement, departing: ReadonlySet<string>): Iterable<Change> {
   const [was, is] = [upNodes(before), upNodes(after)]
-  for (const node of was) if (!is.has(node)) yield { kind: 'down', node, message: `${node} is unreachable` }
+  for (const { name: node, up, store, replicas } of before.nodes) {
+    if (!up || is.has(node)) continue
+    if (replicas === 0 && departing.has(store))
+      yield { kind: 'removed', node, message: `${node} was removed from the cluster` }
+    else yield { kind: 'down', node, message: `${node} is unreachable` }
+  }
   for (const node of is) if (!was.has(node)) yield { kind: 'up', node, message: `${node} is reachable` }
 }
 

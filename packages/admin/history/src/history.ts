@@ -93,6 +93,11 @@ export class History {
     return { version: `${this.#host}.${this.#version}`, servedBy, ...this.#of(service).placement }
   }
 
+  /** The ranges that had all their replicas so recently that a missing one may be only a late report. */
+  completeRanges(service: string): ReadonlySet<string> {
+    return this.#of(service).grace.complete(this.#deps.clock.monotonicMs())
+  }
+
   /** Oldest first. */
   events(service: string): readonly ClusterEvent[] {
     return this.#of(service).events
@@ -160,7 +165,10 @@ export class History {
   #recordEvents(history: ServiceHistory, before: Placement, nowMs: number, source = this.#source): void {
     const { placement, leaders, events } = history
     const changes = leaders.observe(placement, source ?? { stores: [] }, nowMs)
-    history.events = [...events, ...eventsBetween(before, placement, changes, nowMs)].slice(-EVENTS_MAX)
+    const departing = new Set(
+      this.#source?.stores.flatMap(({ id, leaving }) => (id && leaving === 'forGood' ? id : [])),
+    )
+    history.events = [...events, ...eventsBetween(before, placement, changes, nowMs, departing)].slice(-EVENTS_MAX)
   }
 
   #of(service: string): ServiceHistory {

@@ -5,7 +5,7 @@
  * pauses after a report for up to five seconds if it is busy. A report from that moment thus stands for much longer,
  * and a leader's report can precede those of the voters that elected it.
  */
-import { isAvailable, type surveyServices } from '@base-kv/health/internal'
+import { hasReplica, isAvailable, type surveyServices } from '@base-kv/health/internal'
 
 /** The pause between two reports of a node, and a second for gossip. */
 export const GRACE_MS = 6_000
@@ -22,6 +22,8 @@ interface Seen {
 
 export class ReportGrace {
   #seen: ReadonlyMap<string, Seen> | undefined
+  /** By range. Infinity while every voter reports its replica. */
+  #completeUntilMs: ReadonlyMap<string, number> = new Map()
   /** When `observe` must be called even if nothing has changed. */
   dueMs = Number.POSITIVE_INFINITY
 
@@ -29,6 +31,7 @@ export class ReportGrace {
   observe({ stores, ranges }: Survey, nowMs: number, leftHosts?: ReadonlySet<string>): Set<string> {
     const up = new Map(stores.map(({ id, hostId }) => [id, hostId]))
     const seen = new Map<string, Seen>()
+    this.#noteReplicas(ranges, new Set(up.keys()), nowMs)
     const excused = new Set<string>()
     this.dueMs = Number.POSITIVE_INFINITY
     for (const range of ranges) {
@@ -50,5 +53,21 @@ export class ReportGrace {
     }
     this.#seen = seen
     return excused
+  }
+
+  /** The ranges whose voters all reported a replica within the grace period, and have not failed since. */
+  complete(nowMs: number): Set<string> {
+    return new Set([...this.#completeUntilMs].flatMap(([id, untilMs]) => (nowMs < untilMs ? id : [])))
+  }
+
+  #noteReplicas(ranges: Survey['ranges'], up: ReadonlySet<unknown>, nowMs: number): void {
+    this.#completeUntilMs = new Map(
+      ranges.map((range) => {
+        const missing = range.voterSets.flat().filter((store) => !hasReplica(range, store))
+        if (missing.length === 0) return [range.id, Number.POSITIVE_INFINITY]
+        if (missing.some((store) => !up.has(store) || range.replicas.get(store)?.damage)) return [range.id, nowMs]
+        return [range.id, Math.min(this.#completeUntilMs.get(range.id) ?? nowMs, nowMs + GRACE_MS)]
+      }),
+    )
   }
 }

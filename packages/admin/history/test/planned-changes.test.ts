@@ -42,3 +42,11 @@ test.each(['crash', 'pause'] as const)('a %s of the leader causes an election', 
   expect(kinds).toContain('election')
   expect(kinds).not.toContain('transfer')
 })
+
+test('a decommissioned node that stops was removed, and is not down', async () => {
+  const { cluster, n1, kindsAfter } = await observedCluster()
+  const n4 = cluster.add()
+  await kindsAfter(() => n4.start())
+  await kindsAfter(() => n1.admin.request('/node/decommission', { method: 'PUT', body: '{"node":"n4"}' }))
+  expect(await kindsAfter(() => n4.stop())).toEqual(['removed'])
+})

@@ -144,7 +144,7 @@ export const historyEndpoints = [
         record(
           {
             atMs,
-            kind: text('down, up, unavailable, election, transfer, split, merge or move'),
+            kind: text('down, up, removed, unavailable, election, transfer, split, merge or move'),
             message: text('What happened'),
           },
           { node: nodeName, range: text('Range ID') },

@@ -97,7 +97,7 @@ export const landscapeEndpoints = [
       if (route)
         return { range: rangeJson(route.range), leader: { id: route.store.id, ...whereabouts(route.store.address) } }
       throw new KvError('TryLater', 'the range that contains the key has no known leader', {
-        hint: 'a majority of its voters must be running; GET /readyz lists ranges without a leader',
+        hint: 'a majority of its voters must be running; `base-kv status` and GET /cluster/health name the missing nodes',
       })
     },
   }),

@@ -2,6 +2,7 @@
 import { expect } from '@jest/globals'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import {
+  changeReplicas,
   ClientLoad,
   type ClusterNode,
   lead,
@@ -118,4 +119,57 @@ test('a transfer whose election does not end becomes an outage, even if nothing 
     expect(await statusOf(c)).toMatch(/^unavailable/)
   }
   await transfer
+})
+
+test('the cluster stays healthy while a replica moves to a node whose reports are late, and back', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  const [n1, n2, n3, n4] = [c.named('n1'), c.named('n2'), c.named('n3'), await c.add().start()]
+  await lead(c, 'a', n1)
+  await sleep(3_000)
+  const summaries = await summariesDuring(c, async () => {
+    for (const third of [n4, n3]) {
+      await changeReplicas(c, [n1, n2, third])
+      await sleep(1_000)
+    }
+  })
+  expect(summaries.filter((summary) => !summary.startsWith('healthy'))).toEqual([])
+  n3.crash()
+  await sleep(200)
+  expect(await healthAt(n1)).toMatchObject({ status: 'degraded', faultTolerance: 0 })
+})
+
+/** Starts a node to which n2 cannot connect, in a cluster that has run for a while. */
+async function startUnconnected(c: NodeCluster, node: ClusterNode): Promise<void> {
+  await sleep(20_000)
+  c.stage.world.network.refuseConnections(c.named('n2').machine.number, node.machine.number, true)
+  await node.start()
+  await sleep(3_000)
+}
+
+test('a new node is no fault while the others connect to it, unless that takes too long', async () => {
+  const c = await startCluster()
+  await startUnconnected(c, c.add())
+  expect((await healthAt(c.named('n1'))).status).toBe('healthy')
+  expect((await healthAt(c.named('n2'))).summary).toMatch(/^healthy.*; 1 more node is joining$/)
+  await sleep(15_000)
+  expect((await healthAt(c.named('n1'))).summary).toMatch(/^degraded.*node n2 cannot reach n4/)
+})
+
+test('a restarted voter does not count until it is connected, but the network is not blamed', async () => {
+  const c = await startCluster()
+  await c.named('n3').stop()
+  await startUnconnected(c, c.named('n3'))
+  expect((await healthAt(c.named('n1'))).summary).toBe(
+    'degraded: 3 of 3 nodes reachable, node n2 has not connected to n3 yet, no further node may fail',
+  )
+  expect((await run(c, 'node can-stop n1')).code).toBe(3)
+})
+
+test('the hints in an outage name the node, and the report that explains it', async () => {
+  const c = await startCluster()
+  const n3 = c.named('n3')
+  for (const node of c.others(n3)) node.crash()
+  await sleep(20_000)
+  expect((await healthAt(n3)).problems.map(({ hint }) => hint).join()).toContain('node decommission n2`')
+  expect((await n3.admin.request('/store/routes?key=a')).text).toContain('GET /cluster/health')
 })

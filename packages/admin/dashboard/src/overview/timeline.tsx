@@ -12,6 +12,7 @@ import { linkTo, setParams } from '../route.ts'
 const tones: Record<ClusterEvent['kind'], Tone> = {
   down: 'bad',
   up: 'good',
+  removed: 'muted',
   unavailable: 'warn',
   election: 'warn',
   transfer: 'info',

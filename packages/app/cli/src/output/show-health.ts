@@ -15,8 +15,11 @@ export function showHealth({ summary, problems, nodes }: ClusterHealth, screen: 
     const group = problems.filter((problem) => problem.code === code)
     lines.push(...group.slice(0, SHOWN_MAX).map(({ severity, message }) => labelled(`  ${severity}: `, message)))
     if (group.length > SHOWN_MAX) lines.push('  … and more; see -o json')
-    // Its problems have different causes.
-    const hints = code === 'CannotConnect' ? new Set(group.map(({ hint }) => hint)) : [group[0]?.hint ?? '']
+    // The hints for nodes differ in their cause or name.
+    const hints =
+      code === 'CannotConnect' || group[0]?.node
+        ? new Set(group.slice(0, SHOWN_MAX).map(({ hint }) => hint))
+        : [group[0]?.hint ?? '']
     for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
   for (const { name, lifecycle, replicas, leaders } of nodes) {

@@ -19,6 +19,7 @@ import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { Roster } from './roster.ts'
+import { StartingNodes } from './starting-nodes.ts'
 
 /**
  * Gossip suspects a crashed node sooner than this, so one that is still alive by then is partitioned from only this
@@ -38,7 +39,7 @@ interface HealthMonitorDeps {
   readonly roster: Roster
   readonly balancers: BalancerControl
   readonly brokers: Pick<BrokerMonitor, 'list'>
-  readonly history: Pick<History, 'knows' | 'placement'>
+  readonly history: Pick<History, 'knows' | 'placement' | 'completeRanges'>
   readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
@@ -47,6 +48,7 @@ interface HealthMonitorDeps {
 export class HealthMonitor {
   readonly #options: HealthMonitorOptions
   readonly #deps: HealthMonitorDeps
+  readonly #starting: StartingNodes
   /** By host, for live members without a connection. */
   #disconnectedMs = new Map<string, number>()
   #isJoining: boolean
@@ -54,6 +56,7 @@ export class HealthMonitor {
   constructor(options: HealthMonitorOptions, deps: HealthMonitorDeps) {
     this.#options = options
     this.#deps = deps
+    this.#starting = new StartingNodes(deps)
     this.#isJoining = options.startedEmpty
   }
 
@@ -106,15 +109,26 @@ export class HealthMonitor {
   health(): ClusterHealth {
     const observation = this.observe()
     const services = [...new Set(observation.members.map(({ service }) => service))]
-    return assessHealth({ ...observation, servedServices: new Set(services.filter((name) => this.#isServed(name))) })
+    const served = services.filter((name) => this.#isServed(name))
+    return assessHealth({
+      ...observation,
+      servedServices: new Set(served),
+      completeRanges: new Map(served.map((name) => [name, this.#deps.history.completeRanges(name)])),
+      startingNodes: this.#starting.names(),
+    })
   }
 
   missingReplicas(): string[] {
     return missingReplicas(this.observe(), this.#options.node, this.#isJoining)
   }
 
+  clusterChanged(): void {
+    this.#starting.noteMembers()
+    this.#checkJoined()
+  }
+
   /** Once no range needs this node, a later failure of another node no longer makes it unready. */
-  checkJoined(): void {
+  #checkJoined(): void {
     if (!this.#isJoining) return
     const observation = this.observe()
     this.#isJoining =

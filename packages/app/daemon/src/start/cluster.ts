@@ -137,7 +137,7 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
       peers,
       log,
       timers: realTimers,
-      onReconciled: () => view.serving?.monitor.checkJoined(),
+      onReconciled: () => view.serving?.monitor.clusterChanged(),
       findings: () => ownFindings(node, overlay, connectionChecks),
     },
   )
