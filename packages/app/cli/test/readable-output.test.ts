@@ -119,5 +119,21 @@ test('load shows the errors of each interval, and counts each error code', async
 
 test('a transfer to an unknown node lists the nodes', async () => {
   const { stderr } = await run(await startNodes(1), 'range transfer --range r0 --to n9')
-  expect(stderr).toContain('no node or store "n9" in this service; choose from n1 (')
+  expect(stderr).toContain('no store "n9"; choose a node of this service: n1 (')
+})
+
+test('why names the restarts that keep a node out of the balancing, and the counts even out afterwards', async () => {
+  const c = await startNodes(3)
+  for (let restarts = 0; restarts < 2; restarts++) {
+    await sleep(20_000)
+    c.named('n1').crash()
+    await sleep(10_000)
+    await c.named('n1').start()
+  }
+  for (const key of 'fmt') await ok(c, `range split --key ${key}`)
+  await c.add().start()
+  await sleep(100_000)
+  expect(await ok(c, 'balancer why')).toContain('n1 keeps its replicas for now: n1 restarted recently')
+  await sleep(600_000)
+  expect(JSON.parse(await ok(c, 'node list'))).toMatchObject(c.nodes.map(() => ({ replicas: 3 })))
 })

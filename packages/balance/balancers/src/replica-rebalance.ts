@@ -14,7 +14,7 @@ import {
   isGathering,
   spreadOnCopysets,
 } from './copyset-moves.ts'
-import { rebalanceProblem } from './eligible.ts'
+import { isSteady, rebalanceProblem } from './eligible.ts'
 import { heldBack } from './load-gate.ts'
 import { type Swap, type Weighing, weighings } from './placement.ts'
 import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
@@ -174,6 +174,9 @@ export function explainBalance(plan: ReplicaPlan): void {
     const isWeighed = purpose !== 'count' && why.rule === placement[purpose].quantity.rule
     const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
     const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
+    const source = plan.live.get(from)
+    const unsteady =
+      purpose === 'count' && source && !isSteady(source, plan.view) ? rebalanceProblem(source, plan.view) : null
     if (plan.uncertainty !== null) add('waiting', plan.uncertainty)
     else if (veto !== null) {
       const problem = rebalanceProblem(plan.live.get(to) as StoreDescriptor, plan.view)
@@ -182,6 +185,8 @@ export function explainBalance(plan: ReplicaPlan): void {
     } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
     else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
       add('waiting', 'some ranges are still being measured')
+    else if (unsteady)
+      add('waiting', `${findings.name(from)} keeps its replicas for now: ${unsteady.reason}`, unsteady.waitMs)
     else if (isUseless) add('ok', 'moving this range would not clearly reduce the difference')
     else if (gate) findings.add(id, heldBack(why, gate))
     else if (plan.planned.size > 0) add('waiting', 'other ranges move first')
