@@ -56,6 +56,8 @@ for (const { commit } of LEVEL_3_RELEASES) {
         for (const words of [[], ...spellings]) {
           const line = [...path, ...required, ...words]
           const { args, flags } = parse(released.program({ exitCode: 0 }), line)
+          // `version` declared this default, but replaced it when it ran.
+          if (path[0] === 'version' && flags.timeout === '5s') flags.timeout = '500ms'
           const renamed = Object.entries(flags).map(([name, value]) => [
             newNames[[...path, name].join(' ')] ?? name,
             value,

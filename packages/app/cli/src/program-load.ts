@@ -14,7 +14,7 @@ export function loadCommand(slot: ExitSlot): Command {
     .option('--keys <n>', 'number of distinct keys', '100000')
     .option('--reads <percent>', 'share of operations that are reads', '50')
     .option('--value-size <bytes>', 'size of each value or payload, such as 100 or 4KiB', '100')
-    .option('--concurrency <n>', 'maximum number of operations in flight (default: 256, or fewer with large values)')
+    .option('--concurrency <n>', 'maximum number of operations in flight; lowered for large values', '256')
     .option('--move-every <time>', 'with --pattern hotspot: how often the hot spot moves', '30s')
     .option(
       '--prefix <text>',

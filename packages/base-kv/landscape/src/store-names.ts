@@ -36,8 +36,8 @@ export function findStore({ nodes }: Answers, target: string): string {
   const known = storeNames({ nodes })
   const found = matchStore(known, target)
   if (found !== undefined) return found
-  throw new KvError('NotFound', `no node or store "${target}" in this service`, {
-    hint: `choose from ${listStores(known)}`,
+  throw new KvError('NotFound', `no store "${target}"`, {
+    hint: `choose a node of this service: ${listStores(known)}`,
   })
 }
 

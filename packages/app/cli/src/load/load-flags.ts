@@ -7,12 +7,10 @@ import { type KeyPicker, keyPatterns } from './key-patterns.ts'
 import type { WorkloadOptions } from './workload.ts'
 
 export const DEFAULT_PREFIX = 'base-kv-load/'
-const DEFAULT_CONCURRENCY = 256
 const IN_FLIGHT_BYTES_MAX = 16 * 1_048_576
 
 export type LoadFlags = ClientFlags &
-  Record<'pattern' | 'duration' | 'valueSize' | 'moveEvery', string> & {
-    readonly concurrency?: string
+  Record<'pattern' | 'duration' | 'valueSize' | 'concurrency' | 'moveEvery', string> & {
     readonly rate?: string
     readonly prefix?: string
     readonly clean?: boolean
@@ -46,10 +44,10 @@ export function parseLoadFlags(flags: LoadFlags, keys: number, defaultRate: numb
   }
 }
 
-function concurrencyOf(flag: string | undefined, valueBytes: number): number {
+function concurrencyOf(flag: string, valueBytes: number): number {
   const most = Math.floor(IN_FLIGHT_BYTES_MAX / valueBytes)
-  const requested = flag === undefined ? DEFAULT_CONCURRENCY : whole(flag, '--concurrency', 1, 4_096)
-  if (flag !== undefined && requested > most)
+  const requested = whole(flag, '--concurrency', 1, 4_096)
+  if (requested > most)
     printWarning(`--concurrency is lowered to ${most}, to keep at most ${formatSize(IN_FLIGHT_BYTES_MAX)} in flight`)
   return Math.min(requested, most)
 }
