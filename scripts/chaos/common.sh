@@ -19,7 +19,11 @@ clean_up() { :; }
 finish() {
   local code=$?
   clean_up || true
-  if [ "$code" != 0 ]; then echo "FAIL: this step ended with exit code $code: $current_step"; fi
+  case $code in
+    0) ;;
+    130) echo "Interrupted during this step: $current_step" ;;
+    *) echo "FAIL: this step ended with exit code $code: $current_step" ;;
+  esac
 }
 trap finish EXIT
 trap 'exit 130' INT TERM
@@ -34,7 +38,7 @@ from_json() { node -p "const json = JSON.parse(fs.readFileSync(0, 'utf8')); $1";
 
 # The arguments go to `cluster up`. Requests then go to this cluster, even if the user's environment names another.
 use_local_cluster() {
-  step 'Start the local cluster, unless it is running'
+  step 'Start the local cluster, unless it is running (a Compose cluster must not hold its ports)'
   kv cluster up --detach "$@" > /dev/null
   local status
   status=$(kv cluster status -o json)

@@ -56,6 +56,9 @@ test('status lists a node once if only its published port is reachable', async (
   using _ = publishing(c, ['n1', 'n2', 'n3'])
   const { nodes } = JSON.parse(await ok(c, 'status --endpoints published-n1:1,published-n2:1,published-n3:1'))
   expect(nodes).toMatchObject(['n1', 'n2', 'n3'].map((node) => ({ node, state: 'up' })))
+  c.named('n3').crash()
+  const table = await ok(c, 'status -o table --endpoints published-n1:1,published-n2:1,published-n3:1')
+  expect(table.match(/^\S+(?= .* unreachable )/gm)).toEqual(['n3'])
 })
 
 test('status reports no outage for nodes that only the CLI cannot reach, but at once when they die', async () => {

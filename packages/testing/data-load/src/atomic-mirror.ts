@@ -6,7 +6,8 @@ import { text, type Workload } from './workload.ts'
 /** Opens a mirror that is checked after every group of changes. */
 export function checkedMirror(load: Workload, signal: AbortSignal): Mirror {
   const { client, letters, key, check } = load
-  const copy = mirror(client, {}, { signal, onChange })
+  // Outages are expected here. Without `onStatus`, the client would print a warning about them.
+  const copy = mirror(client, {}, { signal, onChange, onStatus() {} })
   function onChange(): void {
     const sum = Array.from(letters).reduce((all, one) => all + parseAccount(copy.get(key(ACCOUNT, one))).balance, 0)
     check(sum === 0, `the accounts of a mirror sum to ${sum}`)

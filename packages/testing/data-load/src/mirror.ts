@@ -35,7 +35,9 @@ export class Mirror {
   /** Opens the watch again and reads its backlog. */
   async catchUp(): Promise<void> {
     const { client } = this.#load
-    for await (const { events, caughtUp } of client.watch({}, { initial: true, cursor: this.#cursor }).pages()) {
+    for await (const { events, caughtUp } of client
+      .watch({}, { initial: true, cursor: this.#cursor, onStatus() {} })
+      .pages()) {
       for (const event of events) this.#take(event)
       if (caughtUp) break
     }
@@ -62,7 +64,9 @@ export class Mirror {
   }
 
   async #watch(signal: AbortSignal, isDone: () => boolean): Promise<void> {
-    for await (const page of this.#load.client.watch({}, { initial: true, cursor: this.#cursor, signal }).pages()) {
+    for await (const page of this.#load.client
+      .watch({}, { initial: true, cursor: this.#cursor, signal, onStatus() {} })
+      .pages()) {
       for (const event of page.events) if (this.#take(event) && isDone()) return
       this.#hasInitialKeys ||= page.caughtUp
     }

@@ -73,9 +73,12 @@ function nodesTable(view: ClusterView, health: ClusterHealth): string {
   const machines = new Map(health.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : [])))
   const sharesMachines = new Set(machines.values()).size < machines.size
   const replicas = replicaColumns(view)
+  // A silent endpoint without a name is usually the published port of a node that is listed as unreachable already.
+  const hasNamedFailure = view.nodes.some(({ state, store }) => state === 'unreachable' && store !== '')
+  const nodes = view.nodes.filter(({ store }) => store !== '' || !hasNamedFailure)
   return table(
     ['NODE', ...(sharesMachines ? ['MACHINE'] : []), 'STORE', 'ADDRESS', 'STATE', ...replicas.header, 'UPTIME', 'PID'],
-    view.nodes.map((node) => [
+    nodes.map((node) => [
       node.node,
       ...(sharesMachines ? [machines.get(node.node)] : []),
       shortStore(node.store),
