@@ -183,7 +183,7 @@ describe.each(Object.entries(procedures))('%s', (_name, procedure) => {
     coordinator.crash()
     const { code, stderr } = await command.result
     if (code === 0) expect(await procedure.isDone(site, directory)).toBe(true)
-    else expect(stderr).toMatch(/repeat the command|run the command again|start its node/)
+    else expect(stderr).toMatch(/repeat the command|run the command again|start the node/)
     if (code !== 0) expect(existsSync(directory)).toBe(false)
     await coordinator.start()
     await complete(site, procedure, directory)

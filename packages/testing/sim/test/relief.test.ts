@@ -98,7 +98,7 @@ test('a manual placement is not taken for a move', () => {
   expect(Math.max(...cluster.loads())).toBeLessThan(3_500)
 })
 
-test('a range is not split if no enabled balancer would move the parts', () => {
+test('a range is not split if no enabled balancer would move the parts of a split; enable range-leader or replica-count', () => {
   const { cluster, nodes, run } = start(
     1,
     { nodes: 6, ranges: 1, streams: () => [stream(6_000, 0.05, 0, 1)] },
@@ -111,7 +111,7 @@ test('a range is not split if no enabled balancer would move the parts', () => {
     explain(instances, situation)[0]!.balancers.find(({ shortName }) => shortName === 'range-split'),
   ).toMatchObject({
     status: 'blocked',
-    reason: 'no enabled balancer would move the parts',
+    reason: 'no enabled balancer would move the parts of a split; enable range-leader or replica-count',
   })
 })
 
