@@ -26,6 +26,7 @@ export const slowUnitFiles: readonly string[] = [
     'planned-changes',
     'pre-split',
     'range-commands',
+    'readable-output',
     'stale-survivors',
   ]),
   ...filesIn('packages/app/daemon/test', [
