@@ -170,7 +170,7 @@ using the client options that you have typed so far and the \`BASE_KV_\` variabl
 
 ### load
 
-\`load\` writes its keys under \`--prefix\`. It refuses to start if other keys have that prefix. \`load --clean\` deletes the keys of earlier runs.
+\`load\` writes its keys under \`--prefix\`. It refuses to start if other keys have that prefix. \`load --clean\` deletes the keys that \`load\` wrote.
 
 ### range transfer
 

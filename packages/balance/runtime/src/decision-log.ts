@@ -64,7 +64,7 @@ export class DecisionLog {
   }
 }
 
-/** Leaves out the versions, which rise during a move, and the split key, which each evaluation may choose anew. */
+/** Leaves out the versions, which rise during a move, and the split key, which can differ between evaluations. */
 const moveKey = (command: Command): string =>
   JSON.stringify(command, ['kind', 'range', 'right', 'voters', 'learners', 'target'])
 
