@@ -6,7 +6,7 @@ import { parse, parseAllDocuments } from 'yaml'
 import { root } from '../harness/cli.ts'
 import { releasedChart } from '../harness/kubernetes/released-chart.ts'
 import { chart, hasTools, outputOf, runTool, toolEnvironment } from '../harness/kubernetes/tools.ts'
-import { hasRelease, LEVEL_3_RELEASES } from '../harness/released.ts'
+import { hasRelease, releasesSince } from '../harness/released.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const PLAIN = { insecure: true }
@@ -287,7 +287,7 @@ test('the chart has the version of the package, which includes it', () => {
     expect(StatefulSet.spec.template.spec.containers[0].image).toEqual(expected)
   })
 
-  for (const { version, commit } of LEVEL_3_RELEASES) {
+  for (const { version, commit } of releasesSince('0.2.0')) {
     ;(hasRelease(commit) ? test : test.skip).each([PLAIN, EVERYTHING, { ...PLAIN, ...RESTORE }])(
       `renders the same workloads as chart ${version} for %j, also with its defaults as in --reuse-values`,
       async (given) => {

@@ -17,7 +17,7 @@ import type { Claim } from '../harness/kubernetes/objects.ts'
 import { volumeFolder } from '../harness/kubernetes/pod-sandbox.ts'
 import { releasedChart } from '../harness/kubernetes/released-chart.ts'
 import { chart, hasTools, outputOf, runTool } from '../harness/kubernetes/tools.ts'
-import { hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { hasRelease, releaseOf } from '../harness/released.ts'
 import { startWriters } from '../harness/writers.ts'
 
 const STEP_TIMEOUT_MS = 300_000
@@ -311,14 +311,14 @@ const canRun = hasTools('the chart on Kubernetes', ['helm', 'kubectl', 'flock', 
     TEST_TIMEOUT_MS,
   )
 
-  ;(hasRelease(LEVEL_3_RELEASE) ? test : test.skip)(
+  ;(hasRelease(releaseOf('0.2.0').commit) ? test : test.skip)(
     'upgrades from the released chart, and adds brokers that keep their IDs',
     async () => {
       const { run, helm, home, settled } = await plaintextRelease('brokers', { hasBrokers: true })
       const broker = (ordinal: number) => kubelet.pod('brokers', `db-mqtt-${ordinal}`)!
       const install = (directory: string) => run('helm', 'install', 'db', directory, '-f', 'values.yaml')
       expect((await install(chart)).stderr).toContain('no base-kv image is published')
-      outputOf(await install(releasedChart(LEVEL_3_RELEASE, home)))
+      outputOf(await install(releasedChart(releaseOf('0.2.0').commit, home)))
       await settled(3)
       outputOf(await run('helm', 'upgrade', 'db', chart, '--reuse-values', '--dry-run=server'))
       // These values name no image, but the nodes already run the default one.

@@ -3,12 +3,14 @@ import { expect, test } from '@jest/globals'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, releaseOf } from '../harness/released.ts'
 
-;(hasRelease(LEVEL_3_RELEASE) ? test : test.skip)(
-  `with a node of ${LEVEL_3_RELEASE}, a broker serves, and is listed, missed and forgotten`,
+const { version, commit } = releaseOf('0.2.0')
+
+;(hasRelease(commit) ? test : test.skip)(
+  `with a node of ${version}, a broker serves, and is listed, missed and forgotten`,
   async () => {
-    const release = await buildRelease(LEVEL_3_RELEASE)
+    const release = await buildRelease(commit)
     await using nodes = await TestCluster.reserve({ env: allStores })
     nodes.startNode('n1', { checkout: release })
     await until('n1 runs', async () => (await nodes.admin('n1', '/healthz')).status === 200)

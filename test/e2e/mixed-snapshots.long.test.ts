@@ -4,12 +4,14 @@ import { decodeText, mirror, openClient } from '@base-kv/client/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE } from '../harness/released.ts'
+import { buildRelease, hasRelease, releaseOf } from '../harness/released.ts'
 
-;(hasRelease(LEVEL_3_RELEASE) ? test : test.skip)(
-  `with a leader of ${LEVEL_3_RELEASE}, snapshots are refused, and exports, listings and mirrors work`,
+const { version, commit } = releaseOf('0.2.0')
+
+;(hasRelease(commit) ? test : test.skip)(
+  `with a leader of ${version}, snapshots are refused, and exports, listings and mirrors work`,
   async () => {
-    const release = await buildRelease(LEVEL_3_RELEASE)
+    const release = await buildRelease(commit)
     await using nodes = await TestCluster.reserve({ env: still })
     for (const name of nodes.names) nodes.startNode(name, { checkout: name === 'n3' ? release : root })
     await nodes.ready()

@@ -11,7 +11,7 @@ import {
 } from '../harness/broker-process.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE, RELEASE_0_3_0 } from '../harness/released.ts'
+import { buildRelease, hasRelease, releasesSince } from '../harness/released.ts'
 
 type Age = 'old' | 'new'
 
@@ -20,16 +20,15 @@ const DIRECTIONS: [Age, Age][] = [
   ['old', 'new'],
   ['new', 'old'],
 ]
-const MIXES: [commit: string, nodeAge: Age][] = [
-  [LEVEL_3_RELEASE, 'old'],
-  [LEVEL_3_RELEASE, 'new'],
-  // Only the documented order of an upgrade, nodes before brokers, to save time.
-  [RELEASE_0_3_0, 'new'],
-]
-const missing = [LEVEL_3_RELEASE, RELEASE_0_3_0].find((commit) => !hasRelease(commit))
+const MIXES = releasesSince('0.2.0').flatMap((release) => {
+  // Later releases are tested only in the documented order of an upgrade, nodes before brokers, to save time.
+  const nodeAges: Age[] = release.version === '0.2.0' ? ['old', 'new'] : ['new']
+  return nodeAges.map((nodeAge) => [release.version, nodeAge, release.commit] as const)
+})
+const missing = MIXES.map(([, , commit]) => commit).find((commit) => !hasRelease(commit))
 if (missing) process.stderr.write(`skipped, mixed brokers: the git history lacks ${missing}\n`)
-;(missing ? describe.skip : describe).each(MIXES)('with a broker of %s, on %s nodes', (commit, nodeAge) => {
-  const hasMqtt5 = commit !== LEVEL_3_RELEASE
+;(missing ? describe.skip : describe).each(MIXES)('with a broker of %s, on %s nodes', (version, nodeAge, commit) => {
+  const hasMqtt5 = version !== '0.2.0'
   let cluster: TestCluster
   const checkouts = { old: '', new: root }
   const brokers = {} as Record<Age, BrokerProcess>

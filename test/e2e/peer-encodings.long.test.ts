@@ -5,9 +5,9 @@ import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { buildRelease, hasRelease, isMixedWith, RELEASES } from '../harness/released.ts'
 
-for (const commit of RELEASES.filter(isMixedWith)) {
+for (const { version, commit } of RELEASES.filter(isMixedWith)) {
   ;(hasRelease(commit) ? test : test.skip)(
-    `every node replicates to the others when one of three runs ${commit}`,
+    `every node replicates to the others when one of three runs ${version}`,
     async () => {
       const release = await buildRelease(commit)
       await using nodes = await TestCluster.reserve()

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { typeBreaks } from '../harness/released-types.ts'
-import { buildRelease, hasRelease, LEVEL_1_RELEASE, RELEASES } from '../harness/released.ts'
+import { buildRelease, hasRelease, releaseOf, RELEASES } from '../harness/released.ts'
 
-/** Differences between 91a567a and every later release. Remove an entry when it is repaired, and add none. */
+/** Differences between 0.1.0 and every later release. Remove an entry when it is repaired, and add none. */
 const LEVEL_1_DIFFERENCES = [
   // The benchmark no longer reports these.
   /^runBench\(\)\.(clientPut|load|memory\.samples|points\[\]\.(connections|p50Ratio|streams|verdict)) is missing$/,
@@ -26,15 +26,15 @@ const LEVEL_1_DIFFERENCES = [
 ]
 
 /** 0.3.0 broke programs of 0.2.0. */
-const [BEFORE_BREAKS, WITH_BREAKS] = ['34cb3129', '82af5509']
+const [BEFORE_BREAKS, WITH_BREAKS] = [releaseOf('0.2.0').commit, releaseOf('0.3.0').commit]
 /** It passed messages of a type that it did not export to `Store.receive`, which takes only protobuf messages again. */
 const REPAIRS = [/[sS]tore\.receive\(#0\)\[\]\./]
 
-for (const commit of RELEASES) {
+for (const { version, commit } of RELEASES) {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
 
-  ;(isAvailable ? describe : describe.skip)(`the API of ${commit}`, () => {
+  ;(isAvailable ? describe : describe.skip)(`the API of ${version}`, () => {
     let release: string
     let entryPoints: string[]
     beforeAll(async () => {
@@ -61,7 +61,7 @@ for (const commit of RELEASES) {
         release,
         entryPoints.filter((path) => !path.includes('/leaders-at-home/')),
       )
-      const known = commit === LEVEL_1_RELEASE ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []
+      const known = version === '0.1.0' ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []
       expect(breaks.filter((line) => !known.some((pattern) => pattern.test(line)))).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })

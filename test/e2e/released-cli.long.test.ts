@@ -5,7 +5,7 @@ import type { Command, Option } from 'commander'
 import { program } from '../../packages/app/cli/src/program.ts'
 import { runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, LEVEL_3_RELEASE, LEVEL_3_RELEASES } from '../harness/released.ts'
+import { buildRelease, hasRelease, releaseOf, releasesSince } from '../harness/released.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The parsed flags of 0.2.0 that now reach a command under another name. */
@@ -36,12 +36,12 @@ function parse(root: Command, line: readonly string[]): { args: unknown[]; flags
   return { args: chosen.processedArgs.flat(), flags: chosen.opts() }
 }
 
-for (const { commit } of LEVEL_3_RELEASES) {
+for (const { version, commit } of releasesSince('0.2.0')) {
   ;(hasRelease(commit) ? test : test.skip)(
-    `every command and option of ${commit} is parsed as before`,
+    `every command and option of ${version} is parsed as before`,
     async () => {
       const checkout = await buildRelease(commit)
-      const newNames = commit === LEVEL_3_RELEASE ? RENAMED : {}
+      const newNames = version === '0.2.0' ? RENAMED : {}
       const released: { program: typeof program } = await import(join(checkout, 'packages/app/cli/dist/program.js'))
       const leaves = leavesOf(released.program({ exitCode: 0 }))
       expect(leaves.length).toBeGreaterThan(80)
@@ -74,9 +74,9 @@ for (const { commit } of LEVEL_3_RELEASES) {
   )
 }
 
-;(hasRelease(LEVEL_3_RELEASE) ? describe : describe.skip)(`the CLI of ${LEVEL_3_RELEASE}`, () => {
+;(hasRelease(releaseOf('0.2.0').commit) ? describe : describe.skip)('the CLI of 0.2.0', () => {
   let checkout: string
-  beforeAll(async () => void (checkout = await buildRelease(LEVEL_3_RELEASE)), 600_000)
+  beforeAll(async () => void (checkout = await buildRelease(releaseOf('0.2.0').commit)), 600_000)
 
   test('renamed commands and options give the same output and exit code', async () => {
     const env = { BASE_KV_STORES: 'kv.store,dist.worker,inbox.store,retain.store' }

@@ -6,14 +6,7 @@ import { until } from '@base-kv/test-kit/internal'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
-import {
-  buildRelease,
-  hasRelease,
-  isMixedWith,
-  LEVEL_1_RELEASE,
-  LEVEL_2_RELEASE,
-  LEVEL_3_RELEASES,
-} from '../harness/released.ts'
+import { buildRelease, hasRelease, isMixedWith, type Release, releaseOf, RELEASES } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
 
@@ -22,7 +15,7 @@ type Restart = (name: string, checkout: string) => Promise<string>
 
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
 
-describeRelease(LEVEL_1_RELEASE, async (nodes, release, restart) => {
+describeRelease(releaseOf('0.1.0'), async (nodes, release, restart) => {
   await restart('n1', root)
   await restart('n2', root)
   await expect(nodes.ok(['cluster', 'upgrade'])).rejects.toThrow(/n3/)
@@ -40,7 +33,7 @@ describeRelease(LEVEL_1_RELEASE, async (nodes, release, restart) => {
   await restart('n2', root)
 })
 
-describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
+describeRelease(releaseOf('0.1.1'), async (nodes, release, restart) => {
   const client = nodes.kv
   // Inside the watched span, so that the sample's batch spans two ranges.
   await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
@@ -92,8 +85,9 @@ describeRelease(LEVEL_2_RELEASE, async (nodes, release, restart) => {
   await checkLevel2Samples(nodes, release, { samples, cursor })
 })
 
-for (const { version: released, commit } of LEVEL_3_RELEASES) {
-  describeRelease(commit, async (nodes, release, restart) => {
+for (const old of RELEASES.filter(({ level }) => level === 3)) {
+  describeRelease(old, async (nodes, release, restart) => {
+    const released = old.version
     const client = nodes.kv
     await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
     const cursor = await readCursor(client)
@@ -132,13 +126,13 @@ for (const { version: released, commit } of LEVEL_3_RELEASES) {
   })
 }
 
-if (isMixedWith(LEVEL_2_RELEASE))
-  (hasRelease(LEVEL_2_RELEASE) ? describe : describe.skip)(`new clusters and ${LEVEL_2_RELEASE}`, testNewClusters)
+if (isMixedWith(releaseOf('0.1.1')))
+  (hasRelease(releaseOf('0.1.1').commit) ? describe : describe.skip)('new clusters and 0.1.1', testNewClusters)
 
 function testNewClusters(): void {
   let release: string
   beforeAll(async () => {
-    release = await buildRelease(LEVEL_2_RELEASE)
+    release = await buildRelease(releaseOf('0.1.1').commit)
   }, 600_000)
 
   test('one initial node of that release makes the cluster start at level 2', async () => {
@@ -269,14 +263,15 @@ async function checkRefusesStores(nodes: TestCluster, name: string, release: str
 
 /** `upgrade` gets a cluster of three nodes that run the release and are being written to. */
 function describeRelease(
-  commit: string,
+  old: Release,
   upgrade: (nodes: TestCluster, release: string, restart: Restart) => Promise<void>,
 ): void {
-  if (!isMixedWith(commit)) return
+  if (!isMixedWith(old)) return
+  const { commit } = old
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, rolling upgrade: the git history does not contain ${commit}\n`)
 
-  ;(isAvailable ? describe : describe.skip)(`compatibility with ${commit}`, () => {
+  ;(isAvailable ? describe : describe.skip)(`compatibility with ${old.version}`, () => {
     let release: string
     beforeAll(async () => {
       release = await buildRelease(commit)

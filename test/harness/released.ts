@@ -8,25 +8,37 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { root } from './cli.ts'
 
-/** The commit of the release that has only feature level 1 and writes format 1. */
-export const LEVEL_1_RELEASE = '91a567a'
-/** The commit of the release that added feature level 2 and formats 2 and 3. */
-export const LEVEL_2_RELEASE = '29a642a1'
-/** The commit of release 0.2.0, which added feature level 3 and format 4. */
-export const LEVEL_3_RELEASE = '34cb3129'
-/** The commit of release 0.3.0, which added no feature level or format. */
-export const RELEASE_0_3_0 = '82af5509'
+export interface Release {
+  readonly version: string
+  readonly commit: string
+  /** The highest feature level that the release supports. */
+  readonly level: number
+  /** The highest storage format that the release writes. */
+  readonly format: number
+}
 
-/** The commits of all releases, oldest first. */
-export const RELEASES = [LEVEL_1_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE, RELEASE_0_3_0]
-/** The releases whose highest feature level is 3. */
-export const LEVEL_3_RELEASES = [
-  { version: '0.2.0', commit: LEVEL_3_RELEASE },
-  { version: '0.3.0', commit: RELEASE_0_3_0 },
+/** All releases, oldest first. docs/internals/contributing.md says how to add one. */
+export const RELEASES: readonly Release[] = [
+  { version: '0.1.0', commit: '91a567a', level: 1, format: 1 },
+  { version: '0.1.1', commit: '29a642a1', level: 2, format: 3 },
+  { version: '0.2.0', commit: '34cb3129', level: 3, format: 4 },
+  { version: '0.3.0', commit: '82af5509', level: 3, format: 4 },
 ]
 
-/** Whether this run mixes nodes of that release with today's. CI does so only for the previous release. */
-export const isMixedWith = (commit: string): boolean => process.env.TEST_TIER !== 'ci' || commit === RELEASES.at(-1)
+export const PREVIOUS_RELEASE = RELEASES.at(-1)!
+
+/** @throws if no release has this version */
+export function releaseOf(version: string): Release {
+  const release = RELEASES.find((one) => one.version === version)
+  if (!release) throw new Error(`there is no release ${version}`)
+  return release
+}
+
+/** The release of this version and all later ones. */
+export const releasesSince = (version: string): Release[] => RELEASES.slice(RELEASES.indexOf(releaseOf(version)))
+
+/** Whether this run mixes nodes or brokers of the release with today's. CI does so only for the previous release. */
+export const isMixedWith = (release: Release): boolean => process.env.TEST_TIER !== 'ci' || release === PREVIOUS_RELEASE
 
 /** False in a shallow clone or a source archive. */
 export const hasRelease = (commit: string): boolean =>
