@@ -22,8 +22,11 @@ const leavesOf = (command: Command, path: string[] = []): { path: string[]; comm
         [child.name(), ...child.aliases()].flatMap((name) => leavesOf(child, [...path, name])),
       )
 
-const wordsOf = (option: Option, name = option.long ?? ''): string[] =>
-  option.required || option.optional ? [name, `value-of${option.long}`] : [name]
+/** The ways to give an option under this name: one for each value if it has a list of choices. */
+const usesOf = (option: Option, name = option.long ?? ''): string[][] =>
+  option.required || option.optional
+    ? (option.argChoices ?? [`value-of${option.long}`]).map((value) => [name, value])
+    : [[name]]
 
 /** What the action would be called with. */
 function parse(root: Command, line: readonly string[]): { args: unknown[]; flags: Record<string, unknown> } {
@@ -48,10 +51,10 @@ for (const { version, commit } of releasesSince('0.2.0')) {
       for (const { path, command } of leaves) {
         const required = [
           ...command.registeredArguments.map((argument) => argument.argChoices?.[0] ?? argument.name()),
-          ...command.options.filter(({ mandatory }) => mandatory).flatMap((option) => wordsOf(option)),
+          ...command.options.filter(({ mandatory }) => mandatory).flatMap((option) => usesOf(option)[0]!),
         ]
         const spellings = command.options.flatMap((option) =>
-          [option.long, option.short].flatMap((name) => (name ? [wordsOf(option, name)] : [])),
+          [option.long, option.short].flatMap((name) => (name ? usesOf(option, name) : [])),
         )
         for (const words of [[], ...spellings]) {
           const line = [...path, ...required, ...words]
