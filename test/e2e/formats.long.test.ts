@@ -1,6 +1,12 @@
 /** The remaining fixtures of formats.test.ts. */
 import { test } from '@jest/globals'
 import { checkBackup, checkDataDirectory, checkFormat1, checkPartialBackup } from '../harness/format-checks.ts'
+import { PREVIOUS_RELEASE, releasesSince } from '../harness/released.ts'
+
+/** The releases that have a folder of archives. */
+const releases = releasesSince('0.2.0')
+/** formats.test.ts opens the journal archive and the backup of the previous release. */
+const olderReleases = releases.filter((release) => release !== PREVIOUS_RELEASE)
 
 test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', checkFormat1)
 
@@ -9,10 +15,13 @@ test.each([
   { fixture: 'format-3', format: 3, level: 2 },
   { fixture: 'format-4', format: 4, level: 3 },
   { fixture: 'format-4-journal', format: 4, level: 3 },
-  { fixture: '0.2.0/format-4', format: 4, level: 3 },
-  { fixture: '0.2.0/format-4-journal', format: 4, level: 3 },
-  { fixture: '0.3.0/format-4', format: 4, level: 3 },
   { fixture: 'format-5', format: 5, level: 4 },
+  ...releases.map(({ version, format, level }) => ({ fixture: `${version}/format-${format}`, format, level })),
+  ...olderReleases.map(({ version, format, level }) => ({
+    fixture: `${version}/format-${format}-journal`,
+    format,
+    level,
+  })),
 ])(
   'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
   checkDataDirectory,
@@ -21,12 +30,11 @@ test.each([
 test.each([
   { fixture: 'backup', level: 2 },
   { fixture: 'backup-level-3', level: 3 },
-  { fixture: '0.2.0/backup', level: 3 },
   { fixture: 'backup-level-4', level: 4 },
+  ...olderReleases.map(({ version, level }) => ({ fixture: `${version}/backup`, level })),
 ])('$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded', checkBackup)
 
 test.each([
   { fixture: 'partial-backup', level: 2 },
-  { fixture: '0.2.0/partial-backup', level: 3 },
-  { fixture: '0.3.0/partial-backup', level: 3 },
+  ...releases.map(({ version, level }) => ({ fixture: `${version}/partial-backup`, level })),
 ])('$fixture says what it lacks, and restores with those keys and services empty', checkPartialBackup)

@@ -1,9 +1,12 @@
-/** Opens a data directory and a backup that the latest release wrote. formats.long.test.ts opens the other fixtures. */
+/** Opens a data directory and a backup that the previous release wrote. formats.long.test.ts opens the other fixtures. */
 import { test } from '@jest/globals'
 import { checkBackup, checkDataDirectory } from '../harness/format-checks.ts'
+import { PREVIOUS_RELEASE } from '../harness/released.ts'
+
+const { version, level, format } = PREVIOUS_RELEASE
 
 test('a data directory, killed with unflushed entries and intents, opens intact and survives the upgrade', () =>
-  checkDataDirectory({ fixture: '0.3.0/format-4-journal', format: 4, level: 3 }))
+  checkDataDirectory({ fixture: `${version}/format-${format}-journal`, format, level }))
 
 test('a backup with intents verifies, restores at its level and can be upgraded', () =>
-  checkBackup({ fixture: '0.3.0/backup', level: 3 }))
+  checkBackup({ fixture: `${version}/backup`, level }))

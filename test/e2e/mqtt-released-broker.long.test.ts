@@ -11,7 +11,7 @@ import {
 } from '../harness/broker-process.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, releasesSince } from '../harness/released.ts'
+import { buildRelease, hasRelease, isMixedWith, releasesSince } from '../harness/released.ts'
 
 type Age = 'old' | 'new'
 
@@ -20,11 +20,13 @@ const DIRECTIONS: [Age, Age][] = [
   ['old', 'new'],
   ['new', 'old'],
 ]
-const MIXES = releasesSince('0.2.0').flatMap((release) => {
-  // Later releases are tested only in the documented order of an upgrade, nodes before brokers, to save time.
-  const nodeAges: Age[] = release.version === '0.2.0' ? ['old', 'new'] : ['new']
-  return nodeAges.map((nodeAge) => [release.version, nodeAge, release.commit] as const)
-})
+const MIXES = releasesSince('0.2.0')
+  .filter(isMixedWith)
+  .flatMap((release) => {
+    // Later releases are tested only in the documented order of an upgrade, nodes before brokers, to save time.
+    const nodeAges: Age[] = release.version === '0.2.0' ? ['old', 'new'] : ['new']
+    return nodeAges.map((nodeAge) => [release.version, nodeAge, release.commit] as const)
+  })
 const missing = MIXES.map(([, , commit]) => commit).find((commit) => !hasRelease(commit))
 if (missing) process.stderr.write(`skipped, mixed brokers: the git history lacks ${missing}\n`)
 ;(missing ? describe.skip : describe).each(MIXES)('with a broker of %s, on %s nodes', (version, nodeAge, commit) => {

@@ -1,11 +1,13 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
-import type { KvClient } from '@base-kv/client'
+import type { Client, KvClient } from '@base-kv/client'
 import { until } from '@base-kv/test-kit/internal'
+import { fixtureCluster } from '../fixtures/archive.ts'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
+import { unpackLevel2 } from '../harness/format-checks.ts'
+import { LONG_TTL_MS, readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
 import { buildRelease, hasRelease, isMixedWith, type Release, releaseOf, RELEASES } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -102,8 +104,7 @@ for (const old of RELEASES.filter(({ level }) => level === 3)) {
         await writeLevel2Sample(client, samples.at(-1)!)
         await client.increment('restarts')
         versions.set(name, checkout === root ? version : released)
-        const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
-        expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
+        await checkVersions(nodes, versions)
         await checkLevel4IsRefused(nodes)
         // Each command accepts the answers of both releases.
         for (const command of [root, release]) {
@@ -124,6 +125,48 @@ for (const old of RELEASES.filter(({ level }) => level === 3)) {
     expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
     await checkLevel2Samples(nodes, release, { samples, cursor })
   })
+}
+
+for (const old of RELEASES.filter(({ level }) => level === 4)) {
+  describeRelease(old, async (nodes, release, restart) => {
+    const client = nodes.kv
+    const library = await loadClientLibrary(release)
+    using oldClient = library.openClient({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
+    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
+    const cursor = await readCursor(client)
+    const samples: string[] = []
+    const versions = new Map(nodes.names.map((name) => [name, old.version]))
+    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
+
+    // Both releases have the same highest level and format, so the whole cluster can go back.
+    for (const checkout of [root, release]) {
+      for (const name of nodes.names) {
+        const sample = await restart(name, checkout)
+        samples.push(sample)
+        await writeLevel2Sample(client, sample)
+        versions.set(name, checkout === root ? version : old.version)
+        await checkVersions(nodes, versions)
+        await checkLevel4Works(client, `${sample}/new`)
+        await checkLevel4Works(oldClient, `${sample}/old`)
+        // Each command accepts the answers of both releases.
+        for (const command of [root, release]) {
+          expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 4, done: true })
+          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
+        }
+      }
+    }
+
+    expect(await nodes.ok(['get', 'a/level-4/total'], { checkout: release })).toBe(`${samples.length * 2 * 2}\n`)
+    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+    await checkLevel2Samples(nodes, release, { samples, cursor })
+  })
+
+  if (isMixedWith(old))
+    (hasRelease(old.commit) ? test : test.skip)(
+      `a cluster at level 3 is raised to level 4 under writes while a node runs ${old.version}`,
+      () => checkMixedClusterRaisesLevel(old),
+      600_000,
+    )
 }
 
 if (isMixedWith(releaseOf('0.1.1')))
@@ -183,9 +226,47 @@ function testNewClusters(): void {
   }, 120_000)
 }
 
+/** No new cluster of these two releases starts at level 3, so the first node takes its data from an archive. */
+async function checkMixedClusterRaisesLevel(old: Release): Promise<void> {
+  const release = await buildRelease(old.commit)
+  await using nodes = await TestCluster.reserve({ ...fixtureCluster, nodes: 3, env: { BASE_KV_BOOTSTRAP_EXPECT: '0' } })
+  const { env } = unpackLevel2('0.3.0/format-4', nodes)
+  for (const name of nodes.names) nodes.startNode(name, { env, checkout: name === 'n1' ? release : root })
+  await nodes.ready()
+  await until('every range has three voters', async () =>
+    (await nodes.ranges()).every(({ voters }) => voters.length === 3),
+  )
+  await nodes.replicated()
+
+  const writers = startWriters(nodes.kv, { count: 4, pauseMs: 10 })
+  try {
+    await checkLevel4IsRefused(nodes)
+    expect(await upgradeCluster(nodes, [])).toMatchObject({ currentLevel: 4, done: true })
+    await checkLevel4Works(nodes.kv, 'raised')
+  } finally {
+    await writers.stop()
+  }
+  // The release opens the stores that today's node has raised.
+  await nodes.stop('n2', 'SIGTERM')
+  nodes.startNode('n2', { env, checkout: release })
+  await nodes.ready()
+  await nodes.replicated()
+  expect(await writers.missing(nodes.kv)).toEqual([])
+  await assertSample(nodes.kv, nodes.endpoints[1]!, 'unflushed')
+}
+
+const loadClientLibrary = (release: string): Promise<typeof import('@base-kv/client')> =>
+  import(join(release, 'packages/base-kv/client/dist/index.js'))
+
+/** @param versions the version that each node must report, by node name */
+async function checkVersions(nodes: TestCluster, versions: ReadonlyMap<string, string>): Promise<void> {
+  const reported = JSON.parse(await nodes.ok(['version', '-o', 'json'])) as { nodes: object[] }
+  expect(new Set(reported.nodes)).toEqual(new Set([...versions].map(([node, version]) => ({ node, version }))))
+}
+
 /** Clients of both releases exclude each other on one lock, a watch misses none of their writes, and increment is refused. */
 async function checkMixedLockers(nodes: TestCluster, release: string): Promise<void> {
-  const old = (await import(join(release, 'packages/base-kv/client/dist/index.js'))) as typeof import('@base-kv/client')
+  const old = await loadClientLibrary(release)
   using oldClient = old.openClient({ endpoints: nodes.endpoints, timeoutMs: 30_000 })
   const client = nodes.kv
   await client.put('mixed/count', '0')
@@ -225,6 +306,26 @@ async function checkLevel4IsRefused({ kv: client }: TestCluster): Promise<void> 
     client.transact(async (tx) => tx.put('level-4', String(Number(Buffer.from((await tx.get('level-4'))!)) + 1)))
   await Promise.all([add(), add(), add(), add()])
   expect(await client.getText('level-4')).toBe('4')
+}
+
+/** Increments and span checks work across ranges, and a renewal changes a TTL. Adds 2 to the key `a/level-4/total`. */
+async function checkLevel4Works(client: Client, name: string): Promise<void> {
+  const prefix = `z/level-4/${name}/`
+  // Both transactions insert a key into the span that they count, so one of them has to see the other's key.
+  const insert = (key: string) =>
+    client.transact(async (tx) => {
+      tx.put(prefix + key, String(await tx.count({ prefix })))
+      tx.increment('a/level-4/total', 1)
+    })
+  const keys = ['first', 'second']
+  await Promise.all(keys.map(insert))
+  expect(new Set(await Promise.all(keys.map((key) => client.getText(prefix + key))))).toEqual(new Set(['0', '1']))
+  expect(await client.txn({ checks: [{ prefix, keys: [] }] })).toMatchObject({ succeeded: false })
+
+  const key = `${prefix}renewed`
+  const { revision } = await client.txn({ writes: [{ put: { key, value: name, ttlMs: 600_000 } }] })
+  await client.renew({ key, revision }, { ttlMs: LONG_TTL_MS })
+  expect((await client.getEntry(key))!.ttlMs).toBeGreaterThan(600_000)
 }
 
 /** A watch from `cursor` has every change of the samples, and their leases have survived. */

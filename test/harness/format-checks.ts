@@ -96,7 +96,7 @@ async function checkUpgradeFrom(nodes: TestCluster, level: number): Promise<void
 }
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
-function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {
+export function unpackLevel2(fixture: string, nodes: TestCluster): { expected: Expected; env: Environment } {
   unpackFixture(fixture, nodes.nodeFolder('n1'))
   const expected = readJson(nodes, 'expected.json') as Expected
   return { expected, env: { ...allStores, ...shiftedClock(expected.writtenAtMs + OPENED_AFTER_MS) } }
