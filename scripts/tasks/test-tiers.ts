@@ -82,6 +82,7 @@ export const quickEndToEndFiles: readonly string[] = filesIn('test/e2e', [
 export const longFilesInCi: readonly string[] = [
   // Compatibility.
   ...filesIn('test/e2e', ['formats', 'released-api', 'released-cli', 'rolling-upgrade', 'peer-encodings'], '.long'),
+  ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
   ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),
   ...filesIn('packages/testing/sim/test', ['nodes'], '.long'),
