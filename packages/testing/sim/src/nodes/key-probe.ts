@@ -6,7 +6,9 @@ import { LETTERS, type Rig } from './rig.ts'
 const ATTEMPT_MS = 10_000
 const RETRY_MS = 500
 /** Larger than what a link with a wrong MTU carries. */
-const VALUE_BYTES = 2_000
+export const VALUE_BYTES = 2_000
+
+export const probeKey = (letter: string): string => `${letter}/probe`
 
 /** The error code of each letter whose keys were not served. */
 export type Failures = ReadonlyMap<string, string>
@@ -49,7 +51,7 @@ export class KeyProbe {
     // Either may have to wake the range. No memtable has the key of the read, so it needs the disk.
     const requests = guest.random.shuffled<() => Promise<unknown>>([
       () => this.#client.get(`${letter}/absent`, options()),
-      () => this.#client.put(`${letter}/probe`, new Uint8Array(VALUE_BYTES), options()),
+      () => this.#client.put(probeKey(letter), new Uint8Array(VALUE_BYTES), options()),
     ])
     for (;;) {
       try {

@@ -110,6 +110,17 @@ export const nodeFaultsOf =
       for (const [from, to] of links) world.network.degrade(from, to, how)
       nemesis.after(prng.pick([10, 40]), () => links.forEach(([from, to]) => world.network.degrade(from, to, {})))
     },
+    /** Compaction is far behind. The limits are as low, for the small writes of a run, as the lowest real one is for large writes. */
+    debt() {
+      const machine = nemesis.target()
+      machine.writeLimit = prng.pick([500, 2_000, 4_000])
+      nemesis.after(prng.pick([10, 60]), () => (machine.writeLimit = Infinity))
+    },
+    slowSnapshots() {
+      const machine = nemesis.target()
+      machine.snapshotPartMs = prng.pick([2_000, 6_000])
+      nemesis.after(prng.pick([10, 60]), () => (machine.snapshotPartMs = 0))
+    },
     /** The wiring corrupts one datagram in a hundred. */
     corrupt() {},
   })

@@ -1,7 +1,7 @@
 import { limits } from '@base-kv/base/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Prng } from '../prng.ts'
-import { degradations, type Fault, nodeFaults } from '../stores/coverage.ts'
+import { backlogs, degradations, type Fault, nodeFaults } from '../stores/coverage.ts'
 import { drawPlan, type Plan } from '../stores/plan.ts'
 
 /** Episodes lose the quorums, balancers move the replicas, and the network itself loses client traffic. */
@@ -46,9 +46,10 @@ const LONG_EVERY = 500
  * most last seconds, with dense faults, short logs and early replacement of dead stores.
  */
 export function drawNodesPlan(seed: number, prng: Prng): Plan {
-  const plan = drawLongPlan(seed, prng)
+  const long = drawLongPlan(seed, prng)
+  const plan = { ...long, faults: new Set([...long.faults, ...backlogs.filter(() => prng.chance(0.3))]) }
   const losesMajority = prng.chance(0.25)
-  const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 3, 4, 4, 5, 6])
+  const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 4, 4, 5, 5, 6])
   const machines = prng.pick([0, 2, 2, 3])
   const machineNames = machines > 0 ? Array.from({ length: stores }, (_, at) => `box${at % machines}`) : []
   if (seed % LONG_EVERY === 0) return { ...plan, stores, machineNames, losesMajority }
@@ -69,7 +70,10 @@ export function drawNodesPlan(seed: number, prng: Prng): Plan {
     replicaCheckMs: prng.pick([5_000, 60_000]),
     replaceDeadAfterMs: prng.pick([2_000, 8_000, 60_000]),
   }
-  if (!losesMajority) return short
+  if (!losesMajority) {
+    const votersPerRange = stores >= 5 && prng.chance(0.6) ? 5 : 3
+    return { ...short, votersPerRange, learnersPerRange: Number(stores > votersPerRange && prng.chance(0.3)) }
+  }
   // The survivors should hold replicas from different times, so ranges change and move all the time.
   const faults = new Set<Fault>([...plan.faults, 'split', 'merge', 'move'])
   return { ...short, faults, faultyMs: prng.pick([1_000, 3_000]), manageGapMs: prng.pick([300, 600]) }

@@ -63,12 +63,14 @@ export class Rig {
     for (const machine of machines) heap.after(this.prng.between(0, 500), () => machine.start())
     const { ownership } = this.stage
     await this.stage.until(TIMEOUT_MS, () => ownership.serving.some(({ state }) => state.confirmed && state.level >= 4))
-    const { replaceDeadAfterMs } = plan
+    const { replaceDeadAfterMs, votersPerRange = 3, learnersPerRange = 0 } = plan
     if (replaceDeadAfterMs === undefined) return
     await this.ask((admin) => {
       const balancer = admin.steering().balancers(this.service)
       const { className = '' } = balancer.find(({ shortName }) => shortName === 'replica-count') ?? {}
-      return admin.steering().change(this.service, className, { rules: { replaceDeadAfterMs } })
+      return admin
+        .steering()
+        .change(this.service, className, { rules: { replaceDeadAfterMs, votersPerRange, learnersPerRange } })
     })
   }
 

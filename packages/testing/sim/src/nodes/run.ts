@@ -14,10 +14,13 @@ import { checkHealthy } from './episodes/healthy-cluster.ts'
 import { lastingFaults } from './episodes/lasting-faults.ts'
 import { chooseSurvivors, countUp, loseAllBut, recoverAndCheck } from './episodes/lost-majority.ts'
 import { checkStatus, decommissionNodes, stopNodes } from './episodes/maintenance.ts'
+import { sickNodes } from './episodes/sick-nodes.ts'
+import { slowerNode } from './episodes/slower-node.ts'
 import { Tools } from './episodes/tools.ts'
 import { KeyProbe, showFailures } from './key-probe.ts'
 import { RemoteOperator } from './remote-operator.ts'
 import { Rig } from './rig.ts'
+import { SteadyLoad } from './steady-load.ts'
 import type { StartWorkload, Workload } from './workload.ts'
 
 /** Balancers avoid a store that died twice within ten minutes, even if it is the only replacement for a dead one. */
@@ -27,9 +30,16 @@ const ANSWERED_WITHIN_MS = 60_000
 const POLL_MS = 10_000
 const IDLE_POLL_MS = 250
 
-const EPISODES: readonly Episode[] = [lastingFaults, lastingFaults, stopNodes, checkStatus]
+const EPISODES: readonly Episode[] = [lastingFaults, lastingFaults, sickNodes, stopNodes, checkStatus]
 /** Only the last episode removes nodes, because the nemesis counts on all of them to return. */
-const LAST_EPISODES: readonly Episode[] = [...EPISODES, lastingFaults, lastingFaults, stopNodes, decommissionNodes]
+const LAST_EPISODES: readonly Episode[] = [
+  ...EPISODES,
+  lastingFaults,
+  sickNodes,
+  slowerNode,
+  stopNodes,
+  decommissionNodes,
+]
 
 export interface NodesMode {
   readonly draw: StageOptions['draw']
@@ -115,7 +125,8 @@ class NodesRun {
       this.#isIdle = true
       return { [Symbol.dispose]: () => void (this.#isIdle = false) }
     }
-    return { rig, probe: new KeyProbe(rig, client), tools: new Tools(rig, client), idle }
+    const load: EpisodeDeps['load'] = (...args) => new SteadyLoad(rig, client, ...args)
+    return { rig, probe: new KeyProbe(rig, client), tools: new Tools(rig, client), idle, load }
   }
 
   async #pause(): Promise<void> {
@@ -164,7 +175,7 @@ class NodesRun {
   /** The balancers must restore missing voters. */
   #missingVoter(): string | null {
     const { machines, stage } = this.#rig
-    const wanted = Math.min(3, machines.length)
+    const wanted = Math.min(stage.plan.votersPerRange ?? 3, machines.length)
     const ranges = machines.flatMap(({ up }) => up?.store?.describe().ranges ?? [])
     const short = ranges.find(
       ({ id, role, config }) => role === 'Leader' && stage.ownership.newest(id) && config.voters.length !== wanted,

@@ -2,7 +2,7 @@
 import type { Prng } from '../prng.ts'
 import { installProcessTime } from '../process-time.ts'
 import type { Runner } from '../stores/commands.ts'
-import { type Counted, degradations, nodeFaults, nodeSituations, storeFaults } from '../stores/coverage.ts'
+import { backlogs, type Counted, degradations, nodeFaults, nodeSituations, storeFaults } from '../stores/coverage.ts'
 import type { Plan } from '../stores/plan.ts'
 import { type BrokerStore, brokerStores } from './brokers/broker-load.ts'
 import { drawLongPlan, drawNodesPlan, drawsNever } from './plan.ts'
@@ -28,7 +28,7 @@ function runnerOf(flag: string, wanted: readonly Counted[], modeOf: (seed: numbe
 }
 
 export const nodesRunner = (): Runner =>
-  runnerOf('--nodes', [...EVERY_FAULT, ...nodeSituations], () => ({
+  runnerOf('--nodes', [...EVERY_FAULT, ...backlogs, ...nodeSituations], () => ({
     draw: drawNodesPlan,
     service: 'kv.store',
     workload: registers,

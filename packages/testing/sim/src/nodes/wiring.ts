@@ -2,11 +2,12 @@
  * The network between complete nodes: connections, which deliver in order or not at all, and datagrams, which can be lost,
  * delayed, duplicated or reordered. It also builds all of a node's injected dependencies.
  */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, sleep } from '@base-kv/base/internal'
 import type { NodeIoDeps } from '@base-kv/daemon/internal'
 import {
   type MemoryServer,
   memoryExchange,
+  pullSnapshotPath,
   type RpcChannel,
   type Way,
   type RpcServerOptions,
@@ -125,7 +126,7 @@ export class Wiring {
           }),
         putAside: async () => void machine.files.delete(path),
       }),
-      openChannel: (address) => this.openChannel(caller, address),
+      openChannel: (address) => withSlowSnapshots(this.openChannel(caller, address), process),
       openDatagrams: async (_bind, { onDatagram }) => {
         this.#sockets.set(process, onDatagram)
         return {
@@ -215,6 +216,20 @@ export class Wiring {
     const number = this.#callers.get(name)?.machine ?? machineAt(name)
     return Number.isNaN(number) ? null : number
   }
+}
+
+/** Delays each part of a snapshot by the machine's `snapshotPartMs`. */
+function withSlowSnapshots(channel: RpcChannel, { machine, timers }: Process): RpcChannel {
+  const serverStream = channel.serverStream.bind(channel)
+  async function* delayed(parts: ReturnType<typeof serverStream>): typeof parts {
+    for await (const part of parts) {
+      for (let waitedMs = 0; waitedMs < machine.snapshotPartMs; waitedMs += POLL_MS) await sleep(timers, POLL_MS)
+      yield part
+    }
+  }
+  channel.serverStream = (path, ...rest) =>
+    path === pullSnapshotPath ? delayed(serverStream(path, ...rest)) : serverStream(path, ...rest)
+  return channel
 }
 
 /** Applies the server's refusals to unary calls. */

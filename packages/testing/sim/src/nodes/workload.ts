@@ -32,7 +32,7 @@ const someLetter = ({ guest }: Rig): string => LETTERS.charAt(guest.random.below
 /** Gets, puts, deletes and compare-and-sets, checked for linearizability. */
 export const registers: StartWorkload = async (rig, pause) => {
   const { clock, random } = rig.guest
-  const { clients, faults } = rig.world.plan
+  const { clients } = rig.world.plan
   const client = rig.openClient()
   const all = Array.from({ length: clients }, () => client)
   const load = startRegisterLoad(all, { letters: LETTERS, clock, random, pause })
@@ -41,8 +41,12 @@ export const registers: StartWorkload = async (rig, pause) => {
       return load.operations.length
     },
     someKey: () => someLetter(rig),
-    // The first read of a corrupt byte may return an error.
-    check: () => must('answers', faults.has('bitRot') || load.flaws.length === 0, () => String(load.flaws[0])),
+    check() {
+      // The first read of a corrupt byte may return an error.
+      const mayBeCorrupt = rig.world.coverage.counts.has('bitRot')
+      const [flaw] = load.flaws.filter((one) => !mayBeCorrupt || !one.includes('is answered with Corrupt'))
+      must('answers', flaw === undefined, () => String(flaw))
+    },
     stop: () => load.stop(),
     abort: async () => void (await Promise.all([load.stop(), Promise.resolve(client.close())])),
     verify: async () => mustBeLinearizable(load.operations),

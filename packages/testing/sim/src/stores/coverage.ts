@@ -48,8 +48,11 @@ export const nodeFaults = [
 ] as const
 /** Faults of complete nodes that keep answering. */
 export const degradations = ['degradedDisk', 'allDisksSlow', 'diskHang', 'degradedLinks'] as const
+/** Faults that only the runs with episodes draw, because they matter once they last. */
+export const backlogs = ['debt', 'slowSnapshots'] as const
 /** The last two are drawn only by the liveness profile. */
-export type Fault = StoreFault | (typeof nodeFaults | typeof degradations)[number] | 'crashAtChange' | 'dataStall'
+export type Fault =
+  StoreFault | (typeof nodeFaults | typeof degradations | typeof backlogs)[number] | 'crashAtChange' | 'dataStall'
 
 const storeSituations = [
   'election',
@@ -89,6 +92,10 @@ export const nodeSituations = [
   'stayedBeforeSnapshot',
   'statusHealthy',
   'statusNotHealthy',
+  'statusInOutage',
+  'readWithoutCommits',
+  'refusedByPacer',
+  'askedDuringMove',
   'drained',
   'stopApproved',
   'stopRefused',

@@ -103,6 +103,8 @@ export class Machine implements StoreFiles {
   spareBytes = DISK_BYTES / 4
   /** The rate that compaction allows, in bytes per second. */
   writeLimit = Infinity
+  /** Each part of a snapshot takes this long to reach the machine. It stands for a large range. */
+  snapshotPartMs = 0
   wallSkewMs: number
   effectsUntilCrash = 0
   #isPaused = false
@@ -144,7 +146,8 @@ export class Machine implements StoreFiles {
     this.disarm()
     this.failures.repair()
     this.isFull = this.isLow = false
-    this.hungUntilMs = this.syncDelayMs = 0
+    this.hungUntilMs = this.syncDelayMs = this.snapshotPartMs = 0
+    this.writeLimit = Infinity
     this.dataStalledUntilMs = Number.NEGATIVE_INFINITY
     this.syncMs = this.world.plan.syncMs
     this.log.releaseAll()
@@ -374,7 +377,8 @@ export class Process implements Actor {
     const { plan, trace } = machine.world
     const writeLimit = (): number => {
       const phase = Math.floor(machine.world.heap.now / DEBT_PHASE_MS) + machine.number
-      return plan.hasCompactionDebt ? (DEBT_LIMITS[phase % DEBT_LIMITS.length] as number) : machine.writeLimit
+      const passing = plan.hasCompactionDebt ? (DEBT_LIMITS[phase % DEBT_LIMITS.length] as number) : Infinity
+      return Math.min(passing, machine.writeLimit)
     }
     const opened = await openStorageOver(
       { log: this.#engine(files.log, 1), data: { ...this.#engine(files.data, plan.dataSlowness), writeLimit } },

@@ -50,6 +50,9 @@ export interface Plan extends LinkOptions {
   readonly losesMajority?: boolean
   /** For complete nodes: the rule of that name, if it is not the default. */
   readonly replaceDeadAfterMs?: number
+  /** For complete nodes: the rules of those names, if they are not the defaults. */
+  readonly votersPerRange?: number
+  readonly learnersPerRange?: number
   /** A script makes replicas diverge on purpose, so the checks that compare them are off. */
   readonly mayDiverge?: boolean
 }

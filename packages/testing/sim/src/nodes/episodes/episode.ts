@@ -1,5 +1,6 @@
 import type { KeyProbe } from '../key-probe.ts'
 import type { Rig } from '../rig.ts'
+import type { SteadyLoad } from '../steady-load.ts'
 import type { Tools } from './tools.ts'
 
 export interface EpisodeDeps {
@@ -8,6 +9,8 @@ export interface EpisodeDeps {
   readonly tools: Tools
   /** Until the result is disposed, clients and the random operator start nothing, so that ranges can hibernate. */
   idle(): Disposable
+  /** Starts a load on the keys of those letters, until the result is disposed. */
+  load(letters: readonly string[], valueBytes?: number): SteadyLoad
 }
 
 /** One check at a random moment of a run. The nemesis is frozen meanwhile, so the faults in force stay. @throws Violation */

@@ -2,22 +2,22 @@
  * Checks that a healthy majority suffices. It heals a majority of each range's voters and the links between them, and
  * leaves every other fault in place. Faults that end by themselves would hide a range that only waits for them to end.
  */
-import type { Config, Member } from '@base-kv/raft/internal'
 import { must } from '../../checkers/violation.ts'
 import { largestMinority } from '../../minority.ts'
 import type { Fault } from '../../stores/coverage.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'
 import { startIfDown } from '../../stores/nemesis.ts'
-import { machineOf } from '../../stores/store-names.ts'
 import { showFailures } from '../key-probe.ts'
 import type { Rig } from '../rig.ts'
 import { type Episode, SERVES_WITHIN_MS } from './episode.ts'
+import { configsOf, haveQuorum, intactMachine } from './range-members.ts'
 
 /** A node outside the majority gets at most one further fault of each group, with that probability. */
 const FURTHER_FAULTS: readonly (readonly [share: number, faults: readonly Fault[]])[] = [
-  [0.7, ['diskHang', 'diskHang', 'degradedDisk', 'lowDisk', 'fullDisk', 'failingCalls']],
+  [0.7, ['diskHang', 'diskHang', 'degradedDisk', 'debt', 'lowDisk', 'fullDisk', 'failingCalls']],
   [0.7, ['partialCut', 'partialCut', 'oneWay', 'degradedLinks', 'degradedLinks', 'refusedConnections']],
+  [0.2, ['slowSnapshots']],
   [0.15, ['pause', 'crash', 'isolate']],
 ]
 /** A node with one of each still looks alive to some of the others, which makes it the hardest to get rid of. */
@@ -48,13 +48,11 @@ export const lastingFaults: Episode = async (deps) => {
   // The second probe meets what balancers and idle ranges have made of the faults.
   for (const stayMs of [0, ...(prng.chance(0.3) ? [prng.pick([2_000, 2_000, 12_000])] : [])]) {
     await rig.wait(stayMs)
-    const failures = await probe.failures(SERVES_WITHIN_MS)
-    // A membership change that was in progress may have given the majority to the faulty nodes.
-    const faulty = world.machines.filter(({ number }) => !world.network.healthy.has(number))
-    if (failures.size > 0 && spareOf(faulty, rig).length < faulty.length) {
-      world.coverage.add('majorityMoved')
-      break
-    }
+    const all = await probe.failures(SERVES_WITHIN_MS)
+    // A membership change that was in progress may have given the majority of a range to the faulty nodes.
+    const isHealthy = ({ number }: Machine): boolean => world.network.healthy.has(number)
+    const failures = new Map([...all].filter(([letter]) => haveQuorum(rig, letter, isHealthy)))
+    if (failures.size < all.size) world.coverage.add('majorityMoved')
     must('a healthy majority serves', failures.size === 0, () => {
       const healthy = [...world.network.healthy].join()
       return `healthy: ${healthy}; ${showFailures(failures)}${replicasText(world, stage.ownership)}`
@@ -73,21 +71,8 @@ function chooseFaulty(rig: Rig): Machine[] {
   const leads = ({ up }: Machine): number => Number([...(up?.store?.ranges ?? [])].some(({ isLeader }) => isLeader))
   const candidates = prng.shuffled(world.machines)
   if (prng.chance(0.6)) candidates.sort((a, b) => leads(b) - leads(a))
-  return spareOf(candidates, rig)
-}
-
-/** Those candidates, taken in order, that the configurations can do without. */
-function spareOf(candidates: readonly Machine[], { stage, world }: Rig): Machine[] {
-  const configs = stage.ownership.living.flatMap(({ id, applied, state }): Config[] => [
-    state.config,
-    ...stage.replicas.configurations(id).after(applied),
-  ])
-  // No healing brings back a replica that was wiped or is corrupt.
-  const isLost = ({ store }: Member): boolean => {
-    const machine = world.machines[machineOf(store)]
-    return machine?.store !== store || machine.mayBeCorrupt
-  }
-  return largestMinority(candidates, configs, (machine, member) => machine.store === member.store || isLost(member))
+  const configs = rig.stage.ownership.living.flatMap((range) => configsOf(rig, range))
+  return largestMinority(candidates, configs, (machine, member) => (intactMachine(rig, member) ?? machine) === machine)
 }
 
 function countSituations({ world }: Rig, healthy: readonly Machine[]): void {

@@ -1,20 +1,25 @@
 /**
  * An operator who follows the tools while faults are in force. The answers are checked against what clients then get: an
- * approved stop never ends a working quorum, and `status` is not healthy while a range cannot commit.
+ * approved stop never ends a working quorum, and `status` reports an outage while a range cannot commit.
  */
+import type { StoreId } from '@base-kv/base/internal'
+import type { RangeDescriptor } from '@base-kv/landscape/internal'
+import { configVoters, type Member } from '@base-kv/raft/internal'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
 import { replicasText } from '../../stores/missing-replica.ts'
-import { showFailures } from '../key-probe.ts'
+import { type Failures, showFailures } from '../key-probe.ts'
 import { nameOf } from '../open-node.ts'
 import { LETTERS, type Rig } from '../rig.ts'
 import type { Episode, EpisodeDeps } from './episode.ts'
 import { addFaults } from './lasting-faults.ts'
+import { configsOf, rangeOfLetter } from './range-members.ts'
 
 /** Includes an election while all disks are slow. */
 const WRITABLE_WITHIN_MS = 40_000
 /** A range that serves within this time works. */
 const WORKS_WITHIN_MS = 2_000
+const MOVED_WITHIN_MS = 30_000
 const DRAINED_WITHIN_MS = 3_000
 const DECOMMISSIONED_WITHIN_MS = 6_000
 
@@ -22,7 +27,17 @@ export const checkStatus: Episode = async (deps) => {
   await setScene(deps.rig)
   const health = await deps.tools.status()
   deps.rig.world.coverage.add(health?.status === 'healthy' ? 'statusHealthy' : 'statusNotHealthy')
-  if (health?.status === 'healthy') await mustServe('status', health.summary, LETTERS, deps)
+  if (health?.status === 'healthy') return mustServe('status', health.summary, LETTERS, deps)
+  if (health?.status !== 'degraded') return
+  // A fault can be too recent to show, so `status` is asked again if a range then fails.
+  const failures = await deps.probe.failures(WRITABLE_WITHIN_MS)
+  const later = failures.size > 0 && (await deps.tools.status())
+  if (!later || later.status === 'unavailable') return
+  // A range that refuses writes for lack of space is degraded by definition, and still takes reads and deletes.
+  const isFull = (letter: string): boolean =>
+    later.problems.some(({ code, range }) => code === 'LowDisk' && range === rangeOfLetter(deps.rig, letter)?.id)
+  const unreported = new Map([...failures].filter(([letter, code]) => code !== 'NoSpace' || !isFull(letter)))
+  mustBeEmpty('status', later.summary, unreported, deps.rig)
 }
 
 /** Stops a node or a machine for maintenance, if the tools allow it. */
@@ -30,6 +45,7 @@ export const stopNodes: Episode = async (deps) => {
   const { rig, tools, probe } = deps
   const { prng, world } = rig
   await setScene(rig)
+  if (rig.machines.length > 3 && prng.chance(0.5)) await beginSlowMove(deps)
   const nodes = chooseNodes(rig)
   const coordinator = rig.anyUp()
   if (!coordinator) return
@@ -42,7 +58,8 @@ export const stopNodes: Episode = async (deps) => {
     if (checks.every(({ reasons }) => reasons.length === 0)) return 'approved'
     return checks.every(({ hint = '' }) => hint.includes(' anyway')) ? 'anyway' : 'refused'
   }
-  const changesBefore = membershipChanges(rig)
+  const votersBefore = announcedVoters(rig)
+  if (leaderReports(rig).some(({ target }) => target)) world.coverage.add('askedDuringMove')
   let verdict = await ask()
   let letters: Iterable<string> = LETTERS
   // Neither a shortage of space nor an outage is an obstacle if the stop does not make it worse.
@@ -53,11 +70,46 @@ export const stopNodes: Episode = async (deps) => {
   world.coverage.add(({ approved: 'stopApproved', anyway: 'stoppedAnyway', refused: 'stopRefused' } as const)[verdict])
   if (verdict === 'refused') return
   if (nodes.length > 1) world.coverage.add('machineStopped')
+  // The operator is in no hurry, and the moves in progress may end first.
+  if (verdict === 'approved' && prng.chance(0.6)) await waitForMoves(rig)
   await stop(nodes, rig)
-  // `can-stop` takes no lock, so a balancer may have moved a voter since.
-  if (membershipChanges(rig) > changesBefore) return world.coverage.add('majorityMoved')
-  await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps)
+  // `can-stop` takes no lock. Only a drain keeps the balancers from starting a move to the nodes.
+  const mayHaveMoved = (letter: string): boolean => {
+    const range = rangeOfLetter(rig, letter)
+    const sets = range ? configsOf(rig, range).flatMap(({ voters, nextVoters }) => [voters, nextVoters]) : []
+    const isNew = (set: readonly Member[]): boolean => !votersBefore.has(nameOfSet(set.map(({ store }) => store)))
+    return !areDrained && sets.some((set) => set.length > 0 && isNew(set))
+  }
+  await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps, mayHaveMoved)
 }
+
+/** Starts to move a range to random nodes, which takes as long as for a large one. */
+async function beginSlowMove({ rig, tools }: EpisodeDeps): Promise<void> {
+  const { prng, machines, nemesis } = rig
+  const range = prng.pick(rig.stage.ownership.living)
+  for (const machine of machines) nemesis.inject('slowSnapshots', machine)
+  const running = prng.shuffled(machines.filter(({ up }) => up))
+  if (running.length > 0) tools.beginMove(range.id, running.slice(0, 3))
+  await rig.wait(prng.between(200, 1_500))
+}
+
+async function waitForMoves(rig: Rig): Promise<void> {
+  for (let leftMs = MOVED_WITHIN_MS; leftMs > 0 && leaderReports(rig).some(({ target }) => target); leftMs -= 500)
+    await rig.wait(500)
+}
+
+const leaderReports = ({ machines }: Rig): RangeDescriptor[] =>
+  machines.flatMap(({ up }) => up?.store?.describe().ranges ?? []).filter(({ role }) => role === 'Leader')
+
+const nameOfSet = (stores: readonly StoreId[]): string => stores.toSorted().join()
+
+/** The sets of voters that the ranges have now, or that their leaders are moving them to. */
+const announcedVoters = (rig: Rig): Set<string> =>
+  new Set(
+    leaderReports(rig).flatMap(({ config, target }) =>
+      [config.voters, config.nextVoters, target?.voters ?? []].map(nameOfSet),
+    ),
+  )
 
 /** Removes a node or a machine permanently, if the tools allow it. */
 export const decommissionNodes: Episode = async (deps) => {
@@ -89,9 +141,6 @@ async function setScene(rig: Rig): Promise<void> {
   await rig.wait(prng.between(0, 1_000))
 }
 
-const membershipChanges = ({ stage }: Rig): number =>
-  stage.ownership.ranges.reduce((sum, { id }) => sum + stage.replicas.configurations(id).after(0).length, 0)
-
 /** One node, or all nodes of its machine. */
 function chooseNodes({ machines, prng, world }: Rig): Machine[] {
   const node = prng.pick(machines)
@@ -117,11 +166,30 @@ async function stop(nodes: readonly Machine[], rig: Rig): Promise<void> {
   for (const node of nodes) node.crash('stopped by the operator')
 }
 
-async function mustServe(tool: string, answer: string, letters: Iterable<string>, deps: EpisodeDeps): Promise<void> {
-  const { world, stage } = deps.rig
+/** @param mayHaveMoved whether a membership change that the tool could not know of excuses the failure of a letter */
+async function mustServe(
+  tool: string,
+  answer: string,
+  letters: Iterable<string>,
+  { rig, probe }: EpisodeDeps,
+  mayHaveMoved = (_letter: string): boolean => false,
+): Promise<void> {
+  const { machines, coverage } = rig.world
   // No tool can know that a node will exit at its next read or write.
-  if (world.machines.some(({ process, isFull, failures }) => process && (isFull || failures.hasPermanent))) return
-  const failures = await deps.probe.failures(WRITABLE_WITHIN_MS, letters)
+  const doomed = machines.filter(({ process, isFull, failures }) => process && (isFull || failures.hasPermanent))
+  const failures = await probe.failures(WRITABLE_WITHIN_MS, letters)
+  const isExcused = (letter: string): boolean => {
+    const exited = doomed.filter(({ process }) => !process)
+    const range = rangeOfLetter(rig, letter)
+    const voters = range ? configsOf(rig, range).flatMap(configVoters) : []
+    if (voters.some(({ store }) => exited.some((machine) => machine.store === store))) return true
+    if (mayHaveMoved(letter)) coverage.add('majorityMoved')
+    return mayHaveMoved(letter)
+  }
+  mustBeEmpty(tool, answer, new Map([...failures].filter(([letter]) => !isExcused(letter))), rig)
+}
+
+function mustBeEmpty(tool: string, answer: string, failures: Failures, { world, stage }: Rig): void {
   must(
     tool,
     failures.size === 0,

@@ -1,5 +1,5 @@
 /** The operator's commands. They call the functions behind the CLI and the admin API, at any running node. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, toKvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { assessHealth, type ClusterHealth, observeCluster } from '@base-kv/health/internal'
 import type { Lifecycle, NodeNames, StopCheck } from '@base-kv/http/internal'
@@ -40,6 +40,14 @@ export class Tools {
     const check = answer instanceof KvError ? { reasons: [answer.message] } : answer
     this.#rig.world.trace.add('can-stop', nodes.map(nameOf).join(), JSON.stringify(check))
     return check
+  }
+
+  /** Does not wait for the result. */
+  beginMove(rangeId: string, voters: readonly Machine[]): void {
+    const { guest, world } = this.#rig
+    const move = () => this.#client.changeReplicas({ rangeId, voters: voters.map(nameOf) })
+    world.trace.add('move', rangeId, namesOf(voters).join())
+    guest.begin(() => void move().catch((thrown: unknown) => world.trace.add('moved', toKvError(thrown).message)))
   }
 
   /** Only a drain takes several nodes. @returns the refusal, or null */
