@@ -50,7 +50,7 @@ export interface LeaderState {
   /** The index up to which the leader had finished its entries at `progressMs`; see stuck-leader.ts. */
   doneIndex: number
   progressMs: number
-  /** A leader that is stuck sends nothing until this time, so that another voter can take over. */
+  /** Until this time, a stuck leader sends nothing to the voters that could take over. */
   silentUntilMs: number
   /** The latest heartbeat round. Never reused while the core runs. */
   round: number
@@ -150,10 +150,15 @@ export class Core {
   noVoteUntilMs = Number.NEGATIVE_INFINITY
   /** No campaign starts before this time, which leaves another candidate the time to sync its vote. */
   noCampaignUntilMs = Number.NEGATIVE_INFINITY
+  /** When the sync of the log that is in flight began. */
   diskBusySinceMs: number | null = null
+  /** When a flush of the applied data began, if the driver considers it stalled. */
+  flushStalledSinceMs: number | null = null
   lastSyncMs = 0
   /** The snapshot being pulled. The log is frozen until it is installed or fails. */
   pull: { readonly from: Member; readonly snapshot: SnapshotMeta } | null = null
+  /** When this replica last received data of a snapshot, or began to pull one. Null once it accepts entries again. */
+  pullProgressMs: number | null = null
   hibernating = false
   private readonly restarted: boolean
 
@@ -218,9 +223,14 @@ export class Core {
     return timeoutMs * (this.options.silenceFactor?.() ?? 1)
   }
 
-  /** Age of the sync in flight; 0 if there is none. */
+  /** Age of the log's sync in flight; 0 if there is none. Votes and acknowledgements wait only for this. */
+  get logStalledMs(): number {
+    return this.nowMs - (this.diskBusySinceMs ?? this.nowMs)
+  }
+
+  /** The same, or the age of a stalled flush if that is higher. A leader needs both, because it must apply to answer. */
   get stalledMs(): number {
-    return this.diskBusySinceMs === null ? 0 : this.nowMs - this.diskBusySinceMs
+    return Math.max(this.logStalledMs, this.nowMs - (this.flushStalledSinceMs ?? this.nowMs))
   }
 
   get syncMs(): number {

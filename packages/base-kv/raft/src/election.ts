@@ -10,13 +10,13 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { isVoter, sameMember } from './config.ts'
-import type { Core } from './core.ts'
+import { type Core, syncTimeMs } from './core.ts'
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, countVotes, electable } from './roles.ts'
-import { isDiskHung, timeForSyncsMs } from './slow-disk.ts'
+import { isLogHung, timeForSyncsMs } from './slow-disk.ts'
 import { type Message, MessageType } from './types.ts'
 
 export function campaign(core: Core, force: boolean): void {
-  if (core.role === 'leader' || !electable(core) || isDiskHung(core)) return
+  if (core.role === 'leader' || !electable(core) || isLogHung(core)) return
   if (force) becomeCandidate(core, true)
   else becomePreCandidate(core)
 }
@@ -25,12 +25,12 @@ export function campaign(core: Core, force: boolean): void {
 export function onPreVote(core: Core, message: Message): void {
   const { from, term } = message
   // The response would leave together with the vote, and start the next election just as this one is won.
-  if (core.isSyncingVote || isDiskHung(core)) return
+  if (core.isSyncingVote || isLogHung(core)) return
   const canVote = term > core.term || (term === core.term && core.leader === null && mayVoteFor(core, message))
   const grant = canVote && !core.inLease && isUpToDate(core, message)
   // Once per timeout only, or a candidate that receives nothing could keep all others from campaigning.
   if (grant && core.noCampaignUntilMs <= core.timerStartMs) {
-    core.noCampaignUntilMs = core.nowMs + timeForSyncsMs(core, 3, core.syncMs)
+    core.noCampaignUntilMs = core.nowMs + timeForSyncsMs(core, 3, syncTimeMs(core.logStalledMs, core.lastSyncMs))
   }
   // A grant carries the campaign's term, since an older one would be dropped as stale. A rejection carries the local
   // term, so that a candidate with a stale term catches up.

@@ -7,6 +7,7 @@ import { decodeConfig } from './config-codec.ts'
 import { wellFormed } from './config.ts'
 import type { Core } from './core.ts'
 import { becomeFollower } from './roles.ts'
+import { isSnapshotArriving } from './stuck-leader.ts'
 import { type Entry, EntryType, type Message, MessageType, type SnapshotMeta } from './types.ts'
 
 /** @throws KvError Corrupt if the leader's log conflicts with a locally committed entry */
@@ -79,7 +80,7 @@ function appendEntries(core: Core, entries: readonly Entry[]): void {
 export function onHeartbeat(core: Core, message: Message): void {
   learnFromHeartbeat(core, message.commit, message.index)
   if (message.round === 0) return
-  const fields = { round: message.round, hintIndex: Math.floor(core.syncMs) }
+  const fields = { round: message.round, hintIndex: Math.floor(core.syncMs), force: isSnapshotArriving(core) }
   core.sendInTerm(core.message(MessageType.heartbeatResponse, message.from, fields))
 }
 
@@ -100,6 +101,7 @@ export function onSnapshotOffer(core: Core, message: Message): void {
   }
   core.pull = { from: message.from, snapshot }
   core.out.pull = core.pull
+  core.pullProgressMs ??= core.nowMs
 }
 
 /** Resets the core to a snapshot that the driver has durably installed. */
@@ -110,6 +112,7 @@ export function installSnapshot(core: Core, snapshot: SnapshotMeta): void {
   assert(wellFormed(snapshot.config) && snapshot.config.voters.length > 0, 'a snapshot carries a configuration')
   core.pull = null
   core.out.pull = null
+  core.pullProgressMs = null
   core.log.reset(snapshot)
   core.disk.reset(snapshot.index)
   core.commit = snapshot.index
@@ -123,6 +126,7 @@ export function installSnapshot(core: Core, snapshot: SnapshotMeta): void {
 }
 
 function accept(core: Core, message: Message, index: number): void {
+  core.pullProgressMs = null
   core.sendAfterPersist(core.message(MessageType.appendResponse, message.from, { index }))
 }
 

@@ -1,7 +1,7 @@
 import { assert, limits } from '@base-kv/base/internal'
 import type { RaftOptions } from './types.ts'
 
-export const defaultRaftOptions: Required<Omit<RaftOptions, 'silenceFactor'>> = {
+export const defaultRaftOptions: Required<Omit<RaftOptions, 'silenceFactor' | 'isLowOnSpace'>> = {
   electionTimeoutMs: 500,
   heartbeatIntervalMs: 100,
   appendBytesMax: limits.appendBytesMax,

@@ -38,6 +38,10 @@ export interface PeerProgress {
   sharedMs: number
   /** The follower's sync time, as of its last heartbeat response; null before the first. Releases up to 0.2.0 report 0. */
   syncMs: number | null
+  /** When the follower last gained entries that were already committed, or reported that its snapshot is arriving. */
+  catchingUpMs: number
+  /** Whether the leader's current or last silence applies to the follower; see stuck-leader.ts. */
+  isSilenced: boolean
   /** `match` at the last heartbeat response, or -1 if nothing was missing. No progress by the next suggests a lost append. */
   matchAtHeartbeat: number
   /** The latest heartbeat round that the follower acknowledged. */
@@ -71,6 +75,8 @@ export function newPeer(
     isFollowing: false,
     sharedMs: Number.NEGATIVE_INFINITY,
     syncMs: null,
+    catchingUpMs: Number.NEGATIVE_INFINITY,
+    isSilenced: false,
     matchAtHeartbeat: 0,
     round: 0,
     offered: 0,

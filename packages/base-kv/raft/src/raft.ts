@@ -14,11 +14,11 @@ import { isShared, onRestarted, onUnreachable, sendHeartbeats, sendUnsharedHeart
 import { appendAsLeader, becomeFollower, electable } from './roles.ts'
 import { hasReady, takeReady } from './ready.ts'
 import { onSharedHeartbeat, onSharedHeartbeatReply, takeSharedHeartbeats } from './shared-heartbeats.ts'
-import { shouldGiveWay } from './slow-disk.ts'
+import { isFasterVoter, shouldGiveWay } from './slow-disk.ts'
 import { isForSpareVoter } from './spare-voters.ts'
 import { publicCommit, statusOf } from './status.ts'
 import { step } from './step.ts'
-import { giveWayIfStuck, isSilent } from './stuck-leader.ts'
+import { giveWayIfStuck } from './stuck-leader.ts'
 import { abortLateTransfer, handOver, transferLeader } from './transfer.ts'
 import {
   type ChangeResult,
@@ -86,7 +86,7 @@ class Raft implements RaftMachine {
     const paused = core.pauses.wasPaused(core.nowMs)
     if (core.hibernating) return
     // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
-    if (paused) core.diskBusySinceMs = null
+    if (paused) core.diskBusySinceMs = core.flushStalledSinceMs = null
     if (core.leading) {
       // Responses may be unread after a pause, so restart the CheckQuorum window. Leases still expire by the clock.
       if (paused) core.leading.checkQuorumFromMs = core.nowMs
@@ -210,8 +210,9 @@ class Raft implements RaftMachine {
     if (wasSyncingVote && !core.isSyncingVote) onVotePersisted(core)
   }
 
-  diskBusySince(sinceMs: number | null, lastSyncMs = 0): void {
+  diskBusySince(sinceMs: number | null, lastSyncMs = 0, flushSinceMs: number | null = null): void {
     this.core.diskBusySinceMs = sinceMs
+    this.core.flushStalledSinceMs = flushSinceMs
     this.core.lastSyncMs = lastSyncMs
   }
 
@@ -230,6 +231,11 @@ class Raft implements RaftMachine {
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void {
     this.core.begin(nowMs)
     installSnapshot(this.core, snapshot)
+  }
+
+  snapshotProgressed(nowMs: number): void {
+    this.core.begin(nowMs)
+    this.core.pullProgressMs = this.core.nowMs
   }
 
   snapshotFailed(nowMs: number): void {
@@ -289,7 +295,7 @@ class Raft implements RaftMachine {
     // Waiting work wakes a range in the middle of a sync, and its followers report their own only after their next tick.
     const hasStaleReports = hasWork && nowMs - leading.leaseFromMs < 3 * core.options.heartbeatIntervalMs
     if (!hasStaleReports && shouldGiveWay(core, leading)) {
-      handOver(core, leading)
+      handOver(core, leading, (peer) => isFasterVoter(core, peer))
       return
     }
     const quorumContactMs = quorumValue(leading, (peer) => (peer.self ? nowMs : peer.respondedMs))
@@ -300,12 +306,12 @@ class Raft implements RaftMachine {
     }
     abortLateTransfer(core, leading)
     giveWayIfStuck(core, leading, hasWork)
-    if (nowMs < leading.heartbeatDueMs || isSilent(core)) return
+    if (nowMs < leading.heartbeatDueMs) return
     if (needsRounds(core, leading) || !leading.voters.some((peer) => isShared(core, peer))) {
       sendHeartbeats(core, leading)
       joinRound(core, leading)
       leading.dirty = true
     } else sendUnsharedHeartbeats(core, leading)
-    proposeHibernation(core, leading)
+    if (nowMs >= leading.silentUntilMs) proposeHibernation(core, leading)
   }
 }

@@ -9,14 +9,13 @@ import type { Core, LeaderState } from './core.ts'
 import { entryBytes } from './log-view.ts'
 import { addedAt } from './generation.ts'
 import { type PeerProgress, toProbe, toReplicate, toSnapshot } from './progress.ts'
-import { isSilent } from './stuck-leader.ts'
+import { isSilentTo } from './stuck-leader.ts'
 import { type Entry, type Message, MessageType } from './types.ts'
 
 /** Sends pending entries to every follower. */
 export function sendAppends(core: Core, leading: LeaderState): void {
-  if (isSilent(core)) return
   for (const peer of leading.peers.values()) {
-    if (!peer.self && mayContact(core, peer)) sendTo(core, leading, peer)
+    if (!peer.self && mayContact(core, peer) && !isSilentTo(core, peer)) sendTo(core, leading, peer)
   }
 }
 
@@ -114,7 +113,7 @@ function startRound(core: Core, leading: LeaderState): void {
 }
 
 function sendHeartbeat(core: Core, { round }: LeaderState, peer: PeerProgress): void {
-  if (peer.self || !mayContact(core, peer) || isSilent(core)) return
+  if (peer.self || !mayContact(core, peer) || isSilentTo(core, peer)) return
   const fields = { commit: announceCommit(core, peer), round, index: core.log.snapshotIndex + 1 }
   core.send(core.message(MessageType.heartbeat, peer.member, fields))
 }
@@ -124,6 +123,7 @@ export function onAppendResponse(core: Core, leading: LeaderState, peer: PeerPro
   const wasReplicating = peer.state === 'replicate'
   peer.respondedMs = core.nowMs
   peer.isFollowing = true
+  if (!reject && peer.match < Math.min(index, core.commit)) peer.catchingUpMs = core.nowMs
   if (reject) onRejection(core, peer, message)
   else if (index <= core.log.last) onMatch(peer, index)
   // The last follower's response to an entry usually leaves nothing to commit or to send.
@@ -157,6 +157,7 @@ export function onHeartbeatResponse(core: Core, leading: LeaderState, peer: Peer
   if (message.round > leading.round) return
   peer.round = Math.max(peer.round, message.round)
   peer.isFollowing = true
+  if (message.force) peer.catchingUpMs = core.nowMs
   leading.dirty = true
   onFollowerAlive(core, leading, peer, message.hintIndex)
 }

@@ -12,7 +12,7 @@ import { sameMember } from './config.ts'
 import type { Core, LeaderState } from './core.ts'
 import { learnFromHeartbeat } from './follower.ts'
 import { announceCommit, onFollowerAlive } from './replication.ts'
-import { isSilent } from './stuck-leader.ts'
+import { isSilentTo } from './stuck-leader.ts'
 import type { Member, SharedHeartbeat } from './types.ts'
 
 export function takeSharedHeartbeats(
@@ -21,9 +21,10 @@ export function takeSharedHeartbeats(
   canShare: (store: StoreId) => boolean,
 ): SharedHeartbeat[] {
   const heartbeats: SharedHeartbeat[] = []
-  if (core.hibernating || isSilent(core)) return heartbeats
+  if (core.hibernating) return heartbeats
   for (const peer of leading.peers.values()) {
     if (peer.self || !canShare(peer.member.store) || !peer.isFollowing || peer.state !== 'replicate') continue
+    if (isSilentTo(core, peer)) continue
     peer.sharedMs = core.nowMs
     heartbeats.push({
       leader: core.self,

@@ -1,12 +1,14 @@
 /**
- * A leader that has work and makes no progress lets the others take over, whatever the cause. It cannot tell whether they
- * are able to: a healthy voter may be cut off from the leader alone.
+ * A leader that has work and makes no progress lets the others take over, if that can help. A successor that cannot commit
+ * either would not even serve reads, so voters that would hold up any leader do not count.
  *
- * So it does not step down. It sends nothing for long enough that its followers start an election. If they have a quorum
- * without it, they depose it. Otherwise their pre-vote fails, and it resumes in the same term and still serves reads.
+ * The leader cannot tell whether the remaining voters are able to commit: one that does not answer may be dead, or cut off
+ * from the leader alone. So it does not step down. It sends them nothing for long enough that they start an election. If they
+ * are a quorum, they depose it. Otherwise their pre-vote fails, and it resumes in the same term.
  */
 import type { Core, LeaderState } from './core.ts'
-import { isActive, isQuorum, timeForSyncsMs } from './slow-disk.ts'
+import type { PeerProgress } from './progress.ts'
+import { isActive, isHung, isQuorum, timeForSyncsMs } from './slow-disk.ts'
 
 /** In election timeouts: how long an entry may take beyond its syncs. Under overload it waits in queues for seconds. */
 const STUCK_AFTER = 10
@@ -16,6 +18,10 @@ const STUCK_ON_DISK_AFTER = 2
 const SILENT_FOR = 3
 /** In election timeouts: the pause after a silence that no other voter used. A follower may need it to catch up. */
 const RETRY_AFTER = 12
+/** In election timeouts: a follower that is catching up acknowledges more entries this often, beyond its syncs. */
+const CATCH_UP_WITHIN = 2
+/** In election timeouts: the longest wait for a part of a snapshot, or for its installation, that still counts as progress. */
+const SNAPSHOT_PART_WITHIN = 30
 
 /** Call it on each tick. @param hasWork whether commands are waiting to be proposed */
 export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolean): void {
@@ -28,11 +34,29 @@ export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolea
     return
   }
   const stuckMs = nowMs - Math.max(leading.progressMs, leading.checkQuorumFromMs)
-  if (stuckMs < allowedMs(core, leading) || !isQuorum(leading, ({ self }) => !self)) return
+  if (stuckMs < allowedMs(core, leading)) return
+  const couldTakeOver = (peer: PeerProgress): boolean => !peer.self && !isHeldUp(core, peer)
+  if (!isQuorum(leading, couldTakeOver)) return
+  // The voters that are held up keep hearing from the leader, and so refuse their votes.
+  for (const peer of leading.peers.values()) peer.isSilenced = peer.voter && couldTakeOver(peer)
   leading.silentUntilMs = nowMs + core.stretched(SILENT_FOR * options.electionTimeoutMs)
   leading.checkQuorumFromMs = leading.silentUntilMs
   leading.progressMs = leading.silentUntilMs + RETRY_AFTER * options.electionTimeoutMs
 }
+
+/** Whether a follower answers, but lacks entries for a reason that another leader would not remove. */
+function isHeldUp(core: Core, peer: PeerProgress): boolean {
+  if (!isActive(core, peer)) return false
+  if (isHung(core, peer.syncMs ?? 0)) return true
+  if (peer.match === core.log.last) return false
+  const withinMs = CATCH_UP_WITHIN * core.options.electionTimeoutMs + timeForSyncsMs(core, 2, peer.syncMs ?? 0)
+  const isCatchingUp = core.nowMs - peer.catchingUpMs < withinMs
+  return isCatchingUp || (peer.match < core.commit && core.options.isLowOnSpace?.(peer.member) === true)
+}
+
+/** On a follower. A snapshot that has stopped arriving may be the leader's fault. */
+export const isSnapshotArriving = ({ nowMs, pullProgressMs, options }: Core): boolean =>
+  pullProgressMs !== null && nowMs - pullProgressMs < SNAPSHOT_PART_WITHIN * options.electionTimeoutMs
 
 const isOnDisk = ({ stalledMs, options }: Core): boolean => stalledMs >= options.electionTimeoutMs
 
@@ -44,4 +68,5 @@ function allowedMs(core: Core, { peers }: LeaderState): number {
   return core.stretched(timeouts * core.options.electionTimeoutMs) + timeForSyncsMs(core, 3, syncMs)
 }
 
-export const isSilent = ({ nowMs, leading }: Core): boolean => leading !== null && nowMs < leading.silentUntilMs
+export const isSilentTo = ({ nowMs, leading }: Core, peer: PeerProgress): boolean =>
+  peer.isSilenced && leading !== null && nowMs < leading.silentUntilMs

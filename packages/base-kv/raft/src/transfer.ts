@@ -9,7 +9,7 @@ import type { Core, LeaderState } from './core.ts'
 import type { PeerProgress } from './progress.ts'
 import { sendCommit } from './replication.ts'
 import { becomeFollower } from './roles.ts'
-import { timeForSyncsMs, wouldGiveWay } from './slow-disk.ts'
+import { isHung, isQuorum, timeForSyncsMs, wouldGiveWay } from './slow-disk.ts'
 import { MessageType, type TransferResult } from './types.ts'
 
 /** Maximum lag of a target. With proposals rejected, it catches up within a round trip or two. */
@@ -23,9 +23,15 @@ export function transferLeader(core: Core, target: StoreId): TransferResult {
   if (isJoint(core.config)) return { ok: false, reason: 'joint' }
   const peer = leading.peers.get(target)
   if (!peer?.voter) return { ok: false, reason: 'notVoter' }
-  const contactMs = Math.max(peer.respondedMs, leading.checkQuorumFromMs)
-  if (nowMs - contactMs >= core.options.electionTimeoutMs) return { ok: false, reason: 'notAlive' }
-  if (peer.state !== 'replicate' || core.log.last - peer.match > LAG_ENTRIES_MAX || wouldGiveWay(core, leading, peer)) {
+  const isAlive = ({ respondedMs }: PeerProgress): boolean =>
+    nowMs - Math.max(respondedMs, leading.checkQuorumFromMs) < core.options.electionTimeoutMs
+  if (!isAlive(peer)) return { ok: false, reason: 'notAlive' }
+  const isCaughtUp = ({ state, match }: PeerProgress): boolean =>
+    state === 'replicate' && core.log.last - match <= LAG_ENTRIES_MAX
+  // Unlike this leader, a successor serves no reads until it has committed an entry.
+  const helpsCommit = (voter: PeerProgress): boolean =>
+    voter.self || voter === peer || (isAlive(voter) && isCaughtUp(voter) && !isHung(core, voter.syncMs ?? 0))
+  if (!isCaughtUp(peer) || wouldGiveWay(core, leading, peer) || !isQuorum(leading, helpsCommit)) {
     return { ok: false, reason: 'notCaughtUp' }
   }
   // The target syncs the last entry and then its vote, and each may have to wait for a sync in flight.
@@ -56,9 +62,13 @@ export function abortLateTransfer(core: Core, leading: LeaderState): void {
  * Stops leading and asks the voter with the longest log, and among those the fastest disk, to take over. That saves the
  * others an election timeout.
  */
-export function handOver(core: Core, leading: LeaderState): void {
+export function handOver(
+  core: Core,
+  leading: LeaderState,
+  isEligible: (peer: PeerProgress) => boolean = () => true,
+): void {
   const [best] = [...leading.peers.values()]
-    .filter(({ self, voter, match }) => !self && voter && match >= core.commit)
+    .filter((peer) => !peer.self && peer.voter && peer.match >= core.commit && isEligible(peer))
     .sort((a, b) => b.match - a.match || (a.syncMs ?? 0) - (b.syncMs ?? 0))
   if (best) sendTimeoutNow(core, leading, best)
   becomeFollower(core, core.term, null)

@@ -87,7 +87,7 @@ export type MessageType = (typeof MessageType)[keyof typeof MessageType]
  * | append              | index/logTerm = position before entries, entries, commit                            |
  * | appendResponse      | index = last matching index, or with reject: index = rejected index, hintIndex/hintTerm |
  * | heartbeat           | commit (never beyond the follower's known match), round (0: no response needed), index = first entry of the leader's log (with a round only) |
- * | heartbeatResponse   | round (echoed), hintIndex = the follower's sync time in ms                          |
+ * | heartbeatResponse   | round (echoed), hintIndex = the follower's sync time in ms, force = its snapshot is arriving |
  * | snapshotOffer       | snapshot                                                                            |
  * | sleep               | index/commit that the follower must have to sleep, round                             |
  * | sleepResponse       | index, round (echoed)                                                               |
@@ -158,6 +158,8 @@ export interface RaftOptions {
    * keep to the plain election timeout, so it affects only liveness.
    */
   readonly silenceFactor?: () => number
+  /** Whether a member's store refuses entries and snapshots for lack of disk space. It affects only liveness. @internal */
+  readonly isLowOnSpace?: (member: Member) => boolean
   /** Default 100 ms. Invariant: 2 x heartbeat < election timeout. */
   readonly heartbeatIntervalMs: number
   /** Maximum entry bytes per append. A single entry may exceed it. */
@@ -325,8 +327,9 @@ export interface RaftMachine {
   /**
    * Reports when the fsync in flight began, or null, and how long the previous one took. If one takes an election
    * timeout, a leader gives way to a quorum of voters with much faster disks.
+   * @param flushSinceMs when a stalled flush of the applied data began. It keeps the replica from leading, but not from voting.
    */
-  diskBusySince(sinceMs: number | null, lastSyncMs?: number): void
+  diskBusySince(sinceMs: number | null, lastSyncMs?: number, flushSinceMs?: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
   /** Discards the log up to `index`, which must be durably applied. @returns the new compaction point */
@@ -336,6 +339,8 @@ export interface RaftMachine {
    * safe: a snapshot is requested only if the log lacks its index, and the log is frozen during the pull.
    */
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void
+  /** Reports that data of the snapshot has arrived. @internal */
+  snapshotProgressed(nowMs: number): void
   snapshotFailed(nowMs: number): void
   /** Reports that messages in flight to the store were lost. */
   peerUnreachable(store: StoreId): void

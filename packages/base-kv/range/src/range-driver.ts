@@ -16,7 +16,7 @@ import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { hasReserve } from './disk-reserve.ts'
-import { diskBusySinceMs, usualSyncMs } from './sync-time.ts'
+import { flushStalledSinceMs, usualSyncMs } from './sync-time.ts'
 import { decodeCommands, firstKind, isControlEntry, needsOwnEntry } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { logBytesSoftOf } from './log/log-budget.ts'
@@ -317,7 +317,7 @@ export class RangeDriver {
 
   #reportDisk(nowMs: number): void {
     const { raft, storage } = this.#context
-    raft.diskBusySince(diskBusySinceMs(storage, nowMs), usualSyncMs(storage))
+    raft.diskBusySince(storage.log.busySinceMs, usualSyncMs(storage), flushStalledSinceMs(storage, nowMs))
   }
 
   #compactLog(nowMs: number): void {

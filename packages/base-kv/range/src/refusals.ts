@@ -115,9 +115,13 @@ export function transferRefusal(result: TransferResult, replica: Replica, store:
         hint: 'start the node first; see `base-kv status`',
       })
     case 'notCaughtUp':
-      return new KvError('TryLater', `${target} has not caught up yet, or has a slow disk`, {
-        hint: 'retry shortly, or see `base-kv status`',
-      })
+      return new KvError(
+        'TryLater',
+        `${target} has not caught up yet, or has a slow disk, or too few other voters are ready`,
+        {
+          hint: 'retry shortly, or see `base-kv status`',
+        },
+      )
     case 'joint':
       return new KvError('TryLater', 'a replica change is in progress', { hint: 'wait for it to finish' })
     case 'transferring':

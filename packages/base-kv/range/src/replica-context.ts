@@ -72,8 +72,9 @@ export class ReplicaContext {
     this.raftLog = storage.log.reader(found.range)
     const { hardState, snapshot, lastIndex } = found
     const stored = { self: this.self, hardState, snapshot, lastIndex, applied: this.machine.applied }
+    const isLowOnSpace = (member: Member): boolean => host.voterLowOnSpace([member]) !== null
     // Few followers need an applied entry again, and one that outlives its replication is costly for the garbage collector.
-    const raftOptions = { ...options.raft, cacheBytesMax: 0, lazyCommitNotices: true }
+    const raftOptions = { ...options.raft, cacheBytesMax: 0, lazyCommitNotices: true, isLowOnSpace }
     this.raft = createRaft(stored, raftOptions, { log: this.raftLog, random })
   }
 

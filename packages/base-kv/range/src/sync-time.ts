@@ -4,13 +4,12 @@ import { syncTimeMs } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 
 /**
- * Since when the store has been waiting for its disk, or null. Commits do not wait for a flush of the applied data, so a
- * flush counts only once it has stalled: it will block applying when the write buffer is full.
+ * When a flush of the applied data began, if it has stalled; otherwise null. Commits do not wait for a flush, but a stalled one
+ * will block applying when the write buffer is full.
  */
-export function diskBusySinceMs({ log, data }: Storage, nowMs: number): number | null {
-  const flushSinceMs = data.busySinceMs ?? nowMs
-  if (nowMs - flushSinceMs < impairmentLimits.stalledMs) return log.busySinceMs
-  return Math.min(flushSinceMs, log.busySinceMs ?? nowMs)
+export function flushStalledSinceMs({ data }: Storage, nowMs: number): number | null {
+  const sinceMs = data.busySinceMs ?? nowMs
+  return nowMs - sinceMs < impairmentLimits.stalledMs ? null : sinceMs
 }
 
 /** How long a sync of the log has lately taken, without any wait for a hung disk. */
@@ -18,7 +17,7 @@ export const usualSyncMs = ({ log }: Storage): number => log.recentSyncsMs?.[0] 
 
 /** How long the store has been waiting for its disk; 0 if it is not. */
 export const diskStalledMs = (storage: Storage, nowMs: number): number =>
-  nowMs - (diskBusySinceMs(storage, nowMs) ?? nowMs)
+  nowMs - Math.min(storage.log.busySinceMs ?? nowMs, flushStalledSinceMs(storage, nowMs) ?? nowMs)
 
 /** What a sync takes at this moment. Raft compares it between voters. */
 export const currentSyncMs = (storage: Storage, nowMs: number): number =>

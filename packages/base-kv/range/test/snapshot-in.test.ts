@@ -99,6 +99,7 @@ class Receiver {
       mayInstall: () => true,
       freesSpace: () => false,
       postponed() {},
+      progressed() {},
       takeOver: (_state, install) => install([REPLACED]),
       installed: (loaded) => void (this.installed = loaded),
       failed: () => void this.failed++,

@@ -124,6 +124,10 @@ class SnapshotInstaller implements SnapshotInHost {
     return this.#context.host.takeOver(this.#context.handle, arriving, install)
   }
 
+  progressed(): void {
+    this.#context.raft.snapshotProgressed(this.nowMs())
+  }
+
   installed({ snapshot, state }: LoadedSnapshot): void {
     const { id, machine, proposals, raft, host, handle } = this.#context
     try {

@@ -48,6 +48,8 @@ export interface SnapshotInHost {
   freesSpace(arriving: ReplicatedState): boolean
   /** Calls `install` with the replicas here that the snapshot replaces, once they do nothing any more. */
   takeOver(arriving: ReplicatedState, install: Install): Promise<void>
+  /** A part with data has arrived. */
+  progressed(): void
   /** The snapshot is installed. */
   installed(loaded: LoadedSnapshot): void
   failed(): void
@@ -207,6 +209,7 @@ export class SnapshotIn {
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
+        this.#host.progressed()
         if (!this.#isLarge) for (const [key, value] of part.pairs) bytes += key.length + value.length
         const { space } = this.#host.storage
         // A snapshot that frees space afterwards may use the disk's reserve, until that is critical.
