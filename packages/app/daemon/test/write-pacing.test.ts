@@ -1,5 +1,14 @@
 import { expect } from '@jest/globals'
-import { lead, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
+import {
+  changeReplicas,
+  lead,
+  noBalancers,
+  type NodeCluster,
+  sleep,
+  splitAt,
+  startNodes,
+  test,
+} from '@base-kv/sim/nodes'
 
 const MIB = 1024 * 1024
 const VALUE = Buffer.alloc(64 * 1024)
@@ -71,4 +80,97 @@ test('writes that wait for their turn survive a change of leader, and are applie
   expect(leader.store.pacer.delayed).toBeGreaterThan(30)
   await lead(cluster, 'counter', follower)
   expect((await increments).toSorted((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, i) => i + 1))
+})
+
+/** Starts puts at that rate, whether or not the earlier ones have ended. @returns the errors and the slowest success */
+async function offer(cluster: NodeCluster, key: string, { bytes = VALUE.length, perSecond = 8, seconds = 8 }) {
+  const client = cluster.openClient({ timeoutMs: 5_000 })
+  const result = { errors: [] as string[], slowestMs: 0 }
+  const put = async (sentMs: number) => {
+    await client.put(key, Buffer.alloc(bytes))
+    result.slowestMs = Math.max(result.slowestMs, performance.now() - sentMs)
+  }
+  const puts = []
+  for (let left = perSecond * seconds; left > 0; left--, await sleep(1_000 / perSecond))
+    puts.push(put(performance.now()).catch((error: Error) => result.errors.push(error.message)))
+  await Promise.all(puts)
+  return result
+}
+
+test('a leader in deep debt hands over, is degraded, and gets no range back', async () => {
+  const cluster = await startNodes(3)
+  for (const key of 'gn') await splitAt(cluster, key)
+  await sleep(15_000)
+  const sick = (await cluster.leaderOf('a')).node
+  const other = cluster.follower(sick)
+  sick.disk.limitWrites(MIB / 4)
+  expect((await offer(cluster, 'a', {})).errors).toEqual([])
+  await sleep(8_000)
+  expect((await other.admin.request('/cluster/health')).json).toMatchObject({
+    status: 'degraded',
+    faultTolerance: 0,
+    problems: [
+      { code: 'NodeDegraded', message: expect.stringMatching(`^node ${sick.name} is far behind with compaction`) },
+    ],
+  })
+  const canStop = async ({ name }: typeof sick) =>
+    (await other.admin.request(`/node/can-stop?node=${name}`)).json.canStop
+  expect([await canStop(other), await canStop(sick)]).toEqual([false, true])
+  const { electionsWon } = sick.store.counters
+  await sleep(60_000)
+  expect(sick.store.counters.electionsWon).toBe(electionsWon)
+  expect([...sick.store.ranges].filter(({ isLeader }) => isLeader)).toEqual([])
+
+  sick.disk.limitWrites(Infinity)
+  await sleep(12_000)
+  expect((await other.admin.request('/cluster/health')).json.status).toBe('healthy')
+})
+
+test("a learner's debt slows no writes", async () => {
+  const { cluster, leader, follower, load } = await start()
+  await changeReplicas(cluster, cluster.others(follower), [follower])
+  follower.disk.limitWrites(2 * MIB)
+  await load(0.5, ['a'], 200)
+  expect((await load(0.5)).mibPerSecond).toBeGreaterThan(6)
+  expect(leader.store.pacer.delayed).toBe(0)
+})
+
+test('no write fails for the sake of one follower that is much slower than the quorum', async () => {
+  const { cluster, leader, follower } = await start()
+  follower.disk.limitWrites(2 * MIB)
+  expect((await offer(cluster, 'a', { bytes: MIB, perSecond: 6, seconds: 5 })).errors).toEqual([])
+  expect(leader.store.pacer.delayed).toBeGreaterThan(20)
+})
+
+test('a paced range delays no range with other voters, and its error names the node in debt', async () => {
+  const cluster = await startNodes(4, { settings: noBalancers })
+  const [n1, n2, n3, n4] = cluster.nodes
+  await changeReplicas(cluster, [n1!, n2!, n3!])
+  await splitAt(cluster, 'm')
+  await changeReplicas(cluster, [n1!, n2!, n4!])
+  for (const key of 'am') await lead(cluster, key, n1!)
+  n2!.disk.limitWrites(MIB / 2)
+  n4!.disk.limitWrites(MIB / 4)
+  const [paced, free] = await Promise.all([offer(cluster, 'a', { perSecond: 16 }), offer(cluster, 'm', {})])
+  expect(paced.errors.join()).toContain('node n4 is behind with compaction')
+  expect(free.errors).toEqual([])
+  expect(free.slowestMs).toBeLessThan(100)
+})
+
+test('while all nodes are in deep debt, the leader stays, and neither renewals nor other ranges wait for a backlog', async () => {
+  const { cluster, leader } = await start()
+  await splitAt(cluster, 'm')
+  for (const key of 'am') await lead(cluster, key, leader)
+  const lock = await cluster.client.lock('a-lock', { ttlMs: 2_000 })
+  const { term } = leader.range.describe()
+  for (const node of cluster.nodes) node.disk.limitWrites(4_000)
+  const [flood, light] = await Promise.all([
+    offer(cluster, 'a', { bytes: 200, perSecond: 40 }),
+    offer(cluster, 'm', { bytes: 200, perSecond: 2 }),
+  ])
+  expect(flood.errors.length).toBeGreaterThan(0)
+  expect(light.errors).toEqual([])
+  expect(light.slowestMs).toBeLessThan(300)
+  expect(lock.signal.aborted).toBe(false)
+  expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
 })

@@ -1,6 +1,7 @@
 /** Which stores may lead and take replicas, and why the others may not. Problems are judged per node. */
 import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
+  debtImpairment,
   highestLevel,
   type Impairment,
   impairmentLimits,
@@ -64,6 +65,14 @@ function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, l
         limit,
         reason: `the disk of ${node} is hung (a write has taken ${durationText(limit)} or more)`,
       }
+}
+
+/** Debt is no problem of one store if half of them have it, as no better ones exist then. */
+function inDebt(store: StoreDescriptor, { landscape: { stores } }: StoreView): Problem | null {
+  const impairment = debtImpairment(store)
+  if (!impairment || 2 * stores.filter(debtImpairment).length >= stores.length) return null
+  const [measured = 0, limit] = [store.statistics['disk.writeLimit'], impairmentLimits.writeLimitBytesPerSecond]
+  return { rule: 'diskWriteLimit', measured, limit, reason: `${store.node} ${impairment.symptom}` }
 }
 
 const poorlyLinkedIn = new WeakMap<Landscape, ReadonlySet<string>>()
@@ -145,7 +154,8 @@ export function leaderProblems(view: StoreView): Map<StoreId, Problem> {
       lowDisk(store, view, 0) ??
       stalled(store, view, STALLED_MS) ??
       slowLinks(store, view) ??
-      slow(store, view)
+      slow(store, view) ??
+      inDebt(store, view)
     if (problem) problems.set(store.id, problem)
   }
   const healthy = stores.filter(({ id }) => !problems.has(id))
@@ -173,7 +183,7 @@ export const replacementProblem = (store: StoreDescriptor, view: StoreView): Pro
 
 /** Why a store gets no replica merely for the sake of balance. */
 export const rebalanceProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  replacementProblem(store, view) ?? slow(store, view)
+  replacementProblem(store, view) ?? slow(store, view) ?? inDebt(store, view)
 
 /** Why a store must give up its replicas. */
 export const evacuationProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>

@@ -118,6 +118,10 @@ export interface StoreStatistics {
   readonly 'disk.stalledMs': number
   /** How long a sync takes; 0 unless the disk is slow. Absent up to release 0.2.0. */
   readonly 'disk.syncMs'?: number
+  /** How long a sync of the Raft log has been waiting; present only while a flush of the applied data is stalled. */
+  readonly 'disk.logStalledMs'?: number
+  /** The bytes per second that compaction allows; present only while the store is in deep debt. */
+  readonly 'disk.writeLimit'?: number
   /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
   readonly 'disk.freeMin'?: number
   readonly 'cpu.cores'?: number

@@ -3,6 +3,7 @@
  * It rests on what the voter was seen to do, not on causes: sync its log, acknowledge entries and apply them.
  * docs/internals/health.md describes how the evidence is collected.
  */
+import { formatSize } from '@base-kv/base/internal'
 
 export const impairmentLimits = {
   /** Syncs that take this long are slow. */
@@ -15,12 +16,14 @@ export const impairmentLimits = {
   lagMsMax: 16_000,
   /** Committed bytes that a voter may lack. */
   lagBytes: 16 * 1024 * 1024,
+  /** A store whose compaction allows fewer bytes per second is in deep debt. */
+  writeLimitBytesPerSecond: 2 * 1024 * 1024,
 } as const
 
 export interface Impairment {
   /**
-   * - `slowDisk`: the voter commits, but slowly.
-   * - `stalled`: it does not sync or acknowledge entries, so a quorum that needs it accepts no writes.
+   * - `slowDisk`: the voter commits, but slowly, because of its syncs or its compaction debt.
+   * - `stalled`: it does not sync or acknowledge entries, so a quorum that needs it accepts no writes, or soon may not.
    * - `lagging`: it has entries to receive or apply first.
    */
   readonly kind: 'slowDisk' | 'stalled' | 'lagging'
@@ -30,7 +33,10 @@ export interface Impairment {
 
 /** The fields that descriptors have both on the wire and decoded. */
 type Optional<Fields> = { readonly [Key in keyof Fields]?: Fields[Key] | null }
-type StoreEvidence = Optional<{ id: string; statistics: Optional<{ 'disk.syncMs': number; 'disk.stalledMs': number }> }>
+type DiskStatistics = Optional<
+  Record<'disk.syncMs' | 'disk.stalledMs' | 'disk.logStalledMs' | 'disk.writeLimit', number>
+>
+type StoreEvidence = Optional<{ id: string; statistics: DiskStatistics }>
 type ReplicaEvidence = Optional<{
   lastIndex: number
   applyLagMs: number
@@ -44,10 +50,20 @@ const LEGACY_PRECISION = 0.99
 /** What keeps all voters on this store from committing promptly, if anything. */
 export function diskImpairment(store: StoreEvidence): Impairment | null {
   const syncMs = syncMsOf(store)
-  if (syncMs >= impairmentLimits.stalledMs)
-    return { kind: 'stalled', symptom: `has a stalled disk: a sync takes ${showTime(syncMs)} or more` }
-  if (syncMs < impairmentLimits.slowSyncMs) return null
+  if (syncMs >= impairmentLimits.stalledMs) {
+    const symptom = `has a stalled disk: a sync takes ${showTime(syncMs)} or more`
+    const isLogWorking = (store.statistics?.['disk.logStalledMs'] ?? syncMs) < impairmentLimits.lagMs
+    return { kind: 'stalled', symptom, ...(isLogWorking && { isLogWorking }) }
+  }
+  if (syncMs < impairmentLimits.slowSyncMs) return debtImpairment(store)
   return { kind: 'slowDisk', symptom: `has a slow disk: a sync takes ${showTime(syncMs)} or more` }
+}
+
+/** The part of `diskImpairment` that Raft does not see in the sync times. */
+export function debtImpairment({ statistics }: StoreEvidence): Impairment | null {
+  const bytesPerSecond = statistics?.['disk.writeLimit']
+  if (!bytesPerSecond) return null
+  return { kind: 'slowDisk', symptom: `is far behind with compaction: it takes only ${formatSize(bytesPerSecond)}/s` }
 }
 
 /**

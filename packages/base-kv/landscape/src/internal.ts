@@ -3,7 +3,14 @@ export * from './claims.ts'
 export * from './commands.ts'
 export * from './descriptors.ts'
 export * from './effective-route.ts'
-export { diskImpairment, type Impairment, impairmentLimits, poorlyLinked, voterImpairment } from './impairment.ts'
+export {
+  debtImpairment,
+  diskImpairment,
+  type Impairment,
+  impairmentLimits,
+  poorlyLinked,
+  voterImpairment,
+} from './impairment.ts'
 export * from './landscape.ts'
 export * from './load-history.ts'
 export * from './placement-support.ts'

@@ -4,7 +4,14 @@ export * from './log/compaction.ts'
 export * from './apply/coprocessor.ts'
 export { LoadTrend } from './load/load-trend.ts'
 export { clusterConfig } from './descriptor.ts'
-export { currentSyncMs, diskStalledMs, isSlowSyncUnconfirmed, sustainedSyncMs, usualSyncMs } from './sync-time.ts'
+export {
+  currentSyncMs,
+  diskStalledMs,
+  flushStalledSinceMs,
+  isSlowSyncUnconfirmed,
+  sustainedSyncMs,
+  usualSyncMs,
+} from './sync-time.ts'
 export * from './merge/merge-message.ts'
 export type { MergePlan } from './merge/merge-apply.ts'
 export type { MergeTask, Place } from './merge/merge-task.ts'

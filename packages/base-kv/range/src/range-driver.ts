@@ -20,6 +20,7 @@ import { flushStalledSinceMs, usualSyncMs } from './sync-time.ts'
 import { decodeCommands, firstKind, isControlEntry, needsOwnEntry } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { logBytesSoftOf } from './log/log-budget.ts'
+import type { MoveAwayCause } from './membership/membership.ts'
 import { MergeParticipant } from './merge/merge-participant.ts'
 import type { ReadBatch } from './read/read-batch.ts'
 import type { ReadCallback } from './read/read-queue.ts'
@@ -104,7 +105,7 @@ export class RangeDriver {
       // Merges and membership changes need ticks, so the range must not hibernate during them.
       if ((merge.underWay || context.isChanging) && leadership.hibernating) context.wake()
       if (context.state?.confirmed) membership.repair(now)
-      if (storage.space.low) membership.moveAway(now)
+      if (storage.space.low) membership.moveAway(now, 'space')
     }
     merge.step()
     this.check.step()
@@ -212,6 +213,11 @@ export class RangeDriver {
   follows(leader: Member, term: Term): boolean {
     const { raft, closed } = this.#context
     return !closed && raft.term === term && raft.leader !== null && sameMember(raft.leader, leader)
+  }
+
+  /** On the leader: transfers leadership to an eligible voter, unless that was tried a moment ago. @internal */
+  moveLeadershipAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean): void {
+    if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause, isEligible)
   }
 
   /** Starts an election without waiting for the election timeout. */

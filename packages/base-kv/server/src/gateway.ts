@@ -147,6 +147,7 @@ export class Gateway {
   readonly #timers: Timers
   readonly #reads: ReadAdmission
   readonly #parked: ParkedOperations<Parked>
+  readonly #pacedBytesMax: number
   #writeBytes = 0
   #retryAtMs = Number.POSITIVE_INFINITY
   #cancelRetry: () => void = () => {}
@@ -171,7 +172,8 @@ export class Gateway {
     this.#timers = deps.timers
     this.#reads = new ReadAdmission(deps)
     const { parkedMax: countMax, parkedBytesMax, writeBytesMax = Infinity } = options
-    // Parked writes must leave room for those that can proceed.
+    // Paced and parked writes must leave room for those that can proceed.
+    this.#pacedBytesMax = writeBytesMax / 2
     const bytesMax = Math.min(parkedBytesMax, Math.max(writeBytesMax / 2, limits.requestBytesMax))
     this.#parked = new ParkedOperations({ countMax, bytesMax }, (one) => this.#reject(one))
   }
@@ -312,11 +314,13 @@ export class Gateway {
       return
     }
     const range = store.rangeOf(request.key)
-    if (request.write && range?.isLeader && !hasWaited && store.pacer.mayDelay(range, request.body.length)) {
+    const bytes = request.body.length
+    const mayDelay = request.write && range?.isLeader && !hasWaited && store.pacer.mayDelay(range, bytes)
+    if (mayDelay && !range.isRenewal(request.kind, request.body)) {
       const proceed = (refusal: KvError | null): void =>
         refusal ? reply(refusal) : this.#attempt(request, hops, untilMs, reply, true)
       const timeoutMs = this.#parkTimeoutMs({ deadline: request.deadline ?? null })
-      if (store.pacer.delay(range, { bytes: request.body.length, timeoutMs, proceed })) return
+      if (store.pacer.delay(range, { bytes, timeoutMs, queueBytesMax: this.#pacedBytesMax, proceed })) return
     }
     if (range && (range.isLeader || (!request.write && CONSISTENCIES[request.consistency] === 'stale'))) {
       this.#local(range, request, hops, untilMs, reply)

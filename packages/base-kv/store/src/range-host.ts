@@ -68,8 +68,7 @@ export class RangeHost implements RangeDeps {
   }
 
   nodeOf(store: StoreId): string | null {
-    const { id, options, deps } = this.#context
-    return store === id ? options.node : (deps.transport.nodeOf?.(store) ?? null)
+    return this.#context.nodeOf(store)
   }
 
   changed(): void {

@@ -63,6 +63,11 @@ export class StoreContext implements SchedulerHost {
     return this.deps.transport.reachable(this.options.name)
   }
 
+  /** The name of a store's node, for messages. Null if it is unknown. */
+  nodeOf(store: StoreId): string | null {
+    return store === this.id ? this.options.node : (this.deps.transport.nodeOf?.(store) ?? null)
+  }
+
   sendRaft(range: RangeId, messages: readonly Message[]): void {
     const driver = this.ranges.get(range)?.driver
     for (const message of messages) this.outbox.add(range, message, driver?.isForSpareVoter(message) ?? false)

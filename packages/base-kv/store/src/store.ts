@@ -13,7 +13,13 @@ import type {
 } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { initialConfig, MessageType } from '@base-kv/raft/internal'
-import { crashOnBug, diskStalledMs, type Range, type ReplicaCounters } from '@base-kv/range/internal'
+import {
+  crashOnBug,
+  diskStalledMs,
+  flushStalledSinceMs,
+  type Range,
+  type ReplicaCounters,
+} from '@base-kv/range/internal'
 import { chooseRanges, type RangeChoice } from './describe/choose-ranges.ts'
 import { describeCorrupt } from './replicas/corrupt-replica.ts'
 import { mergeTarget } from './change/merge-request.ts'
@@ -157,6 +163,7 @@ export class Store {
     })
     const { name, node, host, address, attributes } = this.options
     const leaving = this.#leaving
+    const { pacer } = this.#parts
     const nowMs = clock.monotonicMs()
     const statistics = {
       'cpu.usage': cpuUsage(),
@@ -164,6 +171,10 @@ export class Store {
       'disk.total': space.totalBytes,
       'disk.stalledMs': Math.round(diskStalledMs(storage, nowMs)),
       'disk.syncMs': this.#syncs.syncMs,
+      ...(flushStalledSinceMs(storage, nowMs) !== null && {
+        'disk.logStalledMs': Math.round(nowMs - (log.busySinceMs ?? nowMs)),
+      }),
+      ...(pacer.isInDeepDebt && { 'disk.writeLimit': Math.ceil(pacer.limit.bytesPerSecond) }),
     }
     const lowSpace = space.low
     return {
@@ -331,7 +342,7 @@ export class Store {
       return
     }
     if (this.#parts.fence.rejects(id, message, range.self) || !this.#parts.space.accepts(range, message)) return
-    this.#parts.pacer.appended(message.from.store, message.entries)
+    this.#parts.pacer.appended(message.from.store, range, message.entries)
     range.driver.step(message)
     if (message.type !== MessageType.appendResponse || range.driver.needsCycle) this.#context.scheduler.add(range)
   }

@@ -2,15 +2,19 @@ import { expect, test } from '@jest/globals'
 import { KvError, storeId } from '@base-kv/base/internal'
 import { initialConfig } from '@base-kv/raft/internal'
 import { VirtualTime } from '@base-kv/test-kit/internal'
-import { rangeWriteLimit } from '../src/pacing/write-pacer.ts'
-import { WriteQueue } from '../src/pacing/write-queue.ts'
+import { rangeLimit } from '../src/pacing/range-limit.ts'
+import { TOO_FAST, WriteQueue } from '../src/pacing/write-queue.ts'
 
 const MIB = 1024 * 1024
+
+const queueAt = (bytesPerSecond: number, time: VirtualTime, refusal: KvError | null = TOO_FAST) =>
+  new WriteQueue({ bytesPerSecond, refusal }, { clock: time, timers: time })
+const rangeWith = (bytes: number) => ({ isLeader: true, driver: { unanswered: { bytes } } })
 
 /** Writers that each keep one write of their size in flight, at a limit of 4 MiB/s. */
 function run(sizes: readonly number[], seconds: number) {
   const time = new VirtualTime()
-  const queue = new WriteQueue({ clock: time, timers: time })
+  const queue = queueAt(4 * MIB, time)
   const bySize = new Map(sizes.map((size) => [size, { bytes: 0, refused: 0, slowestMs: 0 }]))
   const write = (bytes: number): void => {
     const sentMs = time.monotonicMs()
@@ -21,7 +25,7 @@ function run(sizes: readonly number[], seconds: number) {
       sum.slowestMs = Math.max(sum.slowestMs, time.monotonicMs() - sentMs)
       time.after(2, () => write(bytes))
     }
-    if (!queue.add({ bytes, bytesPerSecond: 4 * MIB, timeoutMs: 3_000, proceed })) proceed(null)
+    if (!queue.add({ bytes, timeoutMs: 3_000, proceed })) proceed(null)
   }
   for (const size of sizes) write(size)
   time.advance(seconds * 1_000)
@@ -50,11 +54,10 @@ test('more than the limit allows within the timeout is refused, and the rest sti
 
 test('closing refuses what waits', () => {
   const time = new VirtualTime()
-  const queue = new WriteQueue({ clock: time, timers: time })
+  const queue = queueAt(MIB, time)
   const ends: unknown[] = []
   queue.add({
     bytes: MIB,
-    bytesPerSecond: MIB,
     timeoutMs: Infinity,
     proceed: (refusal) => void ends.push(refusal?.code),
   })
@@ -73,24 +76,48 @@ test.each([
 ])('a range is limited by %s', (_, limitsMib, expectedMib) => {
   const stores = limitsMib.map((_, at) => storeId(`00000000-0000-4000-8000-00000000000${at}`))
   const limitOf = (store: string) => ({ bytesPerSecond: limitsMib[Number(store.at(-1))]! * MIB, writers: 1 })
-  expect(rangeWriteLimit(initialConfig(stores), stores[0]!, limitOf)).toBe(expectedMib * MIB)
+  expect(rangeLimit(initialConfig(stores), stores[0]!, limitOf).bytesPerSecond).toBe(expectedMib * MIB)
 })
 
 test('a range takes a window of large writes at a time, and a full one does not hold up the others', () => {
   const time = new VirtualTime()
-  const queue = new WriteQueue({ clock: time, timers: time })
-  const [full, other] = [{ bytes: 4 * MIB }, { bytes: 0 }]
+  const queue = queueAt(Infinity, time)
+  const [full, other] = [rangeWith(4 * MIB), rangeWith(0)]
   const refused: unknown[] = []
   for (const range of [...Array<typeof full>(10).fill(full), other]) {
     const proceed = (refusal: KvError | null): void =>
-      void (refusal ? refused.push(refusal.code) : (range.bytes += MIB))
-    expect(queue.add({ bytes: MIB, bytesPerSecond: Infinity, range, timeoutMs: 3_000, proceed })).toBe(true)
+      void (refusal ? refused.push(refusal.code) : (range.driver.unanswered.bytes += MIB))
+    expect(queue.add({ bytes: MIB, range, timeoutMs: 3_000, proceed })).toBe(true)
   }
   time.advance(10)
-  expect([full.bytes, other.bytes]).toEqual([4 * MIB, MIB])
-  full.bytes = 0
+  expect([full.driver.unanswered.bytes, other.driver.unanswered.bytes]).toEqual([4 * MIB, MIB])
+  full.driver.unanswered.bytes = 0
   time.advance(100)
-  expect([full.bytes, refused]).toEqual([4 * MIB, []])
+  expect([full.driver.unanswered.bytes, refused]).toEqual([4 * MIB, []])
   time.advance(3_000)
   expect(refused).toEqual(Array(6).fill('TryLater'))
+})
+
+test.each([
+  ['the limit ends', (queue: WriteQueue) => (queue.pace = { bytesPerSecond: Infinity, refusal: null })],
+  ['their range gets another leader', (_: WriteQueue, range: { isLeader: boolean }) => (range.isLeader = false)],
+])('waiting writes proceed at once when %s', (_, change) => {
+  const time = new VirtualTime()
+  const [queue, range] = [queueAt(1_000, time), rangeWith(0)]
+  const ends: unknown[] = []
+  for (let left = 10; left > 0; left--)
+    queue.add({ bytes: 1_000, range, timeoutMs: 3_000, proceed: (refusal) => void ends.push(refusal) })
+  change(queue, range)
+  time.advance(10)
+  expect(ends).toEqual(Array(10).fill(null))
+})
+
+test('a full queue refuses the range that filled it, and still takes a write of another', () => {
+  const queue = queueAt(1_000, new VirtualTime())
+  const [busy, other] = [rangeWith(0), rangeWith(0)]
+  const refused: unknown[] = []
+  for (const range of [...Array<typeof busy>(5).fill(busy), other])
+    queue.add({ bytes: 1_000, range, timeoutMs: 3_000, queueBytesMax: 4_000, proceed: () => void refused.push(range) })
+  expect(refused).toHaveLength(1)
+  expect(refused[0]).toBe(busy)
 })

@@ -228,11 +228,17 @@ export class InboxCoprocessor implements Coprocessor {
     return kind === SWEEP || kind === InboxQuery.listWills || kind === InboxQuery.listSessions
   }
 
-  /** The sweeper's commands, and the empty unsubscribe with which a broker renews the session of an idle client. */
+  /** The empty unsubscribe with which a broker renews the session of an idle client. */
+  isRenewal(kind: number, body: Uint8Array): boolean {
+    if (kind !== inboxCalls.unsubscribe.kind) return false
+    const request = readMessage(v1.UnsubscribeRequest, body)
+    return !(request instanceof KvError) && request.filters.length === 0
+  }
+
+  /** The sweeper's commands, and renewals. */
   isBackgroundCommand(kind: number, body: Uint8Array): boolean {
     if (kind === inboxCalls.delete.kind) return v1.DeleteSessionRequest.decode(body).expiredOnly
-    if (kind === inboxCalls.unsubscribe.kind) return v1.UnsubscribeRequest.decode(body).filters.length === 0
-    return kind === InboxCommand.clear || kind === InboxCommand.expire
+    return kind === InboxCommand.clear || kind === InboxCommand.expire || this.isRenewal(kind, body)
   }
 
   /** Keeps a client's keys in one range. */

@@ -80,6 +80,10 @@ export class KvCoprocessor implements Coprocessor {
     return commands.get(kind)?.traits.includes('urgent') ?? false
   }
 
+  isRenewal(kind: number): boolean {
+    return commands.get(kind)?.traits.includes('renewal') ?? false
+  }
+
   defer(kind: number, body: Uint8Array, propose: () => void): boolean {
     return this.#replica?.cleanup.defer(kind, body, propose) ?? false
   }

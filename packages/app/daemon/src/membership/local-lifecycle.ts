@@ -1,6 +1,12 @@
-/** Applies a drain or decommission request to this node's own stores. */
-import { KvError, type Log, type Timers } from '@base-kv/base/internal'
-import { type Leaving, poorlyLinked, type ReplicaDescriptor, voterImpairment } from '@base-kv/landscape/internal'
+/** Applies the drain and decommission requests to this node's own stores, and to the moves that they lead. */
+import { KvError, type Log, parseStoreId, type Timers } from '@base-kv/base/internal'
+import {
+  debtImpairment,
+  type Leaving,
+  poorlyLinked,
+  type ReplicaDescriptor,
+  voterImpairment,
+} from '@base-kv/landscape/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
 import type { Store } from '@base-kv/store/internal'
 import { lifecycleRequests } from './gossip-records.ts'
@@ -67,10 +73,13 @@ export class LocalLifecycle {
       if (!range.isLeader || range.admin.transferring) continue
       const described = range.describe()
       const { config, progress, state } = described
-      const successors = progress.filter(
+      const candidates = progress.filter(
         (peer) =>
           peer.state !== 'snapshot' && config.voters.includes(peer.store) && canLead(described, active.get(peer.store)),
       )
+      // A store in deep debt would give the range away again.
+      const prompt = candidates.filter((peer) => !debtImpairment(active.get(peer.store) ?? {}))
+      const successors = prompt.length > 0 ? prompt : candidates
       const successor = successors[this.#transfers % successors.length]
       // A transfer would abort a membership change in progress.
       if (!successor || state === 'ConfigChanging') continue

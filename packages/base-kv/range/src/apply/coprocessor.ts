@@ -159,6 +159,11 @@ export interface Coprocessor {
   /** Whether locks are held until a command of this kind is applied, so that it must not be delayed for batching. */
   isUrgent?(kind: number): boolean
   /**
+   * Whether the command only keeps something from expiring, so that write pacing must not delay it. Called before `check`.
+   * @internal
+   */
+  isRenewal?(kind: number, body: Uint8Array): boolean
+  /**
    * Whether the command should wait for the range's next log entry instead of causing one. If so, the coprocessor must call
    * `propose` within a bounded time, unless it returns false for a later command, which takes the deferred ones with it.
    * Called on the leader with the result of `complete`; absent means false.

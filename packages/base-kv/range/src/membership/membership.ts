@@ -20,8 +20,12 @@ interface MembershipParts {
   readonly lag: ReplicaLag
 }
 
-/** Interval between leadership transfers attempted because of a nearly full disk. */
-const MOVE_AWAY_MS = 60_000
+/** Why a leader transfers its leadership by itself, and how often it may do so. */
+const MOVE_AWAY = {
+  space: { reason: 'the disk is nearly full', intervalMs: 60_000 },
+  compaction: { reason: 'compaction is far behind', intervalMs: 5_000 },
+} as const
+export type MoveAwayCause = keyof typeof MOVE_AWAY
 /** How long a new member may take to confirm its feature level. */
 const ADMISSION_TIMEOUT_MS = 5_000
 
@@ -114,13 +118,16 @@ export class Membership {
     return began
   }
 
-  /** Moves leadership off a nearly full disk, to a voter with space. Rate-limited, because its notice may be late. */
-  moveAway(nowMs: number): void {
+  /**
+   * Moves leadership off this store, to an eligible voter with disk space. Rate-limited, because the voter's notice that it
+   * has the same problem may be late.
+   */
+  moveAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean = () => true): void {
     if (nowMs < this.#moveAwayMs) return
     const { id, host, logger } = this.#context
-    if (!this.handOver((member) => !host.voterLowOnSpace([member]))) return
-    this.#moveAwayMs = nowMs + MOVE_AWAY_MS
-    logger.warn('transferring leadership: the disk is nearly full', { range: id })
+    if (!this.handOver((member) => isEligible(member.store) && !host.voterLowOnSpace([member]))) return
+    this.#moveAwayMs = nowMs + MOVE_AWAY[cause].intervalMs
+    logger.warn(`transferring leadership: ${MOVE_AWAY[cause].reason}`, { range: id })
   }
 
   markGone(member: Member): void {

@@ -15,6 +15,15 @@ export interface ClockSample {
   readonly atMs: number
 }
 
+/** The rate at which a store's compaction can take writes. */
+export interface WriteLimit {
+  /** For all writers together. Infinity if there is no limit. */
+  readonly bytesPerSecond: number
+  readonly writers: number
+}
+
+export const NO_WRITE_LIMIT: WriteLimit = { bytesPerSecond: Infinity, writers: 1 }
+
 /** The link to a node, which all its stores share. Link probes write it. */
 export class LinkStatus {
   /** From then on, this node's probes have been late for too long. Infinity while they pass. */
@@ -35,6 +44,8 @@ export class PeerStatus {
   repliedMs = Number.NEGATIVE_INFINITY
   /** How long a sync took there, according to that reply. */
   syncMs = 0
+  /** Its write limit, according to that reply. */
+  writeLimit = NO_WRITE_LIMIT
   /** The smoothed round trip of leader checks. Infinity until it replies to one, and while a reply is late. */
   roundTripMs = Number.POSITIVE_INFINITY
   /** The `SpaceState` in its last space notice. */
@@ -57,6 +68,10 @@ export class PeerStatuses {
     let status = this.#byStore.get(store)
     if (!status) this.#byStore.set(store, (status = new PeerStatus()))
     return status
+  }
+
+  stores(): StoreId[] {
+    return [...this.#byStore.keys()]
   }
 
   /** The newest sample of each node. */

@@ -1,72 +1,65 @@
 /**
- * Slows writes to the rate that compaction can sustain on a range's replicas, before LevelDB blocks on any of them.
+ * Slows writes to the rate that compaction can sustain on a range's voters, before LevelDB blocks on any of them.
  *
- * A store in debt tells its leaders its write limit in its replies to heartbeats, and how many stores share that limit.
- * A leader admits writes at the lowest share among a range's members. It leaves out a member that has all but stopped, if
- * the others are a quorum; that member then lags, and the balancers treat it as degraded.
+ * A leader keeps one queue for each set of voters, so a store's debt delays only the ranges in which it votes. Each such
+ * queue is one writer to those stores. A store in debt tells its leaders its write limit in its replies to heartbeats, and
+ * how many writers share that limit. range-limit.ts derives the rate of a queue from the shares of its voters.
  *
  * Whatever the debt, a large write also waits while its range has a full window of unanswered writes.
  */
-import { type KvError, type StoreId, withResolvers } from '@base-kv/base/internal'
-import { impairmentLimits } from '@base-kv/landscape/internal'
-import type { Config, Entry } from '@base-kv/raft/internal'
+import { KvError, type StoreId, withResolvers } from '@base-kv/base/internal'
+import { impairmentLimits, storeLabel } from '@base-kv/landscape/internal'
+import { type Config, configVoters, type Entry } from '@base-kv/raft/internal'
 import type { Range } from '@base-kv/range/internal'
+import { NO_WRITE_LIMIT, type WriteLimit } from '../health/peer-status.ts'
 import type { StoreContext } from '../store-context.ts'
-import { type QueuedWrite, WINDOW_BYTES, WriteQueue } from './write-queue.ts'
+import { isOutlier, rangeLimit } from './range-limit.ts'
+import { type Pace, type QueuedWrite, SMALL_BYTES, TOO_FAST, WINDOW_BYTES, WriteQueue } from './write-queue.ts'
 
 /** How often the storage is asked for its limit. */
 const REFRESH_MS = 100
-/** A peer's limit counts for this many election timeouts. */
+/** A peer's limit counts for this many election timeouts after its last reply. */
 const REPORT_KEPT_FOR = 4
-/** The stores that write to this one are counted over this period. One counts from this share of the busiest one's bytes. */
+/** A store counts its writers over this period. */
 const WINDOW_MS = 1_000
+/** A writer counts if it has sent at least this share of the bytes that the busiest writer has sent. */
 const WRITER_SHARE_MIN = 1 / 8
-/** A member is left out below this limit, if the limit of the quorum is also this many times higher. */
-const LEFT_OUT_BELOW = 2 * 1024 * 1024
-const LEFT_OUT_FACTOR = 4
+/** The writer and the queue of a store's incoming snapshots. */
+const SNAPSHOTS = 'snapshots'
 
-/** Writes up to this size ignore the window. Admission control bounds their number. */
-const SMALL_BYTES = 1024
+/** Cached, because every paced write needs it. */
+const voterSets = new WeakMap<Config, string>()
 
-export interface WriteLimit {
-  /** For all writers together. Infinity if there is no limit. */
-  readonly bytesPerSecond: number
-  readonly writers: number
-}
-
-const NO_LIMIT: WriteLimit = { bytesPerSecond: Infinity, writers: 1 }
-
-/** The rate at which one leader may write to a range. */
-export function rangeWriteLimit(config: Config, leader: StoreId, limitOf: (store: StoreId) => WriteLimit): number {
-  const quorumLimit = (voters: Config['voters']): number =>
-    voters.map(({ store }) => limitOf(store).bytesPerSecond).sort((a, b) => (a < b ? 1 : -1))[voters.length >> 1] ??
-    Infinity
-  const needed = Math.min(limitOf(leader).bytesPerSecond, quorumLimit(config.voters), quorumLimit(config.nextVoters))
-  const leftOutBelow = Math.min(LEFT_OUT_BELOW, needed / LEFT_OUT_FACTOR)
-  let rate = Infinity
-  for (const { store } of [...config.voters, ...config.nextVoters, ...config.learners]) {
-    const { bytesPerSecond, writers } = limitOf(store)
-    if (bytesPerSecond >= leftOutBelow) rate = Math.min(rate, bytesPerSecond / writers)
+function voterSetOf(config: Config): string {
+  let name = voterSets.get(config)
+  if (name === undefined) {
+    name = configVoters(config)
+      .map(({ store }) => store)
+      .join()
+    voterSets.set(config, name)
   }
-  return rate
+  return name
 }
 
 export class WritePacer {
   readonly #context: StoreContext
-  readonly #queue: WriteQueue
-  #own = NO_LIMIT
+  /** By set of voters. Each has the configuration of a range with those voters. */
+  readonly #queues = new Map<string, { readonly queue: WriteQueue; readonly config: Config | null }>()
+  /** The errors that name a store, because an overloaded node cannot afford a stack trace per rejection. */
+  readonly #refusals = new Map<StoreId, KvError>()
+  #own = NO_WRITE_LIMIT
+  #isPeerInDebt = false
+  /** Since when this store's limit has been that of deep debt. Infinity if it is higher. */
+  #deepSinceMs = Number.POSITIVE_INFINITY
   #refreshedMs = Number.NEGATIVE_INFINITY
-  /** The peers that are in debt. */
-  readonly #reports = new Map<StoreId, WriteLimit & { readonly atMs: number }>()
-  /** The rates of the ranges that were written to since the last refresh. */
-  readonly #rates = new Map<Range, number>()
   /** Bytes by writer in the current window, counted only while this store is in debt. */
-  readonly #written = new Map<StoreId, number>()
+  readonly #written = new Map<string, number>()
   #windowMs = Number.NEGATIVE_INFINITY
+  /** Number of writes that have had to wait. */
+  delayed = 0
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.#queue = new WriteQueue(context.deps)
   }
 
   /** This store's limit, as of the last tick. */
@@ -74,32 +67,38 @@ export class WritePacer {
     return this.#own
   }
 
+  /** Whether this store has been in deep debt for longer than a compaction usually takes to end that. */
+  get isInDeepDebt(): boolean {
+    return this.#refreshedMs - this.#deepSinceMs >= impairmentLimits.lagMs
+  }
+
   /** Whether this store or a peer is in debt. */
   get isActive(): boolean {
-    return this.#own !== NO_LIMIT || this.#reports.size > 0
+    return this.#own !== NO_WRITE_LIMIT || this.#isPeerInDebt
   }
 
   /** False if `delay` need not be called, which is the usual case. */
   mayDelay(range: Range, bytes: number): boolean {
     return (
-      this.isActive || (bytes > SMALL_BYTES && (range.driver.unanswered.bytes >= WINDOW_BYTES || !this.#queue.isEmpty))
+      this.isActive || (bytes > SMALL_BYTES && (range.driver.unanswered.bytes >= WINDOW_BYTES || this.#queues.size > 0))
     )
-  }
-
-  /** Number of writes that have had to wait. */
-  get delayed(): number {
-    return this.#queue.delayed
   }
 
   tick(nowMs: number): void {
     if (nowMs - this.#refreshedMs < REFRESH_MS) return
     this.#refreshedMs = nowMs
-    this.#rates.clear()
-    const { storage, electionTimeoutMs } = this.#context
-    for (const [store, { atMs }] of this.#reports)
-      if (nowMs - atMs > REPORT_KEPT_FOR * electionTimeoutMs) this.#reports.delete(store)
+    const { storage, peers } = this.#context
     const bytesPerSecond = storage.writeLimit?.() ?? Infinity
-    this.#own = bytesPerSecond === Infinity ? NO_LIMIT : { bytesPerSecond, writers: this.#countWriters(nowMs) }
+    this.#own = bytesPerSecond === Infinity ? NO_WRITE_LIMIT : { bytesPerSecond, writers: this.#countWriters(nowMs) }
+    const isDeep = bytesPerSecond < impairmentLimits.writeLimitBytesPerSecond
+    this.#deepSinceMs = isDeep ? Math.min(this.#deepSinceMs, nowMs) : Number.POSITIVE_INFINITY
+    this.#isPeerInDebt &&= peers.stores().some((store) => this.#limitOf(store) !== NO_WRITE_LIMIT)
+    for (const [name, { queue, config }] of this.#queues) {
+      // A new queue starts with unused time, so one is kept while there is debt.
+      if (queue.isEmpty && !this.isActive) this.#queues.delete(name)
+      else queue.pace = this.#paceOf(config)
+    }
+    if (this.isInDeepDebt) this.#giveUpLeaderships(nowMs)
   }
 
   /** The fields of a heartbeat reply. 0 is no limit, which is also what earlier releases send. */
@@ -113,49 +112,86 @@ export class WritePacer {
     return { writeLimit: Math.ceil(bytesPerSecond), writers }
   }
 
-  onReport(from: StoreId, { writeLimit, writers }: ReturnType<WritePacer['report']>, nowMs: number): void {
-    if (writeLimit === 0) this.#reports.delete(from)
-    else this.#reports.set(from, { bytesPerSecond: writeLimit, writers: Math.max(1, writers), atMs: nowMs })
+  onReport(from: StoreId, { writeLimit, writers }: ReturnType<WritePacer['report']>): void {
+    this.#context.peers.of(from).writeLimit =
+      writeLimit === 0 ? NO_WRITE_LIMIT : { bytesPerSecond: writeLimit, writers: Math.max(1, writers) }
+    this.#isPeerInDebt ||= writeLimit > 0
   }
 
   /** Call it with the entries that a leader has sent. */
-  appended(from: StoreId, entries: readonly Entry[]): void {
-    if (this.#own !== NO_LIMIT) for (const { data } of entries) this.#count(from, data.length)
+  appended(from: StoreId, range: Range, entries: readonly Entry[]): void {
+    if (this.#own === NO_WRITE_LIMIT) return
+    for (const { data } of entries) this.#count(`${from} ${voterSetOf(range.driver.config)}`, data.length)
   }
 
   /** For a write to a range that this store leads. @returns false, without calling `proceed`, if it need not wait */
-  delay(range: Range, write: Omit<QueuedWrite, 'bytesPerSecond' | 'range'>): boolean {
-    const { id } = this.#context
-    const limitOf = (store: StoreId): WriteLimit => (store === id ? this.#own : (this.#reports.get(store) ?? NO_LIMIT))
-    const bytesPerSecond = this.#rates.get(range) ?? rangeWriteLimit(range.driver.config, id, limitOf)
-    this.#rates.set(range, bytesPerSecond)
-    return this.#add({
-      ...write,
-      bytesPerSecond,
-      range: write.bytes > SMALL_BYTES ? range.driver.unanswered : undefined,
-    })
+  delay(range: Range, write: Omit<QueuedWrite, 'range'>): boolean {
+    const { config } = range.driver
+    return this.#add(voterSetOf(config), config, { ...write, range })
   }
 
   /** Resolves when this much of an incoming snapshot may be written. @throws KvError TryLater */
   async admitSnapshot(bytes: number): Promise<void> {
     const { promise, resolve } = withResolvers<KvError | null>()
-    const bytesPerSecond = this.#own.bytesPerSecond / this.#own.writers
-    const refusal = this.#add({ bytes, bytesPerSecond, timeoutMs: Infinity, proceed: resolve }) ? await promise : null
+    const refusal = this.#add(SNAPSHOTS, null, { bytes, timeoutMs: Infinity, proceed: resolve }) ? await promise : null
     if (refusal) throw refusal
   }
 
   close(why: KvError): void {
-    this.#queue.close(why)
+    for (const { queue } of this.#queues.values()) queue.close(why)
   }
 
-  #add(write: QueuedWrite): boolean {
-    if ((write.bytesPerSecond === Infinity && !write.range) || this.#context.closed) return false
-    this.#count(this.#context.id, write.bytes)
-    return this.#queue.add(write)
+  #add(writer: string, config: Config | null, write: QueuedWrite): boolean {
+    if (this.#context.closed) return false
+    let queue = this.#queues.get(writer)?.queue
+    if (!queue) {
+      queue = new WriteQueue(this.#paceOf(config), this.#context.deps)
+      this.#queues.set(writer, { queue, config })
+    }
+    if (this.#own !== NO_WRITE_LIMIT) this.#count(writer, write.bytes)
+    const isDelayed = queue.add(write)
+    if (isDelayed) this.delayed++
+    return isDelayed
   }
 
-  #count(writer: StoreId, bytes: number): void {
-    if (this.#own !== NO_LIMIT) this.#written.set(writer, (this.#written.get(writer) ?? 0) + bytes)
+  /** @param config null for incoming snapshots, which only this store writes */
+  #paceOf(config: Config | null): Pace {
+    const { id } = this.#context
+    const { bytesPerSecond, store, isOptional } = config
+      ? rangeLimit(config, id, this.#limitOf)
+      : { bytesPerSecond: this.#own.bytesPerSecond / this.#own.writers, store: id, isOptional: false }
+    return { bytesPerSecond, refusal: isOptional || store === null ? null : this.#refusalFor(store) }
+  }
+
+  #refusalFor(store: StoreId): KvError {
+    let refusal = this.#refusals.get(store)
+    if (!refusal) {
+      const message = `${TOO_FAST.message}: ${storeLabel(store, this.#context.nodeOf(store))} is behind with compaction`
+      this.#refusals.set(store, (refusal = new KvError('TryLater', message, { hint: TOO_FAST.hint })))
+    }
+    return refusal
+  }
+
+  readonly #limitOf = (store: StoreId): WriteLimit => {
+    const { id, peers, electionTimeoutMs } = this.#context
+    if (store === id) return this.#own
+    const { writeLimit, repliedMs } = peers.of(store)
+    return this.#refreshedMs - repliedMs > REPORT_KEPT_FOR * electionTimeoutMs ? NO_WRITE_LIMIT : writeLimit
+  }
+
+  /** A successor then leaves this store out. A hibernating range takes no writes, and is left to the balancers. */
+  #giveUpLeaderships(nowMs: number): void {
+    const { id, hibernation } = this.#context
+    for (const { isLeader, driver } of hibernation.awake) {
+      if (!isLeader || !isOutlier(driver.config, id, this.#limitOf)) continue
+      const isEligible = (store: StoreId): boolean =>
+        this.#limitOf(store).bytesPerSecond >= impairmentLimits.writeLimitBytesPerSecond
+      driver.moveLeadershipAway(nowMs, 'compaction', isEligible)
+    }
+  }
+
+  #count(writer: string, bytes: number): void {
+    this.#written.set(writer, (this.#written.get(writer) ?? 0) + bytes)
   }
 
   #countWriters(nowMs: number): number {

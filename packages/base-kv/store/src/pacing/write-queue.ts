@@ -1,6 +1,7 @@
 /**
- * Holds writes back until they have been paid for with time, and their range has room. Writes of about the same size wait in one line, and the lines
- * share the time equally. A small write therefore never waits for large ones, and large ones never starve.
+ * Holds writes back until they have been paid for with time, and their range has room. Writes of about the same size wait in
+ * one line, and the lines share the time equally. A small write therefore never waits for large ones, and large ones never
+ * starve. Within a line the ranges alternate, so that a range does not wait for the backlog of another.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
 
@@ -14,36 +15,55 @@ const COST_MAX_MS = 1_000
 
 /** Raft sends a follower no more at once. Further writes would wait in the range instead, in front of the small ones. */
 export const WINDOW_BYTES = limits.inflightAppendBytesMax
+/** Writes up to this size ignore the window. Admission control bounds their number. */
+export const SMALL_BYTES = 1024
 
 /** One shared instance, because an overloaded node cannot afford a stack trace per rejection. */
-const TOO_FAST = new KvError('TryLater', 'writes arrive faster than the cluster can store them', {
+export const TOO_FAST = new KvError('TryLater', 'writes arrive faster than the cluster can store them', {
   hint: 'retry with backoff, or keep fewer writes in flight',
 })
 
+export interface Pace {
+  readonly bytesPerSecond: number
+  /** The error for a write that cannot wait for that rate any longer. Null lets such a write proceed. */
+  readonly refusal: KvError | null
+}
+
+interface QueuedRange {
+  readonly isLeader: boolean
+  readonly driver: { readonly unanswered: { readonly bytes: number } }
+}
+
 export interface QueuedWrite {
   readonly bytes: number
-  /** The rate that applies to this write when it arrives. */
-  readonly bytesPerSecond: number
-  /** The unanswered writes of its range, if it must wait while they fill the window. */
-  readonly range?: { readonly bytes: number } | undefined
-  /** It is refused if it has not been paid for within this time. */
+  /** Absent for a part of a snapshot. */
+  readonly range?: QueuedRange
+  /** How long it may wait. */
   readonly timeoutMs: number
+  /** Lowers the size of the queue from `limits.pendingBytesMax`, while its rate is limited. */
+  readonly queueBytesMax?: number
   /** Called once, and never from within `add`, unless the queue is full. */
   proceed(refusal: KvError | null): void
 }
 
 interface Line {
-  writes: (QueuedWrite & { readonly untilMs: number })[]
+  /** Sorted by round. Each range has at most one write in a round. */
+  writes: (QueuedWrite & { readonly untilMs: number; readonly round: number })[]
+  /** The round of each range's newest write. */
+  readonly rounds: Map<QueuedRange | undefined, number>
   creditMs: number
 }
-
-const costMs = ({ bytes, bytesPerSecond }: QueuedWrite): number =>
-  Math.min(COST_MAX_MS, (1_000 * bytes) / bytesPerSecond)
 
 /** Up to 256 bytes, up to 1 KiB, up to 4 KiB, and so on. */
 const sizeClassOf = (bytes: number): number => Math.ceil(Math.log2(Math.max(1, bytes / 256)) / 2)
 
+/** @param admittedBytes what its range has been given since it last counted its unanswered writes */
+const hasRoom = ({ bytes, range }: QueuedWrite, admittedBytes = 0): boolean =>
+  bytes <= SMALL_BYTES || !range || range.driver.unanswered.bytes + admittedBytes < WINDOW_BYTES
+
 export class WriteQueue {
+  /** It also applies to the writes that are waiting. */
+  pace: Pace
   readonly #clock: Clock
   readonly #timers: Timers
   /** By size class. Invariant: none is empty. */
@@ -53,10 +73,9 @@ export class WriteQueue {
   #spareMs = BURST_MS
   #creditedMs = Number.NEGATIVE_INFINITY
   #cancelTick: (() => void) | null = null
-  /** Number of writes that have had to wait. */
-  delayed = 0
 
-  constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
+  constructor(pace: Pace, { clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
+    this.pace = pace
     this.#clock = clock
     this.#timers = timers
   }
@@ -69,21 +88,27 @@ export class WriteQueue {
   add(write: QueuedWrite): boolean {
     const nowMs = this.#credit()
     const sizeClass = sizeClassOf(write.bytes)
-    const line = this.#lines.get(sizeClass) ?? { writes: [], creditMs: 0 }
-    const hasRoom = (write.range?.bytes ?? 0) < WINDOW_BYTES
-    if (line.writes.length === 0 && hasRoom && costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
-      this.#spareMs -= costMs(write)
+    const line = this.#lines.get(sizeClass) ?? { writes: [], rounds: new Map(), creditMs: 0 }
+    const [head] = line.writes
+    if (!head && hasRoom(write) && this.#costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
+      this.#spareMs -= this.#costMs(write)
       return false
     }
-    // Every line may have one write, or a flood of large writes would get the small ones refused.
-    if (line.writes.length > 0 && this.#bytes + write.bytes > limits.pendingBytesMax) write.proceed(TOO_FAST)
-    else {
-      line.writes.push({ ...write, untilMs: nowMs + write.timeoutMs })
-      this.#lines.set(sizeClass, line)
-      this.#bytes += write.bytes
-      this.delayed++
-      this.#cancelTick ??= this.#timers.after(TICK_MS, this.#tick)
+    const round = Math.max(head?.round ?? 0, (line.rounds.get(write.range) ?? 0) + 1)
+    const { queueBytesMax = Infinity } = this.pace.bytesPerSecond < Infinity ? write : {}
+    const bytesMax = Math.min(queueBytesMax, limits.pendingBytesMax)
+    // Every line may have one write, and ranges without a backlog get more room. A flood would otherwise get them refused.
+    if (head && this.#bytes + write.bytes > (round === head.round ? 1.5 : 1) * bytesMax) {
+      const refusal = hasRoom(write) ? this.pace.refusal : TOO_FAST
+      if (refusal) write.proceed(refusal)
+      return refusal !== null
     }
+    const at = line.writes.findLastIndex((other) => other.round <= round) + 1
+    line.writes.splice(at, 0, { ...write, untilMs: nowMs + write.timeoutMs, round })
+    line.rounds.set(write.range, round)
+    this.#lines.set(sizeClass, line)
+    this.#bytes += write.bytes
+    this.#cancelTick ??= this.#timers.after(TICK_MS, this.#tick)
     return true
   }
 
@@ -93,6 +118,10 @@ export class WriteQueue {
     const writes = [...this.#lines.values()].flatMap((line) => line.writes)
     this.#lines.clear()
     for (const write of writes) write.proceed(why)
+  }
+
+  #costMs({ bytes }: QueuedWrite): number {
+    return Math.min(COST_MAX_MS, (1_000 * bytes) / this.pace.bytesPerSecond)
   }
 
   /** @returns the time */
@@ -109,23 +138,26 @@ export class WriteQueue {
     const nowMs = this.#credit()
     const shareMs = Math.max(0, this.#spareMs) / this.#lines.size
     const ended: [QueuedWrite, KvError | null][] = []
-    /** The bytes in each range, with those that this tick admits. */
-    const windows = new Map<object | undefined, number>()
+    /** The bytes that this tick admits to each range. */
+    const admitted = new Map<QueuedRange | undefined, number>()
     for (const [sizeClass, line] of this.#lines) {
       this.#spareMs -= shareMs
       line.creditMs = Math.min(COST_MAX_MS, line.creditMs + shareMs)
-      let isTurn = true
+      let isPaid = true
       line.writes = line.writes.filter((write) => {
-        const windowBytes = write.range ? (windows.get(write.range) ?? write.range.bytes) : 0
-        // A range without room must not hold up the others.
-        if (windowBytes < WINDOW_BYTES) isTurn &&= costMs(write) <= line.creditMs
-        const isAdmitted = isTurn && windowBytes < WINDOW_BYTES
-        if (!isAdmitted && nowMs < write.untilMs) return true
-        if (isAdmitted) {
-          line.creditMs -= costMs(write)
-          windows.set(write.range, windowBytes + write.bytes)
+        const admittedBytes = admitted.get(write.range) ?? 0
+        const fits = hasRoom(write, admittedBytes)
+        let refusal: KvError | null = null
+        // The gateway forwards a write whose range has another leader now.
+        if (write.range?.isLeader !== false) {
+          // A range without room must not hold up the others.
+          if (fits) isPaid &&= this.#costMs(write) <= line.creditMs
+          if (fits && isPaid) line.creditMs -= this.#costMs(write)
+          else if (nowMs < write.untilMs) return true
+          else refusal = fits ? this.pace.refusal : TOO_FAST
         }
-        ended.push([write, isAdmitted ? null : TOO_FAST])
+        if (!refusal) admitted.set(write.range, admittedBytes + write.bytes)
+        ended.push([write, refusal])
         this.#bytes -= write.bytes
         return false
       })

@@ -74,7 +74,7 @@ export class StoreHeartbeats {
     const peer = peers.of(from)
     peer.repliedMs = nowMs
     peer.syncMs = syncMs
-    this.#pacer.onReport(from, limit, nowMs)
+    this.#pacer.onReport(from, limit)
     forEachHeartbeatAnswer(records, ({ range, term, follower: replica }, isAccepted) => {
       const follower = { store: from, replica }
       ranges.get(range)?.driver.heartbeats.answered(nowMs, follower, term, isAccepted ? peer.syncMs : null)

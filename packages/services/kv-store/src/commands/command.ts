@@ -21,8 +21,8 @@ export interface Command {
   readonly feature: string
   /** null if only nodes send it. */
   readonly request: ClientRequest | null
-  /** See `Coprocessor.isAtomic`, `isUrgent` and `isBackgroundCommand`. */
-  readonly traits: readonly ('atomic' | 'urgent' | 'background')[]
+  /** See `Coprocessor.isAtomic`, `isUrgent`, `isRenewal` and `isBackgroundCommand`. */
+  readonly traits: readonly ('atomic' | 'urgent' | 'renewal' | 'background')[]
   /** Whether a nearly full disk accepts it: it deletes keys, or keeps locks and watches alive or releases them. */
   freesSpace(body: Uint8Array): boolean
   /** Rejects a malformed or oversized body before it is logged. @throws if the body cannot be decoded */

@@ -28,7 +28,7 @@ export const lifetimeCommands: readonly Command[] = [
     ...LEVEL_2,
     kind: KvCommand.renew,
     request: { operation: 'renew', routingKey: (body) => v1.KeyAt.decode(body).key },
-    traits: [],
+    traits: ['renewal'],
     freesSpace: () => true,
     check(body) {
       leaderTime(body)
