@@ -13,8 +13,17 @@ export {
   type NodeLifecycle,
   type ServiceHealth,
 } from './health-types.ts'
-export { drainObstacles, missingReplicas, repairHint, servicesOf, stopHint, stopObstacles } from './node-checks.ts'
-export { observeCluster, servedServices } from './observe.ts'
+export {
+  drainObstacles,
+  incomingVoters,
+  isOnlyMoving,
+  missingReplicas,
+  repairHint,
+  servicesOf,
+  stopHint,
+  stopObstacles,
+} from './node-checks.ts'
+export { observeCluster } from './observe.ts'
 export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './recovery/recover-cluster.ts'
 export { isOutage, recoverCluster, type RecoveryDeps } from './recovery/recover-cluster.ts'
 export {

@@ -59,16 +59,43 @@ export function stopObstacles(observation: ClusterObservation, nodes: Nodes): st
     ...unserved(survey),
     ...obstacles(survey, (range) => {
       if (spareVoters(range) < 0) return NO_QUORUM
-      const working = withoutImpaired(range, survey)
-      const stays = (store: string): boolean => !own.has(store) && hasReplica(working, store)
-      if (spareVoters(working, stays) < 0) return `would lose its quorum${linksNote(working, stays)}`
-      const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
-      const isWritable = spareVoters(range, (store) => hasReplica(range, store) && hasSpace(store)) >= 0
-      const staysWritable = spareVoters(working, (store) => stays(store) && hasSpace(store)) >= 0
-      return isWritable && !staysWritable ? NEEDS_LOW_DISK : null
+      const moved = afterMove(range, survey)
+      const obstacle = stopObstacle(range, survey, own)
+      const later = obstacle === null && moved && stopObstacle(moved, survey, own)
+      return later ? `${later}${AFTER_MOVE}` : obstacle
     }),
   ])
 }
+
+function stopObstacle(range: SurveyedRange, survey: ServiceSurvey, stopped: ReadonlySet<string>): string | null {
+  const working = withoutImpaired(range, survey)
+  const stays = (store: string): boolean => !stopped.has(store) && hasReplica(working, store)
+  if (spareVoters(working, stays) < 0) return `would lose its quorum${linksNote(working, stays)}`
+  const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
+  const isWritable = spareVoters(range, (store) => hasReplica(range, store) && hasSpace(store)) >= 0
+  const staysWritable = spareVoters(working, (store) => stays(store) && hasSpace(store)) >= 0
+  return isWritable && !staysWritable ? NEEDS_LOW_DISK : null
+}
+
+/** The range once its leader's membership change has ended; null if there is none. A new voter has caught up by then. */
+function afterMove(range: SurveyedRange, { stores }: ServiceSurvey): SurveyedRange | null {
+  const { descriptor, replicas } = range
+  const voters = descriptor.target?.voters
+  if (!voters?.length) return null
+  const added = incomingVoters(range).filter(
+    (store) => stores.some(({ id }) => id === store) && !replicas.get(store)?.damage,
+  )
+  return {
+    ...range,
+    voterSets: [voters],
+    descriptor: { ...descriptor, lags: (descriptor.lags ?? []).filter(({ store }) => !added.includes(store ?? '')) },
+    replicas: new Map([...replicas, ...added.map((store) => [store, descriptor] as const)]),
+  }
+}
+
+/** The stores that the leader's membership change is about to make voters. */
+export const incomingVoters = ({ descriptor, voterSets }: SurveyedRange): string[] =>
+  (descriptor.target?.voters ?? []).filter((store) => !voterSets.flat().includes(store))
 
 /**
  * What to do about the result of `stopObstacles`.
@@ -81,6 +108,7 @@ export function stopHint(
   isCertain = true,
 ): string {
   const step =
+    (isOnlyMoving(reasons) ? MOVE_STEP : null) ??
     repairHint(observation, nodes) ??
     'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas`'
   const outages = new Set(servicesOf(observation, nodes).flatMap(unserved))
@@ -89,6 +117,10 @@ export function stopHint(
   const names = [nodes].flat()
   return `${step}; if the repair requires it, stop ${names.join(', ')} anyway: no working range needs ${names.length > 1 ? 'them' : 'it'}`
 }
+
+/** Whether all these results of `stopObstacles` are due to moves in progress. */
+export const isOnlyMoving = (reasons: readonly string[]): boolean =>
+  reasons.length > 0 && reasons.every((reason) => reason.endsWith(AFTER_MOVE))
 
 /** The gravest problem of the nodes' services and its remedy, or null if they have none. */
 export function repairHint(observation: ClusterObservation, nodes: Nodes): string | null {
@@ -126,6 +158,8 @@ export function drainObstacles(observation: ClusterObservation, nodes: Nodes): s
   })
 }
 
+const AFTER_MOVE = ' once its move in progress has ended'
+const MOVE_STEP = 'drain the nodes, which cancels the moves to them, or wait until the move has ended'
 const NO_QUORUM = 'already has no quorum'
 export const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
 export const CUT_OFF = ': the remaining voters cannot reach each other'

@@ -45,6 +45,11 @@ export class RangeAdmin {
     return crashOnBug(() => this.#parts.membership.change(target))
   }
 
+  /** Cancels a membership change that has yet to make `store` a voter. @internal */
+  cancelMoveTo(store: StoreId): void {
+    this.#parts.membership.cancelMoveTo(store)
+  }
+
   /**
    * Splits the range at `key`, or at the nearby key that the coprocessor chooses.
    * @param ver the version that the range must have; by default its current one

@@ -7,6 +7,7 @@ import {
   type ClusterObservation,
   decommissionObstacles,
   drainObstacles,
+  incomingVoters,
   isFullyServed,
   isOutage,
   type NodeLifecycle,
@@ -139,6 +140,7 @@ export class LifecycleControl implements Lifecycle {
       waitingFor = `${replicas} ${replicas === 1 ? 'replica' : 'replicas'} to move`
     else if (lifecycle !== 'active' && leaders > 0)
       waitingFor = `${leaders} ${leaders === 1 ? 'leader' : 'leaders'} to move`
+    else if (lifecycle !== 'active' && isReceiving(observation, name)) waitingFor = 'a move to the node to end'
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
     else if (isUnsettled(observation, name, lifecycle))
       waitingFor = status === 'unavailable' ? `every range to be served (${summary})` : 'the new leaders to take over'
@@ -286,6 +288,14 @@ export class LifecycleControl implements Lifecycle {
       throw new KvError('OutcomeUnknown', 'no second node confirmed the request in time', { hint })
     }
   }
+}
+
+/** Whether a move is about to give the node a voter. Its leader cancels it, unless it runs a release up to 0.4.0. */
+function isReceiving(observation: ClusterObservation, name: string): boolean {
+  const own = new Set(observation.stores.flatMap(({ id, node }) => (node === name ? id : [])))
+  return surveyServices(observation).some(({ ranges }) =>
+    ranges.flatMap(incomingVoters).some((store) => own.has(store)),
+  )
 }
 
 /**

@@ -27,6 +27,8 @@ export class LocalLifecycle {
   readonly #deps: LocalLifecycleDeps
   #leaving: Leaving = 'no'
   #cancelHandOver = (): void => {}
+  /** For each store that is asked to leave, what its descriptor said when the moves to it were last cancelled. */
+  #cancelledAt = new Map<string, DescribedStore['leaving']>()
   #transfers = 0
   #isStopped = false
 
@@ -38,6 +40,7 @@ export class LocalLifecycle {
   /** Call it at start-up and whenever the registers change. */
   apply(): void {
     const { overlay, stores, log } = this.#deps
+    this.cancelMoves()
     const request = lifecycleRequests(overlay.choices()).get(this.#node)
     const applies = request && [...stores.values()].some(({ id }) => request.stores.includes(id))
     const leaving = !applies ? 'no' : request.kind === 'drain' ? 'pauses' : 'forGood'
@@ -47,6 +50,23 @@ export class LocalLifecycle {
     for (const store of stores.values()) store.leaves(leaving)
     this.#cancelHandOver()
     if (leaving !== 'no') this.#handOver()
+  }
+
+  /**
+   * Cancels the moves to stores that were asked to leave. Call it whenever the landscape changes, because the balancers can
+   * start such a move until the store's own descriptor confirms the request. A later move is an operator's, and continues.
+   */
+  cancelMoves(): void {
+    const { overlay, stores } = this.#deps
+    const before = this.#cancelledAt
+    const asked = [...lifecycleRequests(overlay.choices()).values()].flatMap((request) => request.stores)
+    const live = asked.length > 0 ? overlay.landscape().stores.flatMap((one) => (one.live ? one.descriptor : [])) : []
+    this.#cancelledAt = new Map(live.flatMap(({ id, leaving }) => (id && asked.includes(id) ? [[id, leaving]] : [])))
+    for (const [id, leaving] of this.#cancelledAt) {
+      const target = parseStoreId(id)
+      if (!target || before.get(id) === leaving) continue
+      for (const store of stores.values()) for (const range of store.ranges) range.admin.cancelMoveTo(target)
+    }
   }
 
   stop(): void {

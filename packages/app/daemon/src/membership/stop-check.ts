@@ -1,5 +1,12 @@
 /** Decides `can-stop`. Only the nodes' own answers can approve a stop; what else is known makes a refusal truthful. */
-import { type ClusterObservation, repairHint, servicesOf, stopHint, stopObstacles } from '@base-kv/health/internal'
+import {
+  type ClusterObservation,
+  isOnlyMoving,
+  repairHint,
+  servicesOf,
+  stopHint,
+  stopObstacles,
+} from '@base-kv/health/internal'
 import type { StopCheck } from '@base-kv/http/internal'
 
 export interface StopEvidence {
@@ -41,7 +48,12 @@ function judge(asked: readonly string[], drained: readonly string[], evidence: S
     const hint = `the contacted node cannot open a new connection to ${names}; if asking another node does not help, look for certificate errors in their logs, and check the firewall`
     return { reasons: [reason], hint: step ? `${hint}; ${step}` : hint }
   }
-  if (!step && asked.length > 1 && asked.every((node) => stopObstacles(answers, node).length === 0))
+  if (
+    !step &&
+    !isOnlyMoving(confirmed) &&
+    asked.length > 1 &&
+    asked.every((node) => stopObstacles(answers, node).length === 0)
+  )
     return {
       reasons: confirmed,
       hint: `together these nodes have too many voters of a range; stop fewer at a time, or ${SPREAD_STEP}`,

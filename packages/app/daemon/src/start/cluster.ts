@@ -106,6 +106,7 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
       retired: (gossiped) => membership.roster.retired(gossiped),
       onChange: () => {
         membership.changed()
+        lifecycle.cancelMoves()
         live.nodesChanged()
         level.landscapeChanged()
         balancing()?.landscapeChanged()

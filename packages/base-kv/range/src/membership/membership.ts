@@ -1,7 +1,14 @@
 /** Runs membership changes on the leader, one at a time: requested ones, and the replacement of lost replicas. */
 import { KvError, type StoreId } from '@base-kv/base/internal'
 import { storeLabel } from '@base-kv/landscape/internal'
-import { type Config, configMembers, emptyConfig, type Member, type RaftStatus } from '@base-kv/raft/internal'
+import {
+  type Config,
+  configMembers,
+  configVoters,
+  emptyConfig,
+  type Member,
+  type RaftStatus,
+} from '@base-kv/raft/internal'
 import { RangeCommand } from '../log/command-batch.ts'
 import type { Done } from '../write/proposals.ts'
 import * as refuse from '../refusals.ts'
@@ -37,6 +44,8 @@ export class Membership {
   readonly #repairs = new RepairWatch()
   // Caches the member list of the current configuration, which is read on hot paths.
   #listed: { readonly config: Config; readonly members: readonly Member[] } = { config: emptyConfig, members: [] }
+  /** Set once the change in progress is to be cancelled. */
+  #cancellation: KvError | null = null
   #moveAwayMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, parts: MembershipParts) {
@@ -51,6 +60,17 @@ export class Membership {
     if (isLeaving && this.#repairsOutside(target)) await this.#cancelRepair()
     await this.#change(target)
     if (!isLeaving && this.#repairsOutside(target)) await this.#cancelRepair()
+  }
+
+  /** Cancels the change in progress if it is still copying the range to that store, in order to make it a voter. */
+  cancelMoveTo(store: StoreId): void {
+    const { id, raft, host, logger } = this.#context
+    const isVoter = configVoters(raft.config).some((voter) => voter.store === store)
+    if (this.#cancellation || isVoter || !this.target?.voters.includes(store)) return
+    logger.info('cancelling a move to a node that is leaving', { range: id, store })
+    const message = `the move was cancelled, because ${storeLabel(store, host.nodeOf(store))} was drained or decommissioned`
+    // Clients would repeat the move after TryLater.
+    this.#cancellation = new KvError('BadRequest', message, { hint: 'choose another node, or undrain it first' })
   }
 
   /** Whether the target leaves out a store that is being repaired, which the repair would add back. */
@@ -191,6 +211,7 @@ export class Membership {
             return result
           },
           isGone: (member) => this.#repairs.isGone(member),
+          cancellation: () => this.#cancellation,
           lags: (store) => this.#lags(store),
           nodeOf: (store) => this.#context.host.nodeOf(store),
           nextTurn: () => this.#parts.waiters.next(),
@@ -204,6 +225,7 @@ export class Membership {
   #publish({ voters, learners }: ReplicaTarget): Disposable {
     const set = (target: ReplicaTarget | undefined): void => {
       this.target = target
+      this.#cancellation = null
       if (!this.#context.closed) this.#context.descriptorChanged()
     }
     set({ voters, learners })

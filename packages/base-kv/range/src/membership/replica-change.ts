@@ -26,6 +26,8 @@ export interface ReplicaChangeHost {
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
   lags?(store: StoreId): boolean
+  /** Why the change must end before it promotes its new voters, or null. @internal */
+  cancellation?(): KvError | null
   /** The name of the store's node, for error messages. */
   nodeOf?(store: StoreId): string | null
   /** Resolves after the range's next Ready cycle or tick. */
@@ -86,6 +88,8 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   const waitForData = (stores: readonly StoreId[], what: string): Promise<void> => {
     const beganMs = host.nowMs()
     return wait((status) => {
+      const cancellation = stores.length > 0 && host.cancellation?.()
+      if (cancellation) throw cancellation
       for (const { member, silentMs } of status.progress) {
         if (!stores.includes(member.store)) continue
         if (host.isGone(member)) {
