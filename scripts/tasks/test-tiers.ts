@@ -39,6 +39,7 @@ export const slowUnitFiles: readonly string[] = [
     'links',
     'load-splits',
     'slow-disks',
+    'stuck-leader',
     'two-clusters',
     'write-pacing',
     'wrong-clock',

@@ -1,7 +1,7 @@
 /** Computes a cluster's health from an observation. Pure. */
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import { isChanging, withMovedReplicas, withReshapedReplicas } from './changing-ranges.ts'
+import { type JudgedRange, judgeRange } from './availability.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -10,7 +10,7 @@ import {
   type NodeHealth,
   type ServiceHealth,
 } from './health-types.ts'
-import { blockingVoters, degradations, withoutImpaired } from './impaired-voters.ts'
+import { degradations, impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { type Machines, machinesOf, sharedMachine, spareMachines } from './machine-tolerance.ts'
 import {
   allMembers,
@@ -62,7 +62,9 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
 
 const CORRUPT_HINT =
   'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage`; then run `base-kv cluster recover --dry-run`'
-const STALLED_HINT = 'repair the disk or the network of those nodes, or wait while they catch up'
+const STALLED_HINT =
+  'repair the disk or the network of its voters, start those that are missing, or wait while they catch up'
+const FROZEN_HINT = 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones'
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop` before you stop another'
@@ -85,13 +87,13 @@ export const healthProblem = (
   ...details,
 })
 
-export function assessHealth(observation: ClusterObservation): ClusterHealth {
-  const isServed = ({ name }: ServiceSurvey): boolean => observation.servedServices?.has(name) ?? false
-  const surveys = surveyServices(observation).map((survey) =>
-    isServed(survey)
-      ? withMovedReplicas(withReshapedReplicas(survey), observation.completeRanges?.get(survey.name))
-      : survey,
-  )
+export function assessHealth(given: ClusterObservation): ClusterHealth {
+  const starting = given.stores.flatMap((store) => (store.starting && store.node ? store.node : []))
+  const observation = { ...given, startingNodes: new Set([...(given.startingNodes ?? []), ...starting]) }
+  const surveys = surveyServices(observation).map((survey) => ({
+    ...survey,
+    ranges: survey.ranges.map((range) => judgeRange(range, survey, observation)),
+  }))
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
   const assessed = surveys.map((survey) =>
@@ -99,7 +101,6 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
       survey,
       observation.votersPerRange?.get(survey.name) ?? null,
       (id) => names.get(id) ?? `store ${id.slice(0, 8)}`,
-      isServed(survey),
     ),
   )
   const machines = machinesOf(observation)
@@ -113,7 +114,7 @@ export function assessHealth(observation: ClusterObservation): ClusterHealth {
     ...degradations(surveys).map(({ node, message }) =>
       healthProblem('NodeDegraded', message, {
         node,
-        ...(observation.startingNodes?.has(node) && { hint: STARTING_HINT }),
+        ...(observation.startingNodes.has(node) && { hint: STARTING_HINT }),
       }),
     ),
     ...(observation.reported ?? []),
@@ -140,10 +141,9 @@ export const targetVoters = ({ stores }: ServiceSurvey, votersPerRange: number |
   Math.min(votersPerRange ?? 0, stores.filter(({ leaving }) => leaving !== 'forGood').length)
 
 function assessService(
-  survey: ServiceSurvey,
+  survey: Omit<ServiceSurvey, 'ranges'> & { readonly ranges: readonly JudgedRange[] },
   votersPerRange: number | null,
   nameOf: (store: string) => string,
-  isServed: boolean,
 ): { service: ServiceHealth; problems: HealthProblem[] } {
   const { name, epoch, ranges, stores } = survey
   const target = targetVoters(survey, votersPerRange)
@@ -157,7 +157,7 @@ function assessService(
     ...survey.foreign.map((store) =>
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, nameOf, isServed })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
@@ -181,9 +181,9 @@ function assessService(
 }
 
 function rangeProblems(
-  range: SurveyedRange,
+  range: JudgedRange,
   survey: ServiceSurvey,
-  { target, nameOf, isServed }: { readonly target: number; nameOf(store: string): string; readonly isServed: boolean },
+  { target, nameOf }: { readonly target: number; nameOf(store: string): string },
 ): HealthProblem[] {
   const problems: HealthProblem[] = []
   const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
@@ -200,7 +200,7 @@ function rangeProblems(
   if (isCorrupt) add('RangeUnavailable', 'has no quorum: every reachable replica is corrupt', { hint: CORRUPT_HINT })
   else if (isSplit)
     add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
-  else if (isServed && isChanging(range, survey))
+  else if (range.availability === 'changing')
     add('RangeUnavailable', 'is changing its leader', { severity: 'info', hint: CHANGING_HINT })
   else if (!isAvailable(range) && missing.length === 0)
     add('RangeUnavailable', 'has no leader', { hint: ELECTION_HINT })
@@ -210,11 +210,13 @@ function rangeProblems(
     const details = !hasQuorum && areReplaced ? { hint: replacedHint(missing.map(nameOf)) } : {}
     add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, details)
   }
-  const stalled = isAvailable(range) && spareVoters(range) >= 0 ? blockingVoters(range, survey).map(nameOf) : []
-  if (stalled.length > 0)
-    add('RangeUnavailable', `cannot commit writes; stalled: ${stalled.sort().join(', ')}${absent}`, {
-      hint: STALLED_HINT,
-    })
+  if (range.availability === 'stalled' && range.descriptor.state === 'WaitingForMerge')
+    add('RangeUnavailable', `is frozen for a merge that does not finish${absent}`, { hint: FROZEN_HINT })
+  else if (range.availability === 'stalled') {
+    const stalled = [...impairedVoters(range, survey).keys()].map(nameOf).sort()
+    const cause = stalled.length > 0 ? `; stalled: ${stalled.join(', ')}` : ''
+    add('RangeUnavailable', `cannot commit writes${cause}${absent}`, { hint: STALLED_HINT })
+  }
   if (working < required) add('UnderReplicated', `has ${working} of ${required} voters${absent}`)
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
@@ -347,7 +349,7 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const [first] = problems
   if (status === 'unavailable') {
     const unavailable = total('unavailableRanges')
-    const isLeaderless = !problems.some(({ hint }) => hint === STALLED_HINT)
+    const isLeaderless = !problems.some(({ hint }) => hint === STALLED_HINT || hint === FROZEN_HINT)
     const count =
       unavailable > 0
         ? `, ${unavailable} of ${total('ranges')} ranges ${isLeaderless ? 'have no leader' : 'are unavailable'}`

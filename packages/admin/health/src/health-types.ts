@@ -44,7 +44,7 @@ export interface ServiceHealth {
   /** Null if the replica-count balancer is disabled. */
   readonly votersPerRange: number | null
   readonly ranges: number
-  /** Ranges without a leader or a quorum. */
+  /** Ranges that lack a leader or a quorum, or that commit nothing. */
   readonly unavailableRanges: number
   readonly underReplicatedRanges: number
   /** Key spans of which no replica is reachable, so that even their ranges are unknown. */
@@ -101,11 +101,13 @@ export interface ClusterObservation {
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */
   readonly votersPerRange?: ReadonlyMap<string, number | null>
-  /** The services in which a node that watches them continuously sees no outage. Their ranges may be changing leader. */
+  /** The stores whose nodes announced their shutdown. They hand over their ranges first, but the reports of that can come later. */
+  readonly leftStores?: ReadonlySet<string>
+  /** @deprecated The services whose ranges count as changing leader if no replica reports its progress, as up to release 0.4.0. */
   readonly servedServices?: ReadonlySet<string>
-  /** By service, the ranges that had all their replicas a moment ago. One of them may be moving. */
+  /** @deprecated Not needed: the leader's report shows whether a voter keeps up. */
   readonly completeRanges?: ReadonlyMap<string, ReadonlySet<string>>
-  /** The nodes that have just started, to which the others may still be connecting. */
+  /** The nodes that have just started, to which the others may still be connecting. Reachable ones need not be listed. */
   readonly startingNodes?: ReadonlySet<string>
   /** Problems that descriptors do not show. */
   readonly reported?: readonly HealthProblem[]

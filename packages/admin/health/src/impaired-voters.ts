@@ -36,7 +36,7 @@ export function withoutImpaired(range: SurveyedRange, survey: Stores): SurveyedR
 
 /** The stalled voters that the range's quorum needs; empty if it has a quorum without them. */
 export function blockingVoters(range: SurveyedRange, survey: Stores): string[] {
-  const stalled = [...impairedVoters(range, survey)].filter(([, { kind }]) => kind === 'stalled')
+  const stalled = [...impairedVoters(range, survey)].filter(([, one]) => one.kind === 'stalled' && !one.isLogWorking)
   return stalled.length > 0 && spareVoters(without(range, stalled)) < 0 ? stalled.map(([id]) => id) : []
 }
 

@@ -2,6 +2,7 @@
 export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './cluster-view.ts'
 export { clusterView, shortStore, showRef } from './cluster-view.ts'
 export { assessHealth, healthProblem } from './assess-health.ts'
+export { isUnavailable, judgeRange } from './availability.ts'
 export { brokerProblems } from './broker-problems.ts'
 export {
   type ClusterHealth,

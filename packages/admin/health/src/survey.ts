@@ -195,7 +195,7 @@ function rangeOf(descriptor: Replica, leader: string | null, replicas: SurveyedR
 }
 
 /** A new replica has no configuration until its snapshot is installed. */
-export const isInitialized = ({ config }: Replica): boolean => (config?.voters?.length ?? 0) > 0
+const isInitialized = ({ config }: Replica): boolean => (config?.voters?.length ?? 0) > 0
 
 const newestFirst = (a: Replica, b: Replica): number =>
   (b.verHigh ?? 0) - (a.verHigh ?? 0) || (b.term ?? 0) - (a.term ?? 0) || (b.verLow ?? 0) - (a.verLow ?? 0)

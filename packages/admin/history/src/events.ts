@@ -75,11 +75,8 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
     }
     if (old.available && !now.available) {
       const hasMajority = 2 * now.voters.filter((voter) => up.has(voter)).length > now.voters.length
-      yield {
-        kind: 'unavailable',
-        range,
-        message: `Range ${describe(now)} has no ${leader || !hasMajority ? 'quorum' : 'leader'}`,
-      }
+      const problem = hasMajority ? (leader ? 'cannot commit writes' : 'has no leader') : 'has no quorum'
+      yield { kind: 'unavailable', range, message: `Range ${describe(now)} ${problem}` }
     }
     const moves = memberChanges(old, now)
     if (moves) yield { kind: 'move', range, message: `The replicas of range ${describe(now)} changed: ${moves}` }

@@ -8,7 +8,6 @@ import { LeaderChanges } from './leader-changes.ts'
 import { type NodeResources, type ProcessUsage, resourcesOf } from './node-resources.ts'
 import { Outages, type Stretch, withGaps } from './outages.ts'
 import { place, type Placement, type PlacementSource } from './placement.ts'
-import { ReportGrace } from './report-grace.ts'
 import { type RequestCounts, type Traffic, TrafficLog, type TrafficReport } from './traffic.ts'
 
 export const SAMPLE_INTERVAL_MS = 1_000
@@ -42,7 +41,6 @@ interface ServiceHistory {
   readonly stretches: readonly Stretch[]
   events: readonly ClusterEvent[]
   readonly leaders: LeaderChanges
-  readonly grace: ReportGrace
   readonly outages: Outages
   readonly heat: HeatLog
   readonly traffic: TrafficLog
@@ -93,11 +91,6 @@ export class History {
     return { version: `${this.#host}.${this.#version}`, servedBy, ...this.#of(service).placement }
   }
 
-  /** The ranges that had all their replicas so recently that a missing one may be only a late report. */
-  completeRanges(service: string): ReadonlySet<string> {
-    return this.#of(service).grace.complete(this.#deps.clock.monotonicMs())
-  }
-
   /** Oldest first. */
   events(service: string): readonly ClusterEvent[] {
     return this.#of(service).events
@@ -136,20 +129,17 @@ export class History {
 
   #refresh(): void {
     const source = this.#deps.source()
-    const monotonicMs = this.#deps.clock.monotonicMs()
-    if (source === this.#source && [...this.#services.values()].every(({ grace }) => monotonicMs < grace.dueMs)) return
+    if (source === this.#source) return
     const nowMs = this.#deps.clock.wallMs()
     const services = new Map<string, ServiceHistory>()
     for (const survey of surveyServices(source)) {
       const old = this.#services.get(survey.name)
-      const grace = old?.grace ?? new ReportGrace()
-      const placement = place(survey, source, old?.placement, grace.observe(survey, monotonicMs, source.leftHosts))
+      const placement = place(survey, source, old?.placement)
       const history: ServiceHistory = {
         placement,
         stretches: withGaps(placement.ranges),
         events: old?.events ?? [],
         leaders: old?.leaders ?? new LeaderChanges(),
-        grace,
         outages: old?.outages ?? new Outages(),
         heat: old?.heat ?? new HeatLog(),
         traffic: old?.traffic ?? new TrafficLog(this.#host, nowMs),

@@ -3,7 +3,9 @@
  * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
-import { GRACE_MS } from './report-grace.ts'
+
+/** How late the former leader's report can be: the longest pause between two reports of a node, and a second for gossip. */
+const GRACE_MS = 6_000
 
 export interface LeaderChange {
   readonly kind: 'election' | 'transfer'

@@ -1,11 +1,12 @@
-/** Where the replicas of a service are. Availability follows the health model, but allows for reports that are late. */
+/** Where the replicas of a service are. Availability follows the health model. */
 import { type RangeId, showBytes } from '@base-kv/base/internal'
-import { type ClusterObservation, isAvailable } from '@base-kv/health/internal'
+import { type ClusterObservation, isUnavailable, judgeRange, type surveyServices } from '@base-kv/health/internal'
 import { emptyLandscape, type Landscape, MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { keyRates } from './key-rates.ts'
-import type { Survey } from './report-grace.ts'
 
-export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members'> {
+type Survey = ReturnType<typeof surveyServices>[number]
+
+export interface PlacementSource extends Pick<ClusterObservation, 'stores' | 'members' | 'leftStores'> {
   readonly landscapes: ReadonlyMap<string, Landscape>
   /** The processes that announced their shutdown. They hand over their ranges first, but the reports of that come later. */
   readonly leftHosts?: ReadonlySet<string>
@@ -49,16 +50,8 @@ export interface Placement {
   readonly ranges: readonly PlacedRange[]
 }
 
-/**
- * @param previous supplies the zone, machine and address of nodes that have gone down since
- * @param excused the ranges that count as available while their reports arrive
- */
-export function place(
-  survey: Survey,
-  source: PlacementSource,
-  previous: Placement | undefined,
-  excused: ReadonlySet<string>,
-): Placement {
+/** @param previous supplies the zone, machine and address of nodes that have gone down since */
+export function place(survey: Survey, source: PlacementSource, previous: Placement | undefined): Placement {
   const landscape = source.landscapes.get(survey.name) ?? emptyLandscape
   const nodes = new Map<string, PlacedNode>()
   const nodeOf = (store: string): PlacedNode => {
@@ -99,11 +92,12 @@ export function place(
   const names = (stores: readonly string[]) => stores.map((store) => nodeOf(store).name).sort()
   const ranges = survey.ranges.map((range): PlacedRange => {
     const { id, boundary, descriptor, leader, members, voterSets } = range
-    const available = isAvailable(range) || excused.has(id)
+    const judged = judgeRange(range, survey, source)
+    const available = !isUnavailable(judged)
     const [startKey, endKey] = [boundary.start && showBytes(boundary.start), boundary.end && showBytes(boundary.end)]
     const before = earlier.get(id)
     // The report of a leader that was removed disappears before its successor's arrives.
-    const kept = excused.has(id) && before?.endKey === endKey && before.load > 0 ? before : undefined
+    const kept = judged.availability === 'changing' && before?.endKey === endKey && before.load > 0 ? before : undefined
     const { reads = 0, writes = 0 } = kept ?? ((available && rates.get(id as RangeId)) || {})
     const load = Math.round(reads + writes)
     // A leader that has just started has no size yet, or an estimate that leaves out recent writes.

@@ -18,6 +18,8 @@ function cluster({
   term = 1,
   /** Still reports that it leads the previous term. */
   stalled = '',
+  /** The replicas report that they make no progress. */
+  isStuck = false,
 } = {}): PlacementSource {
   const member = (id: string) => ({ id, node: id, service: KV, address: `${id}.example:7701` })
   const key = (text?: string) => (text ? Buffer.from(text) : null)
@@ -29,6 +31,9 @@ function cluster({
       role: id === leader || id === stalled ? 'Leader' : 'Follower',
       term: id === stalled ? term - 1 : term,
       config: { voters, learners },
+      leader,
+      applyLagMs: 0,
+      stalled: isStuck,
     }))
   return {
     members: ALL.map(member),
@@ -154,7 +159,7 @@ describe('events', () => {
     ['the former leader is busy and reports late', [...lasting(5, stalled), moved], 'transfer'],
     ['the former leader is stalled', lasting(7, stalled), 'election'],
     ['the new leader is busy and reports late', [...lasting(5, leaderless), moved], 'transfer'],
-    ['the range is leaderless until the reports are overdue', [...lasting(7, leaderless), moved], 'election'],
+    ['the replicas report that they found no leader', [cluster({ leader: '', isStuck: true }), moved], 'election'],
     ['the former leader fails and returns', [cluster({ up: ['n1', 'n3'] }), moved], 'election'],
     ['two transfers happen between samples', [cluster({ leader: 'n3', term: 3 })], 'transfer'],
   ])('classify a new leader when %s', (_, sources, kind) => {
@@ -170,7 +175,7 @@ describe('events', () => {
   test('report the first leader of a new range only if it was overdue', () => {
     const [campaigning, led] = [cluster({ splits: ['m'], leader: '' }), cluster({ splits: ['m'] })]
     expect(kinds(cluster(), campaigning, led)).toEqual(['split'])
-    expect(kinds(cluster(), ...lasting(7, campaigning), led)).toContain('election')
+    expect(kinds(cluster(), cluster({ splits: ['m'], leader: '', isStuck: true }), led)).toContain('election')
   })
 
   test('tell a re-election from a transfer that was undone, and ignore an outdated report', () => {
@@ -231,19 +236,30 @@ describe('a range whose reports show no leader or quorum', () => {
     ['a split that only the leader has reported', cluster(), onlyLeaderHasSplit],
     ['a merge', split, cluster({ leader: '' })],
     ['a transfer while another voter is down', cluster({ up }), cluster({ up, leader: '' })],
-  ])('is unavailable only once the reports are overdue, after %s', (_, before, after) => {
-    expect(isMarked(before, ...lasting(6, after))).toBe(false)
-    expect(isMarked(before, ...lasting(7, after))).toBe(true)
+  ])('is unavailable only once its replicas say that it is stalled, after %s', (_, before, after) => {
+    const stuck = after.stores.map((store) => ({
+      ...store,
+      ranges: store.ranges!.map((one) => ({ ...one, stalled: true })),
+    }))
+    expect(isMarked(before, ...lasting(7, after))).toBe(false)
+    expect(isMarked(before, { ...after, stores: stuck })).toBe(true)
   })
 
-  test('has an event once the reports are overdue', () => {
-    expect(messages(cluster(), ...lasting(7, cluster({ leader: '' })))).toEqual(['Range r0 has no leader'])
+  test.each([
+    ['Range r0 has no leader', ''],
+    ['Range r0 cannot commit writes', 'n2'],
+  ])('has the event "%s" once it is stalled', (message, leader) => {
+    expect(messages(cluster(), cluster({ leader, isStuck: true }))).toEqual([message])
   })
 
-  test('is unavailable at once without a majority, and stays so until it has a leader', () => {
-    const sources = [cluster(), cluster({ up: ['n2'] }), cluster({ leader: '' })]
-    expect(isMarked(...sources.slice(0, 2))).toBe(true)
-    expect(observe(sources).placement(KV).ranges).toMatchObject([{ available: false }])
+  test('is unavailable at once without a majority', () => {
+    expect(isMarked(cluster(), cluster({ up: ['n2'] }))).toBe(true)
+  })
+
+  test('is unavailable at once if its leader is gone, unless that announced its shutdown', () => {
+    const gone = cluster({ up: ['n1', 'n3'] })
+    expect(isMarked(cluster(), gone)).toBe(true)
+    expect(isMarked(cluster(), { ...gone, leftStores: new Set(['n2']) })).toBe(false)
   })
 })
 

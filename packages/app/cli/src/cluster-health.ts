@@ -11,7 +11,6 @@ import {
   type HealthProblem,
   isOutage,
   observeCluster,
-  servedServices,
 } from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
@@ -72,8 +71,7 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     : []
   if (context && hiddenNodes.length > 0) return { health: context, view, mqtt, hiddenNodes }
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
-  const served = context && { servedServices: servedServices(observation, context) }
-  return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
+  return { health: assessHealth({ ...observation, reported }), view, mqtt, hiddenNodes }
 }
 
 /**

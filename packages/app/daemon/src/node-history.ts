@@ -2,6 +2,7 @@
 import type { HostId } from '@base-kv/base/internal'
 import { realClock } from '@base-kv/config/internal'
 import { History, type PlacementSource } from '@base-kv/history/internal'
+import { diskImpairment } from '@base-kv/landscape/internal'
 import type { LandscapeView } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { MetricSources } from './node-metrics.ts'
@@ -23,7 +24,14 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, mem
     if (cached?.view !== view || cached.links !== links) {
       const live = view.stores.flatMap((store) => (store.live && reachable.has(store.host) ? store.descriptor : []))
       const leftHosts = new Set(overlay.members().flatMap((member) => (member.state === 'left' ? member.host : [])))
-      const next = { stores: live, leftHosts, members: membership.roster.members(), landscapes: landscapesOf(view) }
+      const { roster } = membership
+      const next = {
+        stores: live,
+        leftHosts,
+        leftStores: roster.leftStores(),
+        members: roster.members(),
+        landscapes: landscapesOf(view),
+      }
       const previous = cached?.view.retired?.join() === view.retired?.join() ? cached?.source : undefined
       cached = { view, links, source: previous && hasSameReplicas(previous, next) ? previous : next }
     }
@@ -44,6 +52,7 @@ export function nodeHistory(host: HostId, { overlay, gateway, stores, peers, mem
 
 /** CPU and disk statistics change even in an idle cluster. Gossip reuses the descriptors of unchanged replicas. */
 const hasSameReplicas = (a: PlacementSource, b: PlacementSource): boolean =>
+  a.leftStores?.size === b.leftStores?.size &&
   sameItems(a.members, b.members, (x, y) => x.id === y.id) &&
   sameItems(
     a.stores,
@@ -52,6 +61,8 @@ const hasSameReplicas = (a: PlacementSource, b: PlacementSource): boolean =>
       x.hostId === y.hostId &&
       x.epoch === y.epoch &&
       x.leaving === y.leaving &&
+      diskImpairment(x)?.kind === diskImpairment(y)?.kind &&
+      x.disconnected?.join() === y.disconnected?.join() &&
       sameItems(x.ranges ?? [], y.ranges ?? [], Object.is),
   )
 

@@ -29,6 +29,8 @@ export interface Impairment {
   readonly kind: 'slowDisk' | 'stalled' | 'lagging'
   /** Completes a sentence that begins with the node's name. */
   readonly symptom: string
+  /** Set if only its applied data is stalled. It then still acknowledges entries, but can install no snapshot. */
+  readonly isLogWorking?: true
 }
 
 /** The fields that descriptors have both on the wire and decoded. */

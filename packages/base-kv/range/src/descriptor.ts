@@ -14,6 +14,7 @@ export interface ReplicaPicture extends Lags {
   readonly requestPosition: number
   readonly fact: Uint8Array
   readonly hints: readonly SplitHint[]
+  readonly stalled: boolean
   readonly target?: ReplicaDescriptor['target']
 }
 
@@ -28,6 +29,7 @@ export function replicaDescriptor({
   hints,
   lags,
   applyLagMs,
+  stalled,
   target,
 }: ReplicaPicture): ReplicaDescriptor {
   return {
@@ -55,6 +57,7 @@ export function replicaDescriptor({
     })),
     lags,
     applyLagMs,
+    stalled,
     fact,
     hints,
     replicasDiffer: state?.replicasDiffer ?? false,

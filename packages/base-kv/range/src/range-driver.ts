@@ -96,6 +96,7 @@ export class RangeDriver {
     this.#reportDisk(now)
     const { counters } = context.host
     if (mayCampaign && raft.isElectionDue(now)) counters.electionTimeouts = (counters.electionTimeouts ?? 0) + 1
+    this.#parts.stall.tick(now)
     raft.tick(now, mayCampaign, this.hasCommands)
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)

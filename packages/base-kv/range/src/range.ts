@@ -119,6 +119,7 @@ export class Range extends RangeAliases {
       id: this.id,
       status,
       ...this.#parts.lag.measure(status),
+      stalled: this.#parts.stall.isStalled(this.#context.nowMs()),
       target: this.#parts.membership.target,
       state,
       applied,

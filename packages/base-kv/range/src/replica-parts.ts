@@ -10,6 +10,7 @@ import { ReadPath } from './read/read-path.ts'
 import { ReplicaSnapshots } from './snapshot/replica-snapshots.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import { ReplicaLag } from './replica-lag.ts'
+import { StallWatch } from './stall-watch.ts'
 
 export type ReplicaParts = Readonly<ReturnType<typeof createParts>>
 
@@ -18,11 +19,12 @@ export function createParts(context: ReplicaContext) {
   const waiters = new CycleWaiters(context, leadership)
   const reads = new ReadPath(context, leadership)
   const check = new ReplicaCheck(context)
-  const applier = new Applier(context, check)
+  const stall = new StallWatch(context)
+  const applier = new Applier(context, check, stall)
   const snapshots = new ReplicaSnapshots(context, { applier, reads })
   const cycle = new ReadyCycle(context, { leadership, reads, applier, snapshotIn: snapshots.incoming })
   const merge = new MergeCoordinator(context)
   const lag = new ReplicaLag(context)
   const membership = new Membership(context, { merge, reads, waiters, lag })
-  return { leadership, waiters, reads, check, snapshots, cycle, merge, lag, membership }
+  return { leadership, waiters, reads, check, snapshots, cycle, merge, lag, stall, membership }
 }

@@ -14,6 +14,8 @@ export interface StoreServiceOptions {
   uptimeMs(): number
   /** The IDs of the service's other stores to which this node has no connection. */
   disconnected?(service: string): string[]
+  /** Whether the other nodes may still be connecting to this one. */
+  isStarting?(): boolean
 }
 
 /** How long `Describe` waits for fresh size estimates. */
@@ -116,6 +118,7 @@ function storeToWire(
     supportedLevel: store.supportedLevel,
     uptimeMs: options.uptimeMs(),
     disconnected: options.disconnected?.(described.name) ?? [],
+    ...(options.isStarting?.() && { starting: true }),
   }
 }
 

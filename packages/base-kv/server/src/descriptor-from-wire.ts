@@ -80,6 +80,7 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     progress: (wire.progress ?? []).flatMap((member) => progressFromWire(member) ?? []),
     ...(wire.lags?.length ? { lags: wire.lags.flatMap(lagFromWire) } : {}),
     ...(typeof wire.applyLagMs === 'number' ? { applyLagMs: wire.applyLagMs } : {}),
+    ...(typeof wire.stalled === 'boolean' ? { stalled: wire.stalled } : {}),
     fact: wire.fact ?? new Uint8Array(0),
     hints: (wire.hints ?? []).map(hintFromWire),
     replicasDiffer: wire.replicasDiffer ?? false,

@@ -49,6 +49,7 @@ export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
     })),
     lags: [...(range.lags ?? [])],
     applyLagMs: range.applyLagMs ?? null,
+    stalled: range.stalled ?? null,
     snapshotIndex: range.snapshotIndex,
     flushedIndex: range.flushed,
     replicasDiffer: range.replicasDiffer,

@@ -141,6 +141,7 @@ function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange
     target: range.target,
     lags: range.lags,
     applyLagMs: range.applyLagMs,
+    stalled: range.stalled,
   })
 }
 

@@ -16110,6 +16110,9 @@ export namespace basekv {
             /** StoreDescriptor slowLinks. */
             slowLinks: string[];
 
+            /** StoreDescriptor starting. */
+            starting: boolean;
+
             /**
              * Encodes the specified StoreDescriptor message. Does not implicitly {@link basekv.v1.StoreDescriptor.verify|verify} messages.
              * @param message StoreDescriptor message or plain object to encode
@@ -16199,6 +16202,9 @@ export namespace basekv {
 
                 /** StoreDescriptor slowLinks */
                 slowLinks?: (string[]|null);
+
+                /** StoreDescriptor starting */
+                starting?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16317,6 +16323,9 @@ export namespace basekv {
             /** RangeDescriptor target. */
             target?: (basekv.v1.ClusterConfig.$Properties|null);
 
+            /** RangeDescriptor stalled. */
+            stalled?: (boolean|null);
+
             /**
              * Encodes the specified RangeDescriptor message. Does not implicitly {@link basekv.v1.RangeDescriptor.verify|verify} messages.
              * @param message RangeDescriptor message or plain object to encode
@@ -16430,6 +16439,9 @@ export namespace basekv {
 
                 /** RangeDescriptor target */
                 target?: (basekv.v1.ClusterConfig.$Properties|null);
+
+                /** RangeDescriptor stalled */
+                stalled?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -24926,6 +24926,7 @@ export const basekv = $root.basekv = (() => {
             StoreDescriptor.prototype.supportedLevel = 0;
             StoreDescriptor.prototype.disconnected = $util.emptyArray;
             StoreDescriptor.prototype.slowLinks = $util.emptyArray;
+            StoreDescriptor.prototype.starting = false;
 
             StoreDescriptor.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24983,6 +24984,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.slowLinks != null && message.slowLinks.length)
                     for (let i = 0; i < message.slowLinks.length; ++i)
                         writer.uint32(266).string(message.slowLinks[i]);
+                if (message.starting != null && $Object.hasOwnProperty.call(message, "starting") && message.starting !== false)
+                    writer.uint32(272).bool(message.starting);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25265,6 +25268,15 @@ export const basekv = $root.basekv = (() => {
                             message.slowLinks.push(reader.stringVerify());
                             continue;
                         }
+                    case 34: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.starting = value;
+                            else
+                                delete message.starting;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -25328,6 +25340,7 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.applyLagMs = null;
             RangeDescriptor.prototype.lags = $util.emptyArray;
             RangeDescriptor.prototype.target = null;
+            RangeDescriptor.prototype.stalled = null;
 
             let $oneOfFields;
 
@@ -25352,6 +25365,12 @@ export const basekv = $root.basekv = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RangeDescriptor.prototype, "_applyLagMs", {
                 get: $util.oneOfGetter($oneOfFields = ["applyLagMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeDescriptor.prototype, "_stalled", {
+                get: $util.oneOfGetter($oneOfFields = ["stalled"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -25426,6 +25445,8 @@ export const basekv = $root.basekv = (() => {
                         $root.basekv.v1.MemberLag.encode(message.lags[i], writer.uint32(338).fork(), _depth + 1).ldelim();
                 if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
                     $root.basekv.v1.ClusterConfig.encode(message.target, writer.uint32(346).fork(), _depth + 1).ldelim();
+                if (message.stalled != null && $Object.hasOwnProperty.call(message, "stalled"))
+                    writer.uint32(352).bool(message.stalled);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25737,6 +25758,13 @@ export const basekv = $root.basekv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.target = $root.basekv.v1.ClusterConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.target);
+                            continue;
+                        }
+                    case 44: {
+                            if (wireType !== 0)
+                                break;
+                            message.stalled = reader.bool();
+                            message._stalled = "stalled";
                             continue;
                         }
                     }

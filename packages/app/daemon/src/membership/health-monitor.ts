@@ -11,7 +11,6 @@ import {
   missingReplicas,
   surveyServices,
 } from '@base-kv/health/internal'
-import type { History } from '@base-kv/history/internal'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
 import type { BrokerMonitor } from '@base-kv/live/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
@@ -19,7 +18,6 @@ import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { Roster } from './roster.ts'
-import { StartingNodes } from './starting-nodes.ts'
 
 /**
  * Gossip suspects a crashed node sooner than this, so one that is still alive by then is partitioned from only this
@@ -39,7 +37,6 @@ interface HealthMonitorDeps {
   readonly roster: Roster
   readonly balancers: BalancerControl
   readonly brokers: Pick<BrokerMonitor, 'list'>
-  readonly history: Pick<History, 'knows' | 'placement' | 'completeRanges'>
   readonly clock: Clock
   /** This node's stores, now. */
   describe(): readonly DescribedStore[]
@@ -48,7 +45,6 @@ interface HealthMonitorDeps {
 export class HealthMonitor {
   readonly #options: HealthMonitorOptions
   readonly #deps: HealthMonitorDeps
-  readonly #starting: StartingNodes
   /** By host, for live members without a connection. */
   #disconnectedMs = new Map<string, number>()
   #isJoining: boolean
@@ -56,7 +52,6 @@ export class HealthMonitor {
   constructor(options: HealthMonitorOptions, deps: HealthMonitorDeps) {
     this.#options = options
     this.#deps = deps
-    this.#starting = new StartingNodes(deps)
     this.#isJoining = options.startedEmpty
   }
 
@@ -66,7 +61,8 @@ export class HealthMonitor {
     const reachable = this.noteLinks()
     for (const [host, sinceMs] of this.#disconnectedMs)
       if (clock.monotonicMs() - sinceMs >= LINK_FAULT_AFTER_MS) reachable.add(host)
-    const others = overlay.landscape().stores.filter(({ live, host }) => live && reachable.has(host))
+    const live = overlay.landscape().stores.filter((store) => store.live)
+    const others = live.filter(({ host }) => reachable.has(host))
     const members = roster.members()
     const services = new Set(members.map(({ service }) => service))
     const stores = [...this.#deps.describe(), ...others.map(({ descriptor }) => descriptor)]
@@ -75,6 +71,8 @@ export class HealthMonitor {
       members,
       lifecycles: roster.lifecycles(),
       machines: roster.machines(members),
+      leftStores: roster.leftStores(),
+      startingNodes: new Set(live.flatMap(({ descriptor: { starting, node } }) => (starting && node ? node : []))),
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
       reported: [
         ...roster.reportedProblems(),
@@ -107,40 +105,20 @@ export class HealthMonitor {
   }
 
   health(): ClusterHealth {
-    const observation = this.observe()
-    const services = [...new Set(observation.members.map(({ service }) => service))]
-    const served = services.filter((name) => this.#isServed(name))
-    return assessHealth({
-      ...observation,
-      servedServices: new Set(served),
-      completeRanges: new Map(served.map((name) => [name, this.#deps.history.completeRanges(name)])),
-      startingNodes: this.#starting.names(),
-    })
+    return assessHealth(this.observe())
   }
 
   missingReplicas(): string[] {
     return missingReplicas(this.observe(), this.#options.node, this.#isJoining)
   }
 
-  clusterChanged(): void {
-    this.#starting.noteMembers()
-    this.#checkJoined()
-  }
-
   /** Once no range needs this node, a later failure of another node no longer makes it unready. */
-  #checkJoined(): void {
+  clusterChanged(): void {
     if (!this.#isJoining) return
     const observation = this.observe()
     this.#isJoining =
       !surveyServices(observation).every(isFullyServed) ||
       missingReplicas(observation, this.#options.node, true).length > 0
-  }
-
-  /** The history follows the ranges between health checks too, so it knows how and when one lost its leader. */
-  #isServed(service: string): boolean {
-    const { history } = this.#deps
-    const ranges = history.knows(service) ? history.placement(service).ranges : []
-    return ranges.length > 0 && ranges.every(({ available }) => available)
   }
 
   /** Every store reports the same conflicts; the health model removes the duplicates. */

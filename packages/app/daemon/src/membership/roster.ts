@@ -30,6 +30,14 @@ export class Roster {
     return [...members.values()]
   }
 
+  /** The stores whose latest process announced its shutdown. */
+  leftStores(): Set<string> {
+    const left = new Set(this.#overlay.members().flatMap(({ host, state }) => (state === 'left' ? host : [])))
+    return new Set(
+      this.#overlay.landscape().stores.flatMap(({ host, descriptor: { id } }) => (id && left.has(host) ? id : [])),
+    )
+  }
+
   /** The stores of services that an operator has retired. */
   ofRetiredServices(): Set<string> {
     return new Set([...retirements(this.#overlay.choices()).values()].flatMap(({ stores }) => stores))

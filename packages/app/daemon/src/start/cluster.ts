@@ -28,6 +28,8 @@ const IDENTITY_STORE = 'kv.store'
 
 type NodeFacts = Parameters<typeof describeStores>[0]
 
+/** Covers a peer's first attempt to connect that times out, and the pause before a busy node reports the second. */
+const STARTING_MS = 15_000
 /** How long an operator's request waits for a client's session. */
 const SESSION_READ_MS = 3_000
 
@@ -57,11 +59,13 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
     { ...defaultGatewayOptions, ...(plan && { writeBytesMax: plan.writeBytes }) },
     { stores, forwarder: peers, directory, clock: realClock, timers: realTimers },
   )
+  const startingUntilMs = realClock.monotonicMs() + STARTING_MS
   const about: NodeFacts = {
     version: VERSION,
     adminAddress: config.admin.bind,
     pid: process.pid,
     disconnected: (service) => membership.disconnected(service),
+    isStarting: () => realClock.monotonicMs() < startingUntilMs,
     uptimeMs: () => Math.round(realClock.monotonicMs() - node.startedMs),
   }
   const describe = (): DescribedStore[] => clusterClock.withOffset(describeStores(about, { stores, storages }))

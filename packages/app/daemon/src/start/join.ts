@@ -72,7 +72,6 @@ export function startBackgroundWork(
       roster: membership.roster,
       balancers: balancing.control,
       brokers,
-      history,
       clock: realClock,
       describe,
     },

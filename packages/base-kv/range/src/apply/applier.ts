@@ -12,6 +12,7 @@ import { decodeVerdict, divergedReason } from '../check/replica-verdict.ts'
 import { halfOf } from '../change/split.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { ReplicaCheck } from '../check/replica-check.ts'
+import type { StallWatch } from '../stall-watch.ts'
 
 /** Time budget for one run. Yielding lets the node process heartbeats and requests while it applies a backlog. */
 const APPLY_BUDGET_MS = 50
@@ -19,12 +20,14 @@ const APPLY_BUDGET_MS = 50
 export class Applier {
   readonly #context: ReplicaContext
   readonly #check: ReplicaCheck
+  readonly #stall: StallWatch
   readonly queue: ApplyQueue
   #waitsForRoom = false
 
-  constructor(context: ReplicaContext, check: ReplicaCheck) {
+  constructor(context: ReplicaContext, check: ReplicaCheck, stall: StallWatch) {
     this.#context = context
     this.#check = check
+    this.#stall = stall
     this.queue = new ApplyQueue(context.raftLog, context.machine.applied)
   }
 
@@ -81,6 +84,7 @@ export class Applier {
     const kind = entry.type === EntryType.command ? firstKind(entry.data) : undefined
     if (kind === RangeCommand.digest) this.#check.startDigest(entry)
     machine.service.committed({ index: entry.index, isLeader: this.#context.isLeader })
+    if (kind !== undefined && entry.term === this.#context.raft.term) this.#stall.progressed()
     const dones = this.#context.proposals.applied(entry)
     if (dones) {
       assert(dones.length === answers.length, 'every command of an entry has its answer')

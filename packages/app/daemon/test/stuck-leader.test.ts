@@ -1,0 +1,145 @@
+/** A leader that commits nothing gives way only where that can help, and the health report follows the writes. */
+import { expect } from '@jest/globals'
+import type { ClusterHealth } from '@base-kv/health/internal'
+import { defaultCompactionOptions } from '@base-kv/range/internal'
+import {
+  changeReplicas,
+  type ClusterNode,
+  compactPast,
+  lead,
+  noBalancers,
+  type NodeCluster,
+  sleep,
+  startNodes,
+  test,
+} from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit/internal'
+
+const healthAt = async ({ admin }: ClusterNode) => (await admin.request<ClusterHealth>('/cluster/health')).json
+
+/** All nodes vote, n1 leads, and the last `lateCount` nodes are down and have missed more than its log keeps. */
+async function startWithLateVoters(count: number, lateCount: number) {
+  const usual = { ...defaultCompactionOptions }
+  Object.assign(defaultCompactionOptions, { logEntriesSoft: 10, patienceMs: 0 })
+  const c = await startNodes(count, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
+  const [leader, late] = [c.nodes[0]!, c.nodes.slice(-lateCount)]
+  await changeReplicas(c, c.nodes)
+  await lead(c, '', leader)
+  for (const node of late) node.crash()
+  for (const node of late) await compactPast(c, node)
+  return { c, leader, late, [Symbol.dispose]: () => void Object.assign(defaultCompactionOptions, usual) }
+}
+
+/** Sends a put and a get every second. @returns how many of each succeeded, and the health after each second */
+async function loadFor(seconds: number, c: NodeCluster, observer: ClusterNode) {
+  const client = c.openClient({ timeoutMs: 5_000 })
+  const result = { puts: 0, gets: 0, reports: [] as ClusterHealth[] }
+  const gets = []
+  for (let left = seconds; left > 0; left--) {
+    client.put('key', 'value').then(
+      () => result.puts++,
+      () => {},
+    )
+    gets.push(
+      client.get('other').then(
+        () => true,
+        () => false,
+      ),
+    )
+    await sleep(1_000)
+    result.reports.push(await healthAt(observer))
+  }
+  const { puts } = result
+  return { ...result, puts, gets: (await Promise.all(gets)).filter(Boolean).length }
+}
+
+test.each([
+  { voters: 5, down: 1 },
+  // The voters that do not answer could complete a quorum, so this leader does try to give way.
+  { voters: 7, down: 2 },
+])('a leader of $voters keeps serving reads while its quorum waits for snapshots', async ({ voters, down }) => {
+  using scene = await startWithLateVoters(voters, 2)
+  const { c, leader, late } = scene
+  for (const node of late) {
+    node.machine.snapshotPartMs = 7_000
+    await node.start()
+  }
+  await sleep(1_000)
+  for (const node of c.nodes.slice(-2 - down, -2)) node.crash()
+  const { term } = leader.range.describe()
+  const { puts, gets, reports } = await loadFor(11, c, leader)
+  expect({ puts, gets }).toEqual({ puts: 0, gets: 11 })
+  expect(reports.slice(6).map(({ status }) => status)).toEqual(Array(5).fill('unavailable'))
+  expect(reports.at(-1)!.summary).toContain(`cannot commit writes; stalled: n${voters - 1}, n${voters}; missing:`)
+  await expect(c.client.transfer({ rangeId: leader.range.id, to: 'n2', timeoutMs: 1_000 })).rejects.toThrow()
+
+  await c.client.put('key', 'value', { timeoutMs: 60_000 })
+  expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
+  expect((await healthAt(leader)).status).toBe('degraded')
+})
+
+test.each(['is low on space', 'has a hung flush'])(
+  'a leader keeps serving reads while its quorum needs a snapshot on a node that %s',
+  async (fault) => {
+    using scene = await startWithLateVoters(5, 2)
+    const { c, leader, late } = scene
+    await c.client.put('large', Buffer.alloc(100_000))
+    for (const node of late) {
+      node.machine.snapshotPartMs = 1_000
+      if (fault === 'is low on space') node.disk.fill('low')
+      await node.start()
+      if (fault === 'has a hung flush') node.disk.hold('data')
+    }
+    await sleep(2_000)
+    c.named('n3').crash()
+    const { term } = leader.range.describe()
+    // A low disk takes deletes, so this one stays in the log.
+    await expect(c.client.delete('large', { timeoutMs: 1_000 })).rejects.toThrow()
+    expect(await loadFor(40, c, leader)).toMatchObject({ puts: 0, gets: 40 })
+    expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
+  },
+)
+
+test('a leader gives way if the snapshot that the quorum needs does not arrive from it', async () => {
+  using scene = await startWithLateVoters(3, 1)
+  const { c, leader, late } = scene
+  leader.store.sendSnapshot = async function* () {
+    yield await new Promise<never>(() => {})
+  }
+  await late[0]!.start()
+  await sleep(1_000)
+  c.partition(leader, c.named('n2'))
+  await c.client.put('key', 'value', { timeoutMs: 40_000 })
+  expect(leader.range.isLeader).toBe(false)
+})
+
+test.each(['the same', 'a longer'])(
+  'a follower whose flush hangs, and that has %s log, helps to replace a dead leader',
+  async (log) => {
+    const c = await startNodes(3, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
+    const leader = await c.leader()
+    const [hung, healthy] = c.others(leader) as [ClusterNode, ClusterNode]
+    using _ = hung.disk.hold('data')
+    await c.client.put('key', 'value')
+    await sleep(8_000)
+    if (log === 'a longer') c.isolate(healthy)
+    await c.client.put('key', 'last')
+    leader.crash()
+    c.heal()
+    await c.client.put('key', 'after', { timeoutMs: 4_000 })
+    await until('the healthy voter leads', () => healthy.range.isLeader, 2_000)
+    const { puts, reports } = await loadFor(8, c, healthy)
+    expect(puts).toBe(8)
+    expect(new Set(reports.slice(1).map(({ status }) => status))).toEqual(new Set(['degraded']))
+  },
+)
+
+test.each([300, 700])('a range is unavailable while its leaders come and go on links of %i ms', async (delayMs) => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await c.client.put('key', 'value')
+  for (const node of c.nodes) c.degradeLinks(node, { delayMs })
+  await loadFor(8, c, c.nodes[0]!)
+  const { puts, reports } = await loadFor(30, c, c.nodes[0]!)
+  expect(puts).toBe(0)
+  expect(reports.filter(({ status }) => status !== 'unavailable')).toEqual([])
+})
