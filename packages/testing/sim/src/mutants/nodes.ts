@@ -115,4 +115,97 @@ export const nodesMutants: readonly Mutant[] = [
     ],
     seed: 46,
   },
+  {
+    id: 'leader-in-debt-stays',
+    bug: 'a leader in deep compaction debt neither hands over nor counts as degraded',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'store',
+        file: 'pacing/write-pacer.ts',
+        find: 'return this.#refreshedMs - this.#deepSinceMs >= impairmentLimits.lagMs',
+        replace: 'return false',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'learner-paces',
+    bug: 'a learner in compaction debt slows its range',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'store',
+        file: 'pacing/range-limit.ts',
+        find: 'of [...config.voters, ...config.nextVoters])',
+        replace: 'of [...config.voters, ...config.nextVoters, ...config.learners])',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'spare-voter-refuses',
+    bug: 'writes fail for the sake of a follower that the quorum does not need',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'store',
+        file: 'pacing/range-limit.ts',
+        find: 'isOptional: isSpare && !isDeep',
+        replace: 'isOptional: false',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'leader-gives-way-in-vain',
+    bug: 'a leader gives way although no successor could commit, which ends the reads too',
+    among: 'nodes',
+    edits: [
+      { package: 'raft', file: 'stuck-leader.ts', find: '!peer.self && !isHeldUp(core, peer)', replace: '!peer.self' },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'hung-flush-withholds-vote',
+    bug: 'a follower whose flush of the applied data hangs helps to elect no leader',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'raft',
+        file: 'slow-disk.ts',
+        find: 'isHung(core, core.logStalledMs)',
+        replace: 'isHung(core, core.stalledMs)',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'stall-is-not-reported',
+    bug: 'status is not unavailable while leaders replace each other and commit nothing',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'range',
+        file: 'range.ts',
+        find: 'stalled: this.#parts.stall.isStalled(this.#context.nowMs())',
+        replace: 'stalled: false',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'can-stop-ignores-moves',
+    bug: 'can-stop approves a machine that a move is about to give a second voter',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'health',
+        file: 'node-checks.ts',
+        find: 'const moved = afterMove(range, survey)',
+        replace: 'const moved = null',
+      },
+    ],
+    seed: 1,
+  },
 ]
