@@ -1,9 +1,25 @@
 /** Ranges of many segments are moved into one slot while they are read and written. */
 import { describe, expect, test } from '@jest/globals'
-import { logIndex, rangeId, replicaId, type RangeId, type Timers } from '@base-kv/base/internal'
+import {
+  KvError,
+  type LogFields,
+  logIndex,
+  rangeId,
+  replicaId,
+  type RangeId,
+  type Timers,
+} from '@base-kv/base/internal'
 import { until } from '@base-kv/test-kit/internal'
 import type { BufferedDataStore } from '../src/data/data-store.ts'
-import { MemoryDisk, openMemoryStorage, packPairs, type Storage, unpackPairs } from '../src/internal.ts'
+import {
+  MemoryDisk,
+  memoryEngine,
+  openMemoryStorage,
+  openStorageOver,
+  packPairs,
+  type Storage,
+  unpackPairs,
+} from '../src/internal.ts'
 import {
   append,
   applied,
@@ -91,6 +107,20 @@ const iteratorsOf = async (opened: Awaited<ReturnType<typeof openGated>>): Promi
 }
 
 describe('a range of too many segments', () => {
+  test('is not copied out of corrupt files', async () => {
+    const checkFiles = (): Promise<void> => Promise.reject(new KvError('Corrupt', 'a block fails its checksum'))
+    const engines = { log: memoryEngine(new MemoryDisk()), data: memoryEngine(new MemoryDisk()) }
+    engines.data.checkFiles = checkFiles
+    const errors: unknown[] = []
+    const log = { ...deps.log, warn: (_: string, fields?: LogFields) => void errors.push(fields?.error) }
+    const storage = await openStorageOver(engines, options, { ...deps, log })
+    await prepare(storage)
+    await until(() => errors.length > 0 || storage.data.stats.rewrites > 0)
+    expect(errors[0]).toContain('fails its checksum')
+    expect((storage.data as BufferedDataStore).stored(R1)?.segments).toHaveLength(PARTS)
+    await storage.close()
+  })
+
   test('ends in one slot with every change that was made meanwhile, and the old slots are cleared', async () => {
     await using folder = await temporaryFolder()
     let opened = await openGated(folder.path, options)
