@@ -7,6 +7,7 @@ import { BatchKeys } from './level/batch-keys.ts'
 import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
 import { engineError } from './level/level-error.ts'
 import { ReadViews, removeUndoLogs } from './level/read-views.ts'
+import { TableLinks } from './level/table-links.ts'
 import { TableVerifier } from './level/table-verifier.ts'
 import type { MemoryBudget } from './memory-budget.ts'
 
@@ -27,11 +28,11 @@ export async function openLevelDatabase(options: LevelEngineOptions): Promise<Le
     await removeUndoLogs(options.directory)
     // LevelDB has just replaced CURRENT, and does not sync that rename.
     await syncDirectory(options.directory)
+    return new LevelEngine(options, database, await TableLinks.read(options.directory))
   } catch (thrown) {
     await database.close()
     throw engineError(`cannot open ${options.directory}`, thrown)
   }
-  return new LevelEngine(options, database)
 }
 
 export class LevelEngine implements Engine {
@@ -50,10 +51,10 @@ export class LevelEngine implements Engine {
   /** LevelDB accepts writes after a failed append and then loses them, so the first failure is final. */
   #failure: KvError | null = null
 
-  constructor(options: LevelEngineOptions, database: LevelDatabase) {
+  constructor(options: LevelEngineOptions, database: LevelDatabase, links: TableLinks) {
     this.directory = options.directory
     this.#budget = options.budget
-    this.tables = new TableVerifier(options.directory, database)
+    this.tables = new TableVerifier(options.directory, database, links)
     this.views = new ReadViews(options, database)
     this.#database = database
     database.onCorrupt = () => this.onReadError?.()
@@ -102,6 +103,8 @@ export class LevelEngine implements Engine {
       await batch.write({ sync: true })
     })
     await this.#database.compactRange(start, end)
+    // The caller expects the space to be free now.
+    await this.tables.checkConsumed()
   }
 
   flushMemtable(): Promise<void> {

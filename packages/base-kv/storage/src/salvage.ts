@@ -16,6 +16,7 @@ import type { Segment } from './data/segments.ts'
 import { decodeValue } from './data/value-codec.ts'
 import type { EngineSlice, Pair } from './engine.ts'
 import { engineError } from './level/level-error.ts'
+import { TableLinks } from './level/table-links.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
@@ -45,6 +46,11 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     const lost = await copyDatabase(resolve(directory), copy)
     for (const fault of await checkDatabase(directory, { tables: false }))
       yield { kind: 'warning', message: `recent writes to any key may be missing: ${fault}` }
+    for (const fault of await consumedFaults(directory))
+      yield {
+        kind: 'warning',
+        message: `any key may be missing or out of date, because a corrupt table was compacted: ${fault}`,
+      }
     if (lost.some((span) => overlaps(span, dataKeys.ranges)))
       yield { kind: 'warning', message: 'range records are corrupt: whole ranges may be missing or out of date' }
     // Nothing is written once the copy is open, so its iterators need no `SnapshotGate`.
@@ -62,6 +68,17 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     await database?.close()
     await rm(copy, { recursive: true, force: true })
   }
+}
+
+/** The faults of the tables that compactions have consumed. The tables that replaced them have valid checksums. */
+async function consumedFaults(directory: string): Promise<string[]> {
+  const links = await TableLinks.read(directory)
+  const faults: string[] = []
+  for (const number of links.consumed(await liveTables(directory))) {
+    const fault = await links.check(number)
+    if (fault !== null) faults.push(fault)
+  }
+  return faults
 }
 
 async function* salvageSegment(

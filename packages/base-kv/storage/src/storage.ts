@@ -53,10 +53,8 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       ? (known.logEngine ?? 'journal')
       : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
     const scrub = await ScrubRecord.read(directory)
-    const corruption = await verifyAtStart({ directory, isNew: known === undefined, logEngine }, options, {
-      scrub,
-      progress,
-    })
+    const files = { directory, isNew: known === undefined, logEngine, isDiskLow: (await space.check()).low }
+    const corruption = await verifyAtStart(files, options, { scrub, progress })
     if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, logEngine, deps)
     let isOnRecord = corruption.length > 0
     const disk: Disk = {

@@ -11,8 +11,9 @@ import { KvError } from '@base-kv/base/internal'
 import { quarantinePath, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
 import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'
+import { TableLinks } from './level/table-links.ts'
 import type { LogEngineName } from './ports.ts'
-import { checkDatabase, type CheckOptions, namesIn } from './raw/check-database.ts'
+import { checkDatabase, type CheckOptions, inspectDatabase, namesIn } from './raw/check-database.ts'
 
 /** Failed starts with corruption on record, after which the store is abandoned. */
 const ATTEMPTS_MAX = 2
@@ -33,10 +34,12 @@ export interface StoreFiles {
   readonly logEngine: LogEngineName
   /** For the data. The log is always verified completely, since a start reads all its entries anyway. */
   readonly data?: CheckOptions
+  readonly isDiskLow?: boolean
 }
 
 /** @returns the reasons why all replicas of the store are corrupt, if any. @throws KvError Corrupt, StorageFailed */
-export async function verifyFiles({ directory, isNew, logEngine, data }: StoreFiles): Promise<readonly string[]> {
+export async function verifyFiles(files: StoreFiles): Promise<readonly string[]> {
+  const { directory, isNew, logEngine, data, isDiskLow = false } = files
   const earlier = await readRecord(directory)
   if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
   for (const name of ['log', mirrorOf('log'), 'data']) await undoInterruptedCreation(join(directory, name))
@@ -47,7 +50,7 @@ export async function verifyFiles({ directory, isNew, logEngine, data }: StoreFi
     const present = await engineIn(path)
     if (!isNew && present === undefined) found.add(`database ${name} is gone`)
     if (name === 'log' && logEngine === 'journal') continue
-    const faults = await checkDatabase(path, name === 'data' ? data : {})
+    const faults = await verifyDatabase(path, isDiskLow, name === 'data' ? data : {})
     for (const fault of faults) found.add(fault)
     if (faults.length > 0 || (present && earlier.quarantine?.includes(name))) quarantine.push(name)
   }
@@ -64,6 +67,23 @@ export async function verifyFiles({ directory, isNew, logEngine, data }: StoreFi
   for (const name of quarantine) await quarantinePath(join(directory, name))
   await writeRecord(directory, { reasons, attempts: earlier.attempts + 1 })
   return reasons
+}
+
+/** Verifies one database and links its tables. @returns the faults */
+async function verifyDatabase(path: string, isDiskLow: boolean, options?: CheckOptions): Promise<string[]> {
+  const { faults, manifest, hasSkippedTables } = await inspectDatabase(path, options)
+  if (manifest === null || faults.length > 0) return faults
+  const links = await TableLinks.read(path)
+  // A store also runs without links. The `LinkKeeper` tries again, and logs the failure.
+  await links.addBeforeOpening(manifest).catch(() => {})
+  // A large store verifies its consumed tables in the background too, unless LevelDB may need their space to open.
+  if (hasSkippedTables && !isDiskLow) return []
+  for (const number of links.consumed(manifest.tables)) {
+    const fault = await links.checkConsumed(number)
+    if (fault !== null) return [fault]
+    await links.remove(number)
+  }
+  return []
 }
 
 /**

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { readdir, readFile, readlink } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
@@ -122,35 +122,6 @@ test('one batch that overfills the memtable sets no limit, since no flush is pen
   }
   expect(engine.writeLimit()).toBe(Infinity)
   await engine.close()
-})
-
-const onLinux = process.platform === 'linux' ? test : test.skip
-if (process.platform !== 'linux') process.stderr.write('skipped, held tables: the test reads /proc\n')
-
-onLinux('a large table of level 0 is freed after its compaction, and not by LevelDB', async () => {
-  await using folder = await temporaryFolder()
-  const options = { reclaimCheckMs: 20, scrubPauseMs: 3_600_000 }
-  const written = await open(folder.path, options)
-  await written.createReplica(R1, newReplica())
-  const data = written.data.range(R1)
-  data.put('user', 'k', randomBytes(13 * MIB))
-  data.setApplied(data.record.applied)
-  await written.close()
-  // LevelDB writes its log to level 0 when it opens, and maps that table, which needs no descriptor.
-  const storage = await open(folder.path, options)
-  const table = join(
-    folder.path,
-    'data',
-    (await readdir(join(folder.path, 'data'))).find((name) => name.endsWith('.ldb'))!,
-  )
-  const descriptors = async () => {
-    const targets = (await readdir('/proc/self/fd')).map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => ''))
-    return (await Promise.all(targets)).filter((target) => target.startsWith(table)).length
-  }
-  await until('the table is held', async () => (await descriptors()) > 0)
-  await storage.compact(R1)
-  await until('it is released', async () => (await descriptors()) === 0)
-  await storage.close()
 })
 
 const hasMkfifo = spawnSync('mkfifo').error === undefined

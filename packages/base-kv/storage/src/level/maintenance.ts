@@ -1,9 +1,10 @@
-/** The background work on a store's open LevelDB databases: scrubbing and reclaiming space. */
+/** The background work on a store's open LevelDB databases: scrubbing, linking tables and reclaiming space. */
 import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
+import type { DiskSpaceWatch } from '../disk-space.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, StorageOptions } from '../ports.ts'
-import { HeldTables } from './held-tables.ts'
+import { LinkKeeper } from './link-keeper.ts'
 import type { ScrubRecord } from './scrub-record.ts'
 import { Scrubber } from './scrubber.ts'
 import { CHECK_MS, type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
@@ -18,6 +19,7 @@ const RECLAIM = {
 const SAVE_SCRUB_MS = 15_000
 
 export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
+  readonly space: DiskSpaceWatch
   readonly data: LevelEngine
   readonly scrub: ScrubRecord
   /** null for the journal, which verifies every read and deletes whole files. */
@@ -30,7 +32,7 @@ export class Maintenance {
   readonly #scrubber: Scrubber
   readonly #data: SpaceReclaimer
   readonly #log: SpaceReclaimer | null
-  readonly #held: HeldTables
+  readonly #links: LinkKeeper
   readonly #scrub: ScrubRecord
   #cancelSave = (): void => {}
   #reported: Promise<void> | null = null
@@ -50,7 +52,10 @@ export class Maintenance {
     }
     this.#data = attach('data', data)
     this.#log = raftLog && attach('log', raftLog)
-    this.#held = new HeldTables({ checkMs: options.reclaimCheckMs ?? CHECK_MS }, { ...deps, engine: data })
+    this.#links = new LinkKeeper(
+      { checkMs: options.reclaimCheckMs ?? CHECK_MS },
+      { ...deps, data: data.tables, raftLog: raftLog?.tables },
+    )
     // The start has skipped tables.
     if (scrub.earlyEnds > 0) this.#scrubber.begin()
     const saveLater = (): void => {
@@ -72,7 +77,7 @@ export class Maintenance {
       this.#scrubber.stop(),
       this.#data.stop(),
       this.#log?.stop(),
-      this.#held.stop(),
+      this.#links.stop(),
       this.#reported,
     ])
     await this.#saveScrub()

@@ -30,13 +30,25 @@ export interface CheckOptions {
 
 /** @returns descriptions of the faults; empty for a healthy or absent database */
 export async function checkDatabase(directory: string, options: CheckOptions = {}): Promise<string[]> {
+  return (await inspectDatabase(directory, options)).faults
+}
+
+export interface Inspection {
+  readonly faults: string[]
+  /** null if the database is absent or its MANIFEST is corrupt. */
+  readonly manifest: Manifest | null
+  readonly hasSkippedTables: boolean
+}
+
+/** `checkDatabase` for a caller that also needs the MANIFEST, which can be too large to parse twice. */
+export async function inspectDatabase(directory: string, options: CheckOptions = {}): Promise<Inspection> {
   const { tables = true, tableBytesMax = Infinity } = options
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
-  if (manifest === null) return []
-  if (typeof manifest === 'string') return [manifest]
+  if (manifest === null || typeof manifest === 'string')
+    return { faults: manifest === null ? [] : [manifest], manifest: null, hasSkippedTables: false }
   const corruption = await checkLogs(directory, files, manifest)
-  if (!tables) return corruption
+  if (!tables) return { faults: corruption, manifest, hasSkippedTables: true }
   const all = [...manifest.tables]
   const chosen = bytesOf(all) > tableBytesMax ? await suspectTables(directory, all) : all
   const progress = { doneBytes: 0, totalBytes: bytesOf(chosen), skippedBytes: bytesOf(all) - bytesOf(chosen) }
@@ -49,7 +61,7 @@ export async function checkDatabase(directory: string, options: CheckOptions = {
     progress.doneBytes += size
     options.onTables?.(progress)
   }
-  return corruption
+  return { faults: corruption, manifest, hasSkippedTables: progress.skippedBytes > 0 }
 }
 
 type Tables = readonly (readonly [number, LiveTable])[]
@@ -94,11 +106,11 @@ export interface TableFault {
   readonly isMissing: boolean
 }
 
-/** Verifies one table of `size` bytes. `pace` is awaited periodically with the bytes verified since the last call. */
+/** Verifies one table; see `TableReader.open` for `size`. `pace` is awaited periodically with the bytes verified since the last call. */
 export async function checkTable(
   directory: string,
   number: number,
-  size: number,
+  size: number | null,
   pace?: Pace,
 ): Promise<TableFault | null> {
   const path = join(directory, tableName(number))

@@ -18,9 +18,14 @@ export class LiveManifest {
   }
 
   /** The tables at this moment, by file number. @throws KvError Corrupt */
-  async tables(): Promise<ReadonlyMap<number, LiveTable>> {
+  tables(): Promise<ReadonlyMap<number, LiveTable>> {
+    return this.withTables((tables) => new Map(tables))
+  }
+
+  /** Passes the tables at this moment to `read`, without copying them. @throws KvError Corrupt */
+  async withTables<T>(read: (tables: ReadonlyMap<number, LiveTable>) => T): Promise<T> {
     await this.#update()
-    return new Map(this.#edits.tables)
+    return read(this.#edits.tables)
   }
 
   /** @throws KvError Corrupt */

@@ -5,26 +5,37 @@ import { type Block, type BlockHandle, FOOTER, passesChecksum, readIndex, readRo
 
 /** A read that continues the previous one fetches this much. */
 const READ_AHEAD_BYTES = 256 * 1024
+/** A check reads this much at a time. Each read waits for a pass of the event loop, which is slow on a busy node. */
+const CHECK_BYTES = 1024 * 1024
 
 export class TableReader implements AsyncDisposable {
   readonly #file: FileHandle
   readonly #size: number
+  readonly #isTruncated: boolean
   #window = { offset: 0, bytes: Buffer.alloc(0) }
   #lastEnd = 0
 
-  /** `size` is the one that the MANIFEST states. */
-  static async open(path: string, size: number): Promise<TableReader> {
-    return new TableReader(await open(path), size)
+  /** `size` is the one that the MANIFEST states, or null for a table that it no longer lists. */
+  static async open(path: string, size: number | null): Promise<TableReader> {
+    const file = await open(path)
+    try {
+      const fileSize = (await file.stat()).size
+      return new TableReader(file, size ?? fileSize, fileSize)
+    } catch (thrown) {
+      await file.close()
+      throw thrown
+    }
   }
 
-  private constructor(file: FileHandle, size: number) {
+  private constructor(file: FileHandle, size: number, fileSize: number) {
     this.#file = file
     this.#size = size
+    this.#isTruncated = fileSize < size
   }
 
   /** Verifies the footer, the indexes and the filter. @returns the data blocks in key order, or the fault */
   async dataBlocks(): Promise<Block[] | string> {
-    if ((await this.#file.stat()).size < this.#size) return 'the file is truncated'
+    if (this.#isTruncated) return 'the file is truncated'
     const roots = readRoots(await this.#read(Math.max(0, this.#size - FOOTER), FOOTER))
     if (roots === undefined) return 'its footer is invalid'
     const filters = await this.#index(roots.metaIndex)
@@ -54,29 +65,43 @@ export class TableReader implements AsyncDisposable {
     return typeof bytes === 'string' ? `index ${bytes}` : (readIndex(bytes) ?? 'an index block is invalid')
   }
 
+  /** Reuses one buffer and awaits nothing for each block, because this loop reads much of what compactions read. */
   async #firstFault(blocks: readonly BlockHandle[], pace?: Pace): Promise<string | null> {
-    let sinceBreak = 0
-    for (const block of blocks) {
-      const bytes = await this.block(block)
-      if (typeof bytes === 'string') return bytes
-      sinceBreak += block.size
-      if (sinceBreak < READ_AHEAD_BYTES) continue
-      await pace?.(sinceBreak)
-      sinceBreak = 0
+    let buffer = Buffer.alloc(0)
+    // The part of the file that is in the buffer.
+    let [start, end] = [0, 0]
+    for (const { offset, size } of blocks) {
+      const blockEnd = offset + size + TRAILER
+      if (blockEnd > this.#size - FOOTER) return `block at ${offset} reaches over the end`
+      if (offset < start || blockEnd > end) {
+        if (end > start) await pace?.(end - start)
+        start = offset
+        end = Math.max(blockEnd, Math.min(offset + CHECK_BYTES, this.#size))
+        if (buffer.length < end - start) buffer = Buffer.allocUnsafe(end - start)
+        await this.#fill(buffer.subarray(0, end - start), start)
+      }
+      if (!passesChecksum(buffer.subarray(offset - start, blockEnd - start)))
+        return `block at ${offset} fails its checksum`
     }
-    await pace?.(sinceBreak)
+    await pace?.(end - start)
     return null
   }
 
-  /** Bytes past the end of the file are zeros, which fail their checksum. */
   async #read(offset: number, length: number): Promise<Buffer> {
     if (offset < this.#window.offset || offset + length > this.#window.offset + this.#window.bytes.length) {
-      const bytes = Buffer.alloc(offset === this.#lastEnd ? Math.max(length, READ_AHEAD_BYTES) : length)
-      for (let filled = 0, bytesRead = 1; filled < bytes.length && bytesRead > 0; filled += bytesRead)
-        ({ bytesRead } = await this.#file.read(bytes, filled, bytes.length - filled, offset + filled))
+      const bytes = Buffer.allocUnsafe(offset === this.#lastEnd ? Math.max(length, READ_AHEAD_BYTES) : length)
+      await this.#fill(bytes, offset)
       this.#window = { offset, bytes }
     }
     this.#lastEnd = offset + length
     return this.#window.bytes.subarray(offset - this.#window.offset, this.#lastEnd - this.#window.offset)
+  }
+
+  /** Bytes past the end of the file are zeros, which fail their checksum. */
+  async #fill(bytes: Buffer, offset: number): Promise<void> {
+    let filled = 0
+    for (let bytesRead = 1; filled < bytes.length && bytesRead > 0; filled += bytesRead)
+      ({ bytesRead } = await this.#file.read(bytes, filled, bytes.length - filled, offset + filled))
+    bytes.fill(0, filled)
   }
 }
