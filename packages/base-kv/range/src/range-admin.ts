@@ -91,6 +91,13 @@ export class RangeAdmin {
     return crashOnBug(() => new BackupHold(this.#context, this.#parts))
   }
 
+  /** Verifies the tables of this replica at full speed. @throws KvError Corrupt, StorageFailed, TryLater */
+  async verifyFiles(): Promise<void> {
+    await this.#context.machine.data?.checkFiles(async () => {
+      if (this.#context.closed) throw this.#context.closed
+    })
+  }
+
   /** Whether this replica missed the split that created `other`, so that recovering it would reclaim those keys. */
   wouldTakeBackFrom(other: Pick<ReplicaDescriptor, 'ver' | 'boundary'>): boolean {
     const { id, state, machine, storage } = this.#context

@@ -42,6 +42,8 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
           })
         }
         try {
+          // A recovery fences all other replicas. This step is slow, so it precedes the checks that can go out of date.
+          await range?.admin.verifyFiles()
           if (range) refuseRecover(deps, store, range, request)
           const elsewhere = await replicasElsewhere.of(call.storeName())
           if (range) refuseTakingBack(deps, store, range, { elsewhere, lost: request.lostStores })

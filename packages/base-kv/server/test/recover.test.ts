@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { logIndex, type RangeId, type StoreId, storeId, term } from '@base-kv/base/internal'
+import { KvError, logIndex, type RangeId, type StoreId, storeId, term } from '@base-kv/base/internal'
 import type { ReplicaDescriptor } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { CallContext } from '@base-kv/rpc/internal'
@@ -36,7 +36,7 @@ const described: ReplicaDescriptor = {
 }
 
 /** Recovers the range from the local store, while gossip says that a half which no connected store has is led by `leader`. */
-async function recoverWhile(leader: StoreId | null) {
+async function recoverWhile(leader: StoreId | null, verifyFiles = async (): Promise<void> => {}) {
   let recovered = 0
   const range = {
     ...described,
@@ -44,6 +44,7 @@ async function recoverWhile(leader: StoreId | null) {
     isLeader: true,
     describe: () => described,
     admin: {
+      verifyFiles,
       wouldTakeBackFrom: ({ id }: ReplicaDescriptor) => id === '7_5',
       nextCycle: async () => void (range.ver = { high: 2 ** 16 + 4, low: 0 }),
     },
@@ -80,6 +81,11 @@ test('a replica that missed a split is not recovered while the other half is ser
     message: expect.stringContaining('range r5 serves keys'),
     recovered: 0,
   })
+})
+
+test('a replica with a corrupt table is not recovered', async () => {
+  const verifyFiles = (): Promise<void> => Promise.reject(new KvError('Corrupt', 'a block fails its checksum'))
+  expect(await recoverWhile(null, verifyFiles)).toMatchObject({ message: 'a block fails its checksum', recovered: 0 })
 })
 
 test.each([lost, null])('it is when that half is led by %s, because no node serves it', async (leader) => {
