@@ -93,6 +93,35 @@ class Bench {
 }
 
 describe('a controller', () => {
+  test.each([
+    ['removes no live replica', [1, 2], [], 0],
+    ['removes the replica of a dead store', [1, 2], [3], 1],
+    ['adds a replica', [1, 2, 3, 4], [], 1],
+  ])('%s of a diverged range', (_, voters, dead: number[], issued) => {
+    const change = ({ route }: View): Move[] =>
+      route.map(({ store, range: { id, ver } }) => ({
+        command: {
+          kind: 'changeReplicas',
+          store: store.id,
+          range: id,
+          ver,
+          voters: voters.map(modelStore),
+          learners: [],
+        },
+        reason: 'a test wants it',
+      }))
+    const bench = new Bench([stubBalancer('change', (view) => ({ moves: change(view) }))], 1)
+    const stores = bench.model.landscape().stores.filter(({ id }) => !dead.map(modelStore).includes(id))
+    bench.controller.landscape({
+      stores: stores.map((store) => ({
+        ...store,
+        ranges: store.ranges.map((one) => ({ ...one, replicasDiffer: true })),
+      })),
+    })
+    bench.time.advance(SOON_MS)
+    expect(bench.executed).toHaveLength(issued)
+  })
+
   test('issues four commands at once, on different ranges, and further ones when those end', () => {
     const bench = new Bench([
       stubBalancer('all', (view) => ({ moves: [1, 2, 3, 4, 5, 6].flatMap((id) => pass(view, id, 2)) })),

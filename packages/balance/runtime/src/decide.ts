@@ -5,7 +5,7 @@
  * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
+import { type Command, type Landscape, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
@@ -185,6 +185,14 @@ export function evaluate(
   }
 }
 
+/** Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. */
+function losesVersion(command: Command, { range }: RouteEntry, { stores }: Landscape): boolean {
+  if (command.kind !== 'changeReplicas' || !range.replicasDiffer) return false
+  const kept = [...command.voters, ...command.learners]
+  const members = [...range.config.voters, ...range.config.learners]
+  return stores.some(({ id }) => members.includes(id) && !kept.includes(id))
+}
+
 interface Proposal {
   readonly instance: BalancerInstance
   readonly move: Move
@@ -221,6 +229,8 @@ class Admission {
     if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
     if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'this node no longer leads the range' }
+    if (losesVersion(command, entry, this.#situation.landscape))
+      return { verdict: 'busy', obstacle: 'the replicas have diverged, and this one may be the correct one' }
     const obstacle = guards.obstacle(className, command, entry, nowMs)
     if (obstacle !== null) {
       const { verdict, why, leftMs } = obstacle
