@@ -38,7 +38,8 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
   KeysUnserved:
     'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
-  ReplicasDiffer: 'see `base-kv range list`; without a majority that agrees, choose a replica as in docs/concepts.md',
+  ReplicasDiffer:
+    'see `base-kv range list`; unless one is replaced within minutes, choose the correct replica as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',

@@ -10,51 +10,63 @@ const member = (number: number): Member => ({
 })
 const members = (...numbers: number[]) => numbers.map(member)
 
-/** `1:a/x`: replica 1 has digest a, and x in its log; `1:!`: it failed a checksum. */
+/** `1:a`: replica 1 has digest a. `1:a<23`: its data came through stores 2 and 3. `1:a<?`: that is unknown. `1:!`: it failed a checksum. */
 const reports = (text: string) =>
   text.split(' ').map((one) => {
-    const [number, digest = '', log = ''] = one.split(/[:/]/)
-    return { ...member(Number(number)), index: logIndex(7), digest: digest === '!' ? corruptDigest : digest, log }
+    const [number = '', digest = '', sources = ''] = one.split(/[:<]/)
+    const provenance = sources === '?' ? [] : Array.from(number + sources, (digit) => member(Number(digit)).store)
+    const found = { digest: digest === '!' ? corruptDigest : digest, provenance, log: '' }
+    return { ...member(Number(number)), index: logIndex(7), ...found }
   })
 
 describe('the verdict on the digests', () => {
   const three = { ...emptyConfig, voters: members(1, 2, 3) }
+  const five = { ...emptyConfig, voters: members(1, 2, 3, 4, 5) }
 
   test.each([
-    ['all alike', three, '1:a/x 2:a/x 3:a/x', false, []],
-    ['one that does not answer is no difference', three, '1:a/x 3:a/x', false, []],
-    ['two voters of three agree', three, '1:a/x 2:b/x 3:a/x', true, [2]],
-    ['the leader may be the odd one', three, '1:b/x 2:a/x 3:a/x', true, [1]],
-    ['nobody agrees', three, '1:a/x 2:b/x 3:c/x', true, []],
-    ['two that differ, one away', three, '1:a/x 2:b/x', true, []],
-    ['the log of one of the two is another one', three, '1:a/x 2:b/x 3:a/y', true, []],
-    ['one of the two has only a snapshot', three, '1:a 2:b/x 3:a', true, []],
-    ['two of five are no majority', { ...emptyConfig, voters: members(1, 2, 3, 4, 5) }, '1:a/x 2:a/x 3:b/x', true, []],
+    ['all alike', three, '1:a 2:a 3:a', false, []],
+    ['one that does not answer is no difference', three, '1:a 3:a', false, []],
+    ['two voters of three agree', three, '1:a 2:b 3:a', true, [2]],
+    ['the leader may be the odd one', three, '1:b 2:a 3:a', true, [1]],
+    ['nobody agrees', three, '1:a 2:b 3:c', true, []],
+    ['two that differ, one away', three, '1:a 2:b', true, []],
+    ['a copy is no second witness', three, '1:a 2:b 3:a<1', true, []],
+    ['nor are two copies of a removed replica', three, '1:a<9 2:b 3:a<89', true, []],
+    ['copies of different replicas are two witnesses', three, '1:a<8 2:b 3:a<9', true, [2]],
+    ['a copy may be the odd one', three, '1:a 2:a 3:b<1', true, [3]],
+    ['an unknown provenance is no witness', three, '1:a 2:b 3:a<?', true, []],
+    ['it may be the odd one', three, '1:a 2:b<? 3:a', true, [2]],
+    ['three of five with a copy are even with two', five, '1:a 2:a<1 3:a 4:b 5:b', true, []],
+    ['also if those two may be independent', five, '1:a 2:a<1 3:a 4:b<? 5:b<?', true, []],
+    ['they outweigh a replica and its copy', five, '1:a 2:a<1 3:a 4:b 5:b<4', true, [4, 5]],
+    ['a replica merged from two others does not join them', five, '1:a<23 2:a 3:a 4:b', true, [4]],
+    ['an independent learner is a witness', { ...three, learners: members(4) }, '1:a 2:b 3:a<1 4:a', true, [2]],
+    ['two of five are no majority', { ...emptyConfig, voters: members(1, 2, 3, 4, 5) }, '1:a 2:a 3:b', true, []],
     [
       'learners are no voters',
       { ...emptyConfig, voters: members(1), learners: members(2, 3) },
-      '1:b/x 2:a/x 3:a/x',
+      '1:b 2:a 3:a',
       true,
       [],
     ],
     [
       'a learner may be the odd one',
       { ...emptyConfig, voters: members(1), learners: members(2, 3) },
-      '1:a/x 2:a/x 3:b/x',
+      '1:a 2:a 3:b',
       true,
       [3],
     ],
-    ['one that is corrupt goes, also when the others have only a snapshot', three, '1:a 2:a 3:!', true, [3]],
+    ['one that is corrupt goes, also when the others are copies', three, '1:a 2:a<1 3:!', true, [3]],
     [
       'it goes with one that holds something else',
       { ...emptyConfig, voters: members(1, 2, 3, 4, 5) },
-      '1:a/x 2:a/x 3:a/x 4:b/x 5:!',
+      '1:a 2:a 3:a 4:b 5:!',
       true,
       [4, 5],
     ],
-    ['two of three are corrupt: neither goes', three, '1:a/x 2:! 3:!', true, []],
+    ['two of three are corrupt: neither goes', three, '1:a 2:! 3:!', true, []],
     ['so is the only one', { ...emptyConfig, voters: members(1) }, '1:!', true, []],
-    ['members are about to change', { ...three, nextVoters: members(1, 2) }, '1:a/x 2:b/x 3:a/x', true, []],
+    ['members are about to change', { ...three, nextVoters: members(1, 2) }, '1:a 2:b 3:a', true, []],
   ])('%s', (_name, config, text, differ, odd) => {
     expect(judge(config, reports(text))).toEqual({ differ, odd: members(...odd) })
   })

@@ -44,18 +44,17 @@ class Sender {
   nowMs = 0
   /** What the files below the views have. */
   corruption: KvError | null = null
-  othersHaveIt = true
   readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, pace: async () => {} })
 
   send(view: View, resume: SnapshotResume | null = null): AsyncGenerator<SnapshotPart> {
     return this.out.send({ indexMin: logIndex(1), resume }, () => ({
       view,
       state: firstState(initialConfig([])),
+      provenance: undefined,
       checkFiles: async (pace) => {
         await pace(1)
         if (this.corruption) throw this.corruption
       },
-      givesWay: () => this.othersHaveIt,
       failed: (thrown) => {
         throw thrown
       },
@@ -151,15 +150,16 @@ describe('outgoing snapshots', () => {
     for (const stream of streams) await expect(stream.next()).rejects.toMatchObject({ message: 'this node stops' })
   })
 
-  test('one from corrupt files fails, unless no other replica exists', async () => {
-    const sender = new Sender()
-    sender.corruption = new KvError('Corrupt', 'a block fails its checksum')
-    const view = new View()
-    await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
-    expect([sender.out.count, view.closed]).toEqual([0, 1])
-    sender.othersHaveIt = false
-    expect(await rest(sender.send(new View()))).toEqual(['host/2', ...WHOLE])
-  })
+  test.each(['Corrupt', 'StorageFailed'] as const)(
+    'one fails if the check of its files fails with %s',
+    async (code) => {
+      const sender = new Sender()
+      sender.corruption = new KvError(code, 'a bad table')
+      const view = new View()
+      await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
+      expect([sender.out.count, view.closed]).toEqual([0, 1])
+    },
+  )
 
   test('what the source refuses is the error of the stream', async () => {
     const { out } = new Sender()

@@ -4,6 +4,7 @@ import { BatchNumber, checkFormat, lostTail } from './batch-number.ts'
 import { recoverData } from './data/data-recovery.ts'
 import { dataKeys, slotRange } from './data/data-keys.ts'
 import { BufferedDataStore } from './data/data-store.ts'
+import { joinProvenance } from './data/provenance.ts'
 import { FORMAT_VERSION, withLevel, withoutLevel } from './identity.ts'
 import { logKeys } from './log/log-keys.ts'
 import { recoverLogs } from './log/log-recovery.ts'
@@ -231,7 +232,7 @@ export class EngineStorage implements Storage {
     const slots = await this.data.allocate()
     const installing = { replica, slot: slots.user, snapshot, newHardState: hardState }
     await this.log.beginInstall(range, installing)
-    await this.data.swap(range, replica, data, slots)
+    await this.data.swap(range, replica, data, slots, [this.#identity.store])
     await this.log.finishInstall(range, installing)
   }
 
@@ -245,7 +246,7 @@ export class EngineStorage implements Storage {
     }
   }
 
-  async #install(range: RangeId, { snapshot, load, record, replaces = [] }: Installation): Promise<void> {
+  async #install(range: RangeId, { snapshot, load, record, replaces = [], copiedFrom }: Installation): Promise<void> {
     const log = this.log.log(range)
     const { replica, corruption } = log
     assert(corruption === '', () => `replica of ${range} is corrupt: it is replaced under a new id, never refilled`)
@@ -257,7 +258,8 @@ export class EngineStorage implements Storage {
     const installing = { replica, slot: slots.user, snapshot, newHardState: null }
     await this.log.beginInstall(range, installing)
     killPoint('snapshot.install')
-    await this.data.swap(range, replica, record, slots, replaces)
+    const own = [this.#identity.store]
+    await this.data.swap(range, replica, record, slots, joinProvenance(own, copiedFrom ?? own), replaces)
     killPoint('snapshot.swapped')
     await this.log.finishInstall(range, installing)
     killPoint('snapshot.installed')

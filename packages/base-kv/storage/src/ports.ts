@@ -11,6 +11,7 @@ import type { Clock, KvError, Log, LogIndex, RangeId, ReplicaId, StoreId, Timers
 import type { Entry, HardState, SnapshotMeta } from '@base-kv/raft/internal'
 import type { MemoryBudget } from './memory-budget.ts'
 import type { Applied, DataStore, RangeRecord, SnapshotLoad } from './data/data-port.ts'
+import type { Provenance } from './data/provenance.ts'
 import type { Pair } from './engine.ts'
 import type { LogStore } from './log/log-port.ts'
 
@@ -72,6 +73,8 @@ export interface Installation {
    * tombstones when `install` resolves. The caller must apply nothing to them after the call.
    */
   readonly replaces?: readonly RangeId[]
+  /** The provenance of the replica that the load was copied from. Absent if it holds no other replica's data. */
+  readonly copiedFrom?: Provenance | undefined
 }
 
 /** The right half of a split, which every replica derives identically from the split entry. */
@@ -183,7 +186,7 @@ export interface Storage {
   renewReplica(range: RangeId, renewal: Renewal): Promise<FoundRange>
   /** Forgets the replica, leaving a tombstone of (range, replica); durable when resolved. */
   destroyReplica(range: RangeId, replica: ReplicaId): Promise<void>
-  /** Quarantines a dump of the replica's data before it is destroyed. Never fails. */
+  /** Quarantines a dump of the replica's data before it is destroyed or overwritten. Never fails. */
   keepAside(range: RangeId, replica: ReplicaId): Promise<void>
   /** Permanently marks a replica as corrupt; durable when resolved. */
   markDamaged(range: RangeId, reason: string): Promise<void>

@@ -53,7 +53,7 @@ export class Quarantine {
   async keep(data: RangeData, replica: ReplicaId): Promise<void> {
     const { log, spareBytes } = this.#deps
     const { range } = data
-    const file = join(this.#folder, `${range}-${replica}.txt`)
+    const file = join(this.#folder, `${range}-${replica}-${data.record.applied.index}.txt`)
     try {
       const bytes = TEXT_FACTOR * (await data.approximateBytes())
       if (bytes > spareBytes()) {

@@ -20,8 +20,8 @@ const released = [
   ['merge', { range: RANGE, payload: body }, { type: 110, range, body }],
   [
     'checkReport',
-    { range: RANGE, fromReplica: 3, index: 5, digests: body },
-    { type: 120, range, fromReplica: 3, index: 5, body },
+    { range: RANGE, fromReplica: 3, index: 5, digests: body, hasProvenance: 1 },
+    { type: 120, range, fromReplica: 3, index: 5, round: 1, body },
   ],
   ['levelRequest', { level: 3 }, { type: 130, range: new Uint8Array(16), index: 3 }],
   ['levelReply', { level: 3 }, { type: 131, range: new Uint8Array(16), index: 3 }],

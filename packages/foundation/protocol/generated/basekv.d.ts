@@ -2104,6 +2104,9 @@ export namespace basekv {
             /** SnapshotChunk resumed. */
             resumed: boolean;
 
+            /** SnapshotChunk provenance. */
+            provenance: Uint8Array;
+
             /** SnapshotChunk pairs. */
             pairs: Uint8Array;
 
@@ -2154,6 +2157,9 @@ export namespace basekv {
 
                 /** SnapshotChunk resumed */
                 resumed?: (boolean|null);
+
+                /** SnapshotChunk provenance */
+                provenance?: (Uint8Array|null);
 
                 /** SnapshotChunk pairs */
                 pairs?: (Uint8Array|null);

@@ -3388,6 +3388,7 @@ export const basekv = $root.basekv = (() => {
             SnapshotChunk.prototype.state = $util.newBuffer([]);
             SnapshotChunk.prototype.view = "";
             SnapshotChunk.prototype.resumed = false;
+            SnapshotChunk.prototype.provenance = $util.newBuffer([]);
             SnapshotChunk.prototype.pairs = $util.newBuffer([]);
             SnapshotChunk.prototype.space = 0;
             SnapshotChunk.prototype.crc = 0;
@@ -3419,6 +3420,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(74).string(message.view);
                 if (message.resumed != null && $Object.hasOwnProperty.call(message, "resumed") && message.resumed !== false)
                     writer.uint32(80).bool(message.resumed);
+                if (message.provenance != null && $Object.hasOwnProperty.call(message, "provenance") && message.provenance.length)
+                    writer.uint32(90).bytes(message.provenance);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3483,6 +3486,15 @@ export const basekv = $root.basekv = (() => {
                                 message.resumed = value;
                             else
                                 delete message.resumed;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.provenance = value;
+                            else
+                                delete message.provenance;
                             continue;
                         }
                     case 8: {

@@ -2,13 +2,12 @@
  * Feeds committed entries to the state machine, answers the commands that this replica proposed, and notifies the store
  * of splits, merges and membership changes.
  */
-import { assert, killPoint, KvError } from '@base-kv/base/internal'
+import { assert, killPoint, KvError, type LogIndex } from '@base-kv/base/internal'
 import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft/internal'
 import { ApplyQueue } from './apply-queue.ts'
-import { firstKind, onlyBody, RangeCommand } from '../log/command-batch.ts'
+import { firstKind, RangeCommand } from '../log/command-batch.ts'
 import { type Done, complete } from '../write/proposals.ts'
 import { mergeOf } from '../merge/merge-apply.ts'
-import { decodeVerdict, divergedReason } from '../check/replica-verdict.ts'
 import { halfOf } from '../change/split.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { ReplicaCheck } from '../check/replica-check.ts'
@@ -63,6 +62,12 @@ export class Applier {
     return machine.applied !== before
   }
 
+  /** Continues after an installed snapshot. */
+  skipTo(index: LogIndex): void {
+    this.queue.skipTo(index)
+    this.#check.forgetDigest()
+  }
+
   #resumeWhenRoom(): void {
     if (this.#waitsForRoom) return
     this.#waitsForRoom = true
@@ -96,9 +101,7 @@ export class Applier {
         else complete(done, null, answer, position)
       }
     }
-    if (kind === RangeCommand.verdict && hasMember(decodeVerdict(onlyBody(entry.data)).odd, this.#context.self)) {
-      throw new KvError('Corrupt', `${divergedReason}, according to a consistency check before entry ${entry.index}`)
-    }
+    if (kind === RangeCommand.verdict) this.#check.applyVerdict(entry)
     if (!stateChanged) return
     if (before?.merge === null && machine.state?.merge) {
       killPoint(machine.state.merge.role === 'merger' ? 'merge.prepared' : 'merge.frozen')

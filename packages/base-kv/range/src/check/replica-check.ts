@@ -6,37 +6,40 @@
  * background and reports the digest. The verdict goes through the log too, so it survives a leader change and reaches
  * replicas that were down:
  *
- * - If all agree, any earlier divergence is cleared.
+ * - If all agree, any earlier divergence is cleared, and each replica counts as an independent witness from then on.
  * - If some differ, an error is logged, and splits and merges are refused until a check finds that all agree.
- * - If a majority of the voters, and at least two, also agree, the others are marked as corrupt and replaced.
+ * - If a majority of the voters agree and have more independent witnesses than any other version, the others are marked as
+ *   corrupt and replaced. A copy shares the damage of its source, so the two are one witness (`Provenance`).
  *
  * A replica that fails a checksum in its values or files reports that instead of a digest, and is replaced only if a
- * majority remains. Replicas count as agreeing only if their latest log entries match too, because one that was just
- * filled from another's snapshot is not independent evidence.
+ * majority remains.
  */
 import { createHash } from 'node:crypto'
 import {
   KvError,
   type LogIndex,
-  logIndex,
   type RangeId,
   rangeReadTimeMaxMs,
   type StoreId,
+  type Term,
 } from '@base-kv/base/internal'
-import { type Config, configMembers, type Entry } from '@base-kv/raft/internal'
+import { type Config, configMembers, type Entry, hasMember } from '@base-kv/raft/internal'
 import type { RangeView } from '@base-kv/storage/internal'
 import { onlyBody, RangeCommand } from '../log/command-batch.ts'
-import { otherFormat } from '../format/unsupported-format.ts'
 import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
-import { corruptDigest, encodeVerdict, judge, type ReplicaReport } from './replica-verdict.ts'
+import {
+  corruptDigest,
+  decodeVerdict,
+  divergedReason,
+  encodeVerdict,
+  judge,
+  type ReplicaReport,
+} from './replica-verdict.ts'
 import { digestOf } from './state-digest.ts'
-import { readWide, writeWide } from '../format/uint53.ts'
+import { writeWide } from '../format/uint53.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 
-/** Limits on the log tail that is compared. */
-const LOG_ENTRIES = 64
-const LOG_BYTES = 256 * 1024
 /** The leader does not wait for a replica that has not started its scan by then. */
 const BEGINS_WITHIN_MS = 10_000
 /** Interval between checks while replicas differ. */
@@ -54,6 +57,8 @@ export class ReplicaCheck {
   readonly #context: ReplicaContext
   /** The check that this replica is running as leader. */
   #pending: PendingCheck | null = null
+  /** The last digest entry that was applied to the present data, and the range's `ver.high` at that time. */
+  #digested: { readonly term: Term; readonly verHigh: number | undefined } | null = null
   #lastMs: number
   #reading: Promise<void> | null = null
   #closed = false
@@ -83,7 +88,8 @@ export class ReplicaCheck {
     const pending: PendingCheck = { sinceMs: this.#context.nowMs(), index: null, reports: new Map() }
     this.#pending = pending
     this.#lastMs = pending.sinceMs
-    this.#context.proposeRangeCommand(RangeCommand.digest, encodeDigestCommand(this.#logFrom()), (_error, reply) => {
+    const command = encodeDigestCommand(this.#context.raft.lastIndex + 1)
+    this.#context.proposeRangeCommand(RangeCommand.digest, command, (_error, reply) => {
       if (reply) pending.index = placeFromBytes(reply)
       else if (this.#pending === pending) this.#pending = null
     })
@@ -93,17 +99,31 @@ export class ReplicaCheck {
   startDigest(entry: Entry): void {
     const { id, storage, host } = this.#context
     this.#lastMs = this.#context.nowMs()
+    this.#digested = { term: entry.term, verHigh: this.#context.state?.ver.high }
     if (this.#closed || this.#reading || !host.reading.begin()) return
-    const report = {
-      ...this.#context.self,
-      index: entry.index,
-      log: this.#logDigest(decodeDigestCommand(onlyBody(entry.data)), entry),
-    }
+    const data = storage.data.range(id)
+    const report = { ...this.#context.self, index: entry.index, provenance: data.provenance, log: '' }
     this.#sendReport({ ...report, digest: '' })
-    this.#reading = this.#read(storage.data.range(id).readView(), report).finally(() => {
+    this.#reading = this.#read(data.readView(), report).finally(() => {
       host.reading.end()
       this.#reading = null
     })
+  }
+
+  /** Called when a snapshot has replaced the data that the last digest was computed from. */
+  forgetDigest(): void {
+    this.#digested = null
+  }
+
+  /** Called when this replica has just applied a verdict entry. @throws KvError Corrupt if it must be replaced */
+  applyVerdict(entry: Entry): void {
+    const { id, self, state, storage } = this.#context
+    const { differ, odd } = decodeVerdict(onlyBody(entry.data))
+    if (hasMember(odd, self))
+      throw new KvError('Corrupt', `${divergedReason}, according to a consistency check before entry ${entry.index}`)
+    // Keys that a snapshot or a merge has brought since the digest were not compared.
+    const wasCompared = this.#digested?.term === entry.term && this.#digested.verHigh === state?.ver.high
+    if (!differ && wasCompared) storage.data.range(id).setProvenance?.([self.store])
   }
 
   /** @deprecated Use `startDigest`. */
@@ -154,14 +174,16 @@ export class ReplicaCheck {
         range: this.#context.id,
         index: reports[0]?.index,
         digests: Object.fromEntries(reports.map(({ store, digest }) => [store, digest.slice(0, 16)])),
+        provenance: Object.fromEntries(reports.map(({ store, provenance }) => [store, provenance ?? []])),
         replaced: odd.map(({ store }) => store),
       })
     }
     if (isComplete && !differ)
       logger.info('all replicas are consistent', { range: this.#context.id, index: reports[0]?.index })
-    const isResolved = isComplete && !differ && now?.replicasDiffer === true
+    const hasCopies = reports.some(({ provenance }) => provenance?.length !== 1)
+    const isNews = differ || (isComplete && (hasCopies || now?.replicasDiffer === true))
     // A merge that began meanwhile takes priority; a later check repeats the finding.
-    if ((differ || isResolved) && now && isStable(now))
+    if (isNews && now && isStable(now))
       this.#context.proposeRangeCommand(RangeCommand.verdict, encodeVerdict({ differ, odd }), () => {})
   }
 
@@ -196,32 +218,6 @@ export class ReplicaCheck {
     if (leader === this.#context.self.store) this.hear(report)
     else if (leader !== undefined) host.report(handle, leader, report)
   }
-
-  /** First index of the log tail to compare. */
-  #logFrom(): LogIndex {
-    const { raft, raftLog, storage, id } = this.#context
-    let from = raft.lastIndex + 1
-    for (
-      let bytes = 0;
-      from > storage.log.snapshot(id).index + 1 && raft.lastIndex - from < LOG_ENTRIES && bytes < LOG_BYTES;
-      from--
-    ) {
-      const at = logIndex(from - 1)
-      bytes += raftLog.entries(at, at, LOG_BYTES)[0]?.data.length ?? 0
-    }
-    return logIndex(from)
-  }
-
-  #logDigest(from: LogIndex, { index }: Entry): string {
-    const { raftLog, storage, id } = this.#context
-    if (from <= storage.log.snapshot(id).index) return ''
-    const hash = createHash('sha256')
-    for (let at = from; at < index; at = logIndex(at + 1)) {
-      for (const { term, type, data } of raftLog.entries(at, at, LOG_BYTES))
-        hash.update(`${at}/${term}/${type}`).update(data)
-    }
-    return hash.digest('hex')
-  }
 }
 
 /** Ranges are not checked during a merge or membership change. */
@@ -230,15 +226,13 @@ const isStable = ({ state, merge }: ReplicatedState): boolean => state === 'Norm
 /** A range's offset in the check interval, from 0 to 1, hashed from its ID. */
 const spread = (range: RangeId): number => createHash('sha256').update(range).digest().readUInt32BE() / 2 ** 32
 
-/** The body of RangeCommand.digest: version u8 = 1, first entry of the log to be compared u64; little-endian. */
-function encodeDigestCommand(logFrom: LogIndex): Uint8Array {
+/**
+ * The body of RangeCommand.digest: version u8 = 1, then a u64, little-endian. Releases up to 0.4.0 also hash their log from that
+ * index on.
+ */
+function encodeDigestCommand(logFrom: number): Uint8Array {
   const out = new Uint8Array(9)
   out[0] = 1
   writeWide(new DataView(out.buffer), 1, logFrom)
   return out
-}
-
-function decodeDigestCommand(body: Uint8Array): LogIndex {
-  if (body[0] !== 1) throw otherFormat('a digest request', body[0] ?? 0, 1)
-  return logIndex(readWide(new DataView(body.buffer, body.byteOffset, body.length), 1))
 }

@@ -1,6 +1,7 @@
 /** The verdict of a consistency check (replica-check.ts), and its encoding in the log. */
 import { KvError, type LogIndex, replicaId, storeIdFromBytes, storeIdToBytes } from '@base-kv/base/internal'
 import type { Config, Member } from '@base-kv/raft/internal'
+import type { Provenance } from '@base-kv/storage/internal'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readWide, writeWide } from '../format/uint53.ts'
 
@@ -9,7 +10,9 @@ export interface ReplicaReport extends Member {
   readonly index: LogIndex
   /** Digest of the state at that index; empty while the scan runs. */
   readonly digest: string
-  /** Digest of the log tail before that index; empty if those entries are not in the local log. */
+  /** Absent means unknown. */
+  readonly provenance?: Provenance | undefined
+  /** @deprecated Is always empty. */
   readonly log: string
 }
 
@@ -31,13 +34,29 @@ export function judge({ voters, nextVoters }: Config, reports: readonly ReplicaR
     2 * some.filter(({ store }) => voters.some((voter) => voter.store === store)).length > voters.length
   const without = (some: readonly ReplicaReport[]) =>
     reports.filter((one) => !some.includes(one)).map(({ store, replica }) => ({ store, replica }))
-  for (const { digest, log } of sound) {
-    const agreed = sound.filter((one) => one.digest === digest && one.log === log)
-    if (log === '' || agreed.length < 2 || !isMajority(agreed)) continue
-    return { differ, odd: without(sound.filter((one) => one.digest === digest)) }
-  }
+  const versions = [...new Set(sound.map(({ digest }) => digest))].map((digest) =>
+    sound.filter((one) => one.digest === digest),
+  )
+  const majority = versions.find(isMajority)
+  if (majority && versions.every((version) => version === majority || outweighs(majority, version)))
+    return { differ, odd: without(majority) }
   // A corrupt replica is replaced even if the others disagree, provided that they are a majority.
   return { differ, odd: isMajority(sound) ? without(sound) : [] }
+}
+
+/** Whether `version` has more independent witnesses than `rival`, whatever the unknown provenances are. */
+function outweighs(version: readonly ReplicaReport[], rival: readonly ReplicaReport[]): boolean {
+  const known = (reports: readonly ReplicaReport[]): Provenance[] =>
+    reports.flatMap(({ provenance }) => (provenance?.length ? [provenance] : []))
+  return countIndependent(known(version)) > countIndependent(known(rival)) + rival.length - known(rival).length
+}
+
+/** The size of the largest selection in which no two have a store in common. */
+function countIndependent([first, ...rest]: readonly Provenance[]): number {
+  if (first === undefined) return 0
+  const unrelated = rest.filter((other) => !other.some((store) => first.includes(store)))
+  const withFirst = 1 + countIndependent(unrelated)
+  return withFirst >= rest.length ? withFirst : Math.max(withFirst, countIndependent(rest))
 }
 
 // The reason stored with a diverged replica. It is matched after a restart, so the text must not change.

@@ -50,9 +50,9 @@ export class ReplicaSnapshots {
       return {
         view: data.readView(),
         state,
+        provenance: data.provenance,
         bytes: context.dataBytes,
         checkFiles: (pace) => data.checkFiles(pace),
-        givesWay: (corruption) => !context.closed && this.#reads.givesWay(corruption),
         failed: (thrown) => this.#reads.failed(thrown),
       }
     })
@@ -137,7 +137,7 @@ class SnapshotInstaller implements SnapshotInHost {
       this.#context.markCorrupt(thrown.message)
       return
     }
-    this.#applier.queue.skipTo(snapshot.index)
+    this.#applier.skipTo(snapshot.index)
     proposals.skippedTo(snapshot.index)
     raft.snapshotInstalled(this.nowMs(), snapshot)
     host.moved(handle)

@@ -17,7 +17,7 @@ import {
   sameBytes,
 } from '@base-kv/base/internal'
 import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
-import type { SnapshotLoad, Storage } from '@base-kv/storage/internal'
+import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage/internal'
 import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
@@ -240,12 +240,15 @@ export class SnapshotIn {
     killPoint('snapshot.loaded')
   }
 
-  async #install({ snapshot, state: bytes }: SnapshotHead, state: ReplicatedState, load: SnapshotLoad) {
+  async #install(head: SnapshotHead, state: ReplicatedState, load: SnapshotLoad): Promise<LoadedSnapshot> {
+    const { snapshot, state: bytes, provenance = unknownProvenance } = head
+    // A first range holds no keys before it is confirmed, so such a snapshot has no damage to pass on.
+    const copiedFrom = state.confirmed ? provenance : undefined
     const applied = { index: snapshot.index, term: snapshot.term }
     this.installing = true
     const record = { boundary: state.boundary, applied, state: bytes }
     await this.#host.takeOver(state, (replaces) =>
-      this.#host.storage.install(this.#range, { snapshot, load, record, replaces }),
+      this.#host.storage.install(this.#range, { snapshot, load, record, replaces, copiedFrom }),
     )
     return { snapshot, state }
   }

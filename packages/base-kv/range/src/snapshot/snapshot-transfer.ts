@@ -4,7 +4,7 @@
  */
 import { keyAfter, limits, type LogIndex } from '@base-kv/base/internal'
 import type { SnapshotMeta } from '@base-kv/raft/internal'
-import type { KeySpace, LoadPosition, Pair, RangeView } from '@base-kv/storage/internal'
+import type { KeySpace, LoadPosition, Pair, Provenance, RangeView } from '@base-kv/storage/internal'
 import { encodeState, type ReplicatedState } from '../range-state.ts'
 
 export interface SnapshotRequest {
@@ -29,6 +29,8 @@ export interface SnapshotHead {
   readonly view: string
   /** Whether the pairs start after the requested resume position. */
   readonly resumed: boolean
+  /** The sender's. Absent means unknown. */
+  readonly provenance?: Provenance | undefined
 }
 
 export interface SnapshotPairs {
@@ -43,16 +45,20 @@ export type SnapshotStream = AsyncIterable<SnapshotPart>
 
 /** Sends what `view` shows, with the replicated state of the same moment. The view stays open. */
 export async function* sendSnapshot(
-  of: { readonly id: string; readonly view: RangeView; readonly state: ReplicatedState },
+  of: { readonly id: string; readonly view: RangeView; readonly state: ReplicatedState } & Pick<
+    SnapshotHead,
+    'provenance'
+  >,
   after: LoadPosition | null,
 ): AsyncGenerator<SnapshotPart> {
-  const { id, view, state } = of
+  const { id, view, state, provenance } = of
   const { applied } = view.record
   yield {
     snapshot: { index: applied.index, term: applied.term, config: state.config },
     state: encodeState(state),
     view: id,
     resumed: after !== null,
+    provenance,
   }
   for (const space of ['user', 'local'] as const) {
     if (space === 'user' && after?.space === 'local') continue

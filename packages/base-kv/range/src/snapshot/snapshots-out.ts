@@ -6,7 +6,7 @@
  * fails, when it is too old, or when it is idle and another view or log compaction needs it released.
  */
 import { type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
-import type { Pace, RangeView } from '@base-kv/storage/internal'
+import type { Pace, Provenance, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
 import { sendSnapshot, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
 
@@ -23,12 +23,11 @@ const CHECK_COST = 0.25
 export interface SnapshotSource {
   readonly view: RangeView
   readonly state: ReplicatedState
+  readonly provenance: Provenance | undefined
   /** The size of the range, which sets the time limit. */
   readonly bytes?: number
-  /** Verifies the files under the view. @throws KvError Corrupt, or whatever `pace` throws */
+  /** Verifies the files under the view. @throws KvError Corrupt, StorageFailed, or whatever `pace` throws */
   checkFiles(pace: Pace): Promise<void>
-  /** Reports corrupt files. @returns whether another replica can supply the snapshot instead */
-  givesWay(corruption: KvError): boolean
   /** Reports a read error and rethrows it. */
   failed(thrown: unknown): never
 }
@@ -52,8 +51,8 @@ const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
 
 interface Open extends SnapshotSource {
   readonly id: string
-  /** The result of verifying the view's files. */
-  readonly corruption: Promise<KvError | null>
+  /** Why the view's files are not known to be intact; null once they are verified. */
+  readonly doubt: Promise<KvError | null>
   readonly sinceMs: number
   /** Null while the view is idle. */
   reader: Reader | null
@@ -106,10 +105,10 @@ export class SnapshotsOut {
     open.reader = reader
     try {
       yield* reader.parts
-      const corruption = await open.corruption
+      const doubt = await open.doubt
       // An aborted stream must not look complete.
       if (reader.failure) throw reader.failure
-      if (corruption && open.givesWay(corruption)) throw corruption
+      if (doubt) throw doubt
       this.#sent = [...this.#beingInstalled(), { index: open.view.record.applied.index, atMs: this.#host.nowMs() }]
       await this.#close(open)
     } catch (thrown) {
@@ -159,7 +158,7 @@ export class SnapshotsOut {
     const open: Open = {
       ...source,
       id,
-      corruption: this.#verify(id, source),
+      doubt: this.#verify(id, source),
       sinceMs: nowMs,
       reader: null,
       idleSinceMs: nowMs,
@@ -177,7 +176,7 @@ export class SnapshotsOut {
       })
       return null
     } catch (thrown) {
-      if (thrown instanceof KvError) return thrown.code === 'Corrupt' ? thrown : null
+      if (thrown instanceof KvError) return thrown
       throw thrown
     }
   }

@@ -6,6 +6,7 @@ import { keyText } from './key-text.ts'
 import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView } from './data-port.ts'
 import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
 import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
+import type { Provenance } from './provenance.ts'
 import type { StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
@@ -62,6 +63,10 @@ export class BufferedRange implements RangeData {
     return this.#stored.record
   }
 
+  get provenance(): Provenance {
+    return this.#stored.provenance
+  }
+
   get(space: KeySpace, key: Key): Uint8Array | undefined {
     const stored = this.getStored(space, key)
     return stored && valueOf(stored)
@@ -116,12 +121,12 @@ export class BufferedRange implements RangeData {
   }
 
   /** Ends an apply step like `setApplied`, and may change the boundary. The caller schedules the flush. */
-  reshape(record: RangeRecord, segments: Segments): void {
+  reshape(record: RangeRecord, segments: Segments, provenance: Provenance = this.#stored.provenance): void {
     if (this.frozen) fail(`range ${this.range} is being replaced or gone`)
     const { replica, localSlot, record: before } = this.#stored
     const { index } = record.applied
     if (index < before.applied.index) fail(`applied index of ${this.range} goes back to ${index}`)
-    this.#stored = { replica, record, segments, localSlot }
+    this.#stored = { replica, record, segments, localSlot, provenance }
     if (this.#stepOpen) {
       this.#stepOpen = false
       this.#deps.buffer.openSteps--
@@ -168,6 +173,12 @@ export class BufferedRange implements RangeData {
     const { record, segments } = this.#stored
     this.#stored = { ...this.#stored, replica }
     this.reshape(record, segments)
+    this.#deps.touched()
+  }
+
+  setProvenance(provenance: Provenance): void {
+    assert(!this.#stepOpen, 'the provenance changes between two steps')
+    this.reshape(this.#stored.record, this.#stored.segments, provenance)
     this.#deps.touched()
   }
 

@@ -2,6 +2,7 @@
 import type { Boundary, LogIndex, RangeId, Term } from '@base-kv/base/internal'
 import type { Pace, Pair, PairMeta, Step } from '../engine.ts'
 import type { StoredValue } from './pair-meta.ts'
+import type { Provenance } from './provenance.ts'
 import type { SizeSample } from './size-sample.ts'
 
 /** Position in the log up to which commands are applied. */
@@ -42,6 +43,10 @@ export interface RangeData {
   sample: SizeSample
   /** Makes this the range's sample, once every pair has been offered to it. */
   completeSample?(sample: SizeSample): void
+  /** Follows snapshots, splits and merges. Absent means unknown. */
+  readonly provenance?: Provenance
+  /** Call it between two apply steps. It is durable with the next flush. */
+  setProvenance?(provenance: Provenance): void
   readonly range: RangeId
   /** Includes unflushed changes. */
   readonly record: RangeRecord

@@ -20,6 +20,7 @@ import { keyText } from './key-text.ts'
 import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord, SnapshotLoad } from './data-port.ts'
 import type { Engine, Pair } from '../engine.ts'
 import type { Merge, Split } from '../ports.ts'
+import { joinProvenance, type Provenance } from './provenance.ts'
 import { encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
 import { type FoundSamples, SavedSamples } from './saved-samples.ts'
 import { SegmentRewrite } from './segment-rewrite.ts'
@@ -178,6 +179,7 @@ export class BufferedDataStore implements DataStore {
     replica: ReplicaId,
     record: RangeRecord,
     slots: FreshSlots,
+    provenance: Provenance,
     replaced: readonly RangeId[] = [],
   ): Promise<void> {
     const stored: StoredRange = {
@@ -185,6 +187,7 @@ export class BufferedDataStore implements DataStore {
       record,
       segments: [{ boundary: record.boundary, slot: slots.user }],
       localSlot: slots.local,
+      provenance,
     }
     const present = this.#ranges.get(range)
     const before = present?.stored
@@ -262,6 +265,7 @@ export class BufferedDataStore implements DataStore {
         record: { boundary: boundaries.right, applied: right.applied, state: right.state },
         segments: clipSegments(segments, boundaries.right),
         localSlot: this.#slots.take(),
+        provenance: range.provenance,
       }
       this.#add(right.range, stored)
       this.#range(right.range).sample = rightSample
@@ -300,7 +304,8 @@ export class BufferedDataStore implements DataStore {
     )
     absorbed.end()
     const joined = joinSegments(range.stored.segments, segments)
-    range.reshape({ boundary: { start, end: record.boundary.end }, applied: at, state }, joined)
+    const provenance = joinProvenance(range.provenance, absorbed.provenance)
+    range.reshape({ boundary: { start, end: record.boundary.end }, applied: at, state }, joined, provenance)
     range.sample = range.sample.merge(absorbed.sample)
     const memtable = this.#buffer.current
     memtable.ranges.set(right, null)

@@ -3,20 +3,22 @@ import { logIndex, replicaId, term, type Boundary, type RangeId, type ReplicaId 
 import { ByteWriter, decodeRecord, encodeRecord, type ByteReader } from '../byte-codec.ts'
 import { dataKeys } from './data-keys.ts'
 import type { RangeRecord } from './data-port.ts'
+import { decodeProvenance, encodeProvenance, type Provenance, unknownProvenance } from './provenance.ts'
 import { checkSegments, type Segment, type Segments } from './segments.ts'
 
 const VERSION = 1
 
-/** Slots and segments are local to this store and are never replicated. */
+/** Slots, segments and the provenance are local to this store and are never replicated. */
 export interface StoredRange {
   readonly replica: ReplicaId
   readonly record: RangeRecord
   readonly segments: Segments
   readonly localSlot: number
+  readonly provenance: Provenance
 }
 
 export function encodeRange(key: Uint8Array, stored: StoredRange): Uint8Array {
-  const { replica, record, segments, localSlot } = stored
+  const { replica, record, segments, localSlot, provenance } = stored
   const writer = new ByteWriter().u64(replica).u64(record.applied.index).u64(record.applied.term)
   writeBoundary(writer, record.boundary)
   writer.u64(localSlot).u32(segments.length)
@@ -24,7 +26,8 @@ export function encodeRange(key: Uint8Array, stored: StoredRange): Uint8Array {
     writer.u64(slot)
     writeBoundary(writer, boundary)
   }
-  return encodeRecord(VERSION, key, writer.bytes(record.state).take())
+  // Earlier releases ignore what follows the state, and drop it when they write the record.
+  return encodeRecord(VERSION, key, writer.bytes(record.state).bytes(encodeProvenance(provenance)).take())
 }
 
 /** @throws KvError Corrupt */
@@ -40,7 +43,9 @@ export function decodeRange(range: RangeId, bytes: Uint8Array): StoredRange {
     segments.push({ slot, boundary: readBoundary(reader) })
   }
   checkSegments(segments, boundary)
-  return { replica, record: { boundary, applied, state: reader.bytes() }, segments, localSlot }
+  const record = { boundary, applied, state: reader.bytes() }
+  const provenance = reader.isAtEnd ? unknownProvenance : decodeProvenance(reader.bytes())
+  return { replica, record, segments, localSlot, provenance }
 }
 
 /** Marks an absorbed replica. Once this is durable its log is deleted, and then this record. */

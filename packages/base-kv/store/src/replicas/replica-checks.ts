@@ -4,6 +4,7 @@
  */
 import { limits, type StoreId } from '@base-kv/base/internal'
 import type { BackgroundReading, Range, ReplicaReport } from '@base-kv/range/internal'
+import { decodeProvenance, encodeProvenance, unknownProvenance } from '@base-kv/storage/internal'
 import type { PeerMessage } from '../transport/peer-messages.ts'
 import type { StoreContext } from '../store-context.ts'
 
@@ -63,14 +64,20 @@ export class ReplicaChecks implements BackgroundReading {
 
   // ---- reports -------------------------------------------------------------------------------------------------------------
 
-  report(range: Range, to: StoreId, { replica, index, digest, log }: ReplicaReport): void {
-    const digests = Buffer.from(digest === '' ? '' : digest + log, 'hex')
-    this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests })
+  /**
+   * The provenance follows the digest. Releases up to 0.4.0 have a digest of their log there, and let two replicas outvote a
+   * third only if it matches. A provenance begins with the replica's own store, so such a leader never counts a newer replica.
+   */
+  report(range: Range, to: StoreId, { replica, index, digest, provenance = unknownProvenance }: ReplicaReport): void {
+    const digests = Buffer.concat(digest === '' ? [] : [Buffer.from(digest, 'hex'), encodeProvenance(provenance)])
+    this.#context.send(to, 'checkReport', { range: range.id, fromReplica: replica, index, digests, hasProvenance: 1 })
   }
 
-  onReport(store: StoreId, { range, fromReplica: replica, index, digests }: PeerMessage<'checkReport'>): void {
-    const text = (from: number): string => Buffer.from(digests.subarray(from, from + DIGEST_BYTES)).toString('hex')
-    const report = { store, replica, index, digest: text(0), log: text(DIGEST_BYTES) }
-    this.#context.ranges.get(range)?.driver.check.hear(report)
+  onReport(store: StoreId, { range, fromReplica, index, digests, hasProvenance }: PeerMessage<'checkReport'>): void {
+    const digest = Buffer.from(digests.subarray(0, DIGEST_BYTES)).toString('hex')
+    const provenance = hasProvenance ? decodeProvenance(digests.subarray(DIGEST_BYTES)) : unknownProvenance
+    this.#context.ranges
+      .get(range)
+      ?.driver.check.hear({ store, replica: fromReplica, index, digest, provenance, log: '' })
   }
 }

@@ -159,6 +159,7 @@ export class ReplicaRegistry {
     const closed = range.driver.close('this replica was removed from its range')
     void this.#exclusively(id, async () => {
       await closed
+      if (range.replicasDiffer) await this.#keepVersion(range)
       await this.#context.storage.destroyReplica(id, self.replica)
       this.#context.logger.info('removed a replica', { range: id, replica: self.replica })
       this.#context.descriptorChanged()
@@ -277,6 +278,11 @@ export class ReplicaRegistry {
     })
   }
 
+  /** Dumps a replica of a diverged range before it is deleted or overwritten, because it may hold the only correct version. */
+  #keepVersion({ id, self }: Range): Promise<void> {
+    return this.#context.storage.keepAside(id, self.replica)
+  }
+
   async #discard({ range, replica, reason }: FoundRange): Promise<void> {
     const { storage } = this.#context
     if (reason.startsWith(divergedReason)) await storage.keepAside(range, replica)
@@ -343,6 +349,7 @@ export class ReplicaRegistry {
       this.#forget(other)
       return other.driver.close('received a snapshot of the range that absorbed this one')
     })
+    if (range.replicasDiffer) closed.push(this.#keepVersion(range))
     const done = Promise.all(closed).then(() => install(ids))
     for (const id of ids) void this.#exclusively(id, () => done)
     await done

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import { KvError, logIndex } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { SnapshotHead, SnapshotPart, SnapshotRequest } from '@base-kv/range/internal'
-import { packPairs, unpackPairs } from '@base-kv/storage/internal'
+import { decodeProvenance, encodeProvenance, packPairs, unpackPairs } from '@base-kv/storage/internal'
 import { snapshotFromWire, snapshotToWire } from '../transport/raft-wire.ts'
 
 const SPACES = ['user', 'local'] as const
@@ -87,9 +87,17 @@ export class ChunkDecoder {
   }
 }
 
-function headToChunk({ snapshot: meta, state, view, resumed }: SnapshotHead): v1.SnapshotChunk.$Properties {
+function headToChunk(head: SnapshotHead): v1.SnapshotChunk.$Properties {
+  const { snapshot: meta, state, view, resumed, provenance } = head
   const snapshot = snapshotToWire(meta)
-  return { snapshot, state, view, resumed, crc: headCrc(snapshot, state) }
+  return {
+    snapshot,
+    state,
+    view,
+    resumed,
+    provenance: provenance ? encodeProvenance(provenance) : null,
+    crc: headCrc(snapshot, state),
+  }
 }
 
 function headFromChunk(chunk: v1.SnapshotChunk): SnapshotHead {
@@ -97,7 +105,7 @@ function headFromChunk(chunk: v1.SnapshotChunk): SnapshotHead {
   const snapshot = chunk.snapshot ? snapshotFromWire(chunk.snapshot) : undefined
   if (!chunk.snapshot || !snapshot) throw new KvError('Corrupt', 'cannot decode the snapshot header')
   if (headCrc(chunk.snapshot, state) !== chunk.crc) throw corruptChunk()
-  return { snapshot, state, view, resumed }
+  return { snapshot, state, view, resumed, provenance: decodeProvenance(chunk.provenance) }
 }
 
 const headCrc = ({ index, term, config }: v1.RaftSnapshot.$Properties, state: Uint8Array): number =>

@@ -51,8 +51,11 @@ const table = {
   absorbedNotice: { type: 103, fields: { range, fromReplica, toReplica, owner: body } },
   // Between the two ranges of a merge.
   merge: { type: 110, fields: { range, payload: body } },
-  // A consistency check. Empty digests report that the replica has started its scan.
-  checkReport: { type: 120, fields: { range, fromReplica, index: integer<LogIndex>('index'), digests: body } },
+  // A consistency check. Empty digests report that the replica has started its scan. replica-checks.ts has their format.
+  checkReport: {
+    type: 120,
+    fields: { range, fromReplica, index: integer<LogIndex>('index'), digests: body, hasProvenance: integer('round') },
+  },
   // Feature levels. Each carries the sender's.
   levelRequest: { type: 130, fields: { level: integer('index') }, unread: NO_RANGE },
   levelReply: { type: 131, fields: { level: integer('index') }, unread: NO_RANGE },
