@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { toKvError } from '@base-kv/base/internal'
 import { fetchView, type TemporaryCluster } from '@base-kv/cli/internal'
 import type { ClusterView } from '@base-kv/health/internal'
+import { BitFlips } from './bit-flips.ts'
 import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'
 import { FaultTally } from './fault-tally.ts'
@@ -36,6 +37,7 @@ const holds: Readonly<Record<NodeFault, Hold>> = {
   restart: 'down',
   'wipe one': 'down',
   'corrupt one': 'down',
+  'flip a bit': 'down',
   'copy one': 'down',
   'drain one': 'drained',
   'pause one': 'still',
@@ -86,6 +88,7 @@ export class Nemesis {
   readonly counts: ReadonlyMap<FaultKind, number> = this.#tally.done
   /** Nodes whose files were corrupted. They are expected to say so. */
   readonly corrupted = new Set<string>()
+  readonly flips: BitFlips
   readonly #cluster: TemporaryCluster
   readonly #around: Surroundings
   readonly #note: (text: string) => void
@@ -98,6 +101,7 @@ export class Nemesis {
     this.#cluster = cluster
     this.#around = around
     this.#note = note
+    this.flips = new BitFlips(cluster, note)
   }
 
   /** Resolves when all faults have ended and every node runs. */
@@ -173,6 +177,7 @@ export class Nemesis {
     const hold = holds[kind]
     switch (hold) {
       case 'down':
+        if (kind === 'flip a bit') return this.#flipBit(name, dice)
         await this.#takeDown(kind, name, dice)
         break
       case 'drained':
@@ -274,6 +279,12 @@ export class Nemesis {
       default:
         return this.#cluster.kill(name)
     }
+  }
+
+  async #flipBit(name: string, dice: number): Promise<Failure> {
+    const failure = await this.flips.killAndFlip(name, dice)
+    if (failure === null) this.corrupted.add(name)
+    return failure
   }
 
   /** Serializes the actions on one node. */

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { logPath } from '@base-kv/cli/internal'
 
-/** No fault may cause these messages, except that a node whose files were corrupted reports its replicas. */
+/** No fault may cause these messages, except that a node whose files were corrupted reports that. */
 export const NEVER = [
   'replicas have diverged',
   'a replica is corrupt',
@@ -20,11 +20,26 @@ export async function problemsInLogs(
   const flaws: string[] = []
   for (const { name } of nodes) {
     for await (const line of logLines(folder, name)) {
-      if (corrupted.has(name) && line.includes('a replica is corrupt')) continue
+      if (isAboutInjected(line, name, corrupted)) continue
       if (NEVER.some((words) => line.includes(words))) flaws.push(`${name}: ${line}`)
     }
   }
   return flaws
+}
+
+function isAboutInjected(line: string, node: string, corrupted: ReadonlySet<string>): boolean {
+  if (!line.includes('replicas have diverged'))
+    return corrupted.has(node) && (line.includes('a replica is corrupt') || line.includes('fails its checksum'))
+  // A replica that fails a checksum reports zeros to its leader. All others must still agree.
+  const digests = new Set(Object.values((JSON.parse(line) as { digests?: object }).digests ?? {}))
+  return corrupted.size > 0 && digests.delete('0'.repeat(16)) && digests.size <= 1
+}
+
+/** The line in which a node has taken its replicas out of service because of this table. */
+export async function findQuarantine(folder: string, node: string, table: string): Promise<string | undefined> {
+  for await (const line of logLines(folder, node))
+    if (line.includes('a replica is corrupt') && line.includes(table)) return line
+  return undefined
 }
 
 /** A leader logs this when all replicas of a range have reported the same digest. */

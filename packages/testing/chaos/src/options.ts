@@ -20,7 +20,8 @@ that the cluster recovers without an operator, and that all replicas match.
 
 The profile "compaction" has a different workload. It overwrites and deletes large values on nodes with small buffers,
 during backups, scans, replica moves and consistency checks. It compares reads, backups and every replica with a model
-of the acknowledged writes, and needs about 60 seconds to be conclusive.
+of the acknowledged writes, and needs about 60 seconds to be conclusive. The profile "corruption" runs that workload
+while it flips bits in the nodes' tables. Every bit must be found, and none may reach a backup or another replica.
 
   --seconds N      duration of fault injection (default 60)
   --seed N         seed of the fault schedule (default 1)

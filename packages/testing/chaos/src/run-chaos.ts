@@ -9,7 +9,7 @@ import { interruption, type TemporaryCluster, temporaryCluster } from '@base-kv/
 import { openClient } from '@base-kv/client/internal'
 import { DataLoad } from '@base-kv/data-load/internal'
 import { checkLinearizability, type GetOperation, seededRandom } from '@base-kv/test-kit/internal'
-import { compactionEnvironment, runCompaction } from './compaction/run-compaction.ts'
+import { compactionEnvironment, corruptionEnvironment, runCompaction } from './compaction/run-compaction.ts'
 import { describePlan } from './fault-tally.ts'
 import { hastenReplacement } from './hasten-replacement.ts'
 import { LETTERS } from './letters.ts'
@@ -18,7 +18,7 @@ import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { problemsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
 import type { RunFindings, Work } from './run-context.ts'
-import { type Need, needOf, planFaults } from './schedule.ts'
+import { hasCompactionWorkload, type Need, needOf, planFaults } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.ts'
 import { leftOut, Surroundings } from './surroundings.ts'
@@ -43,8 +43,9 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${describePlan(schedule)}`)
   for (const text of missing.values()) say(`skipped: ${text}`)
   const interrupted = interruption()
-  const isCompaction = profile === 'compaction'
-  if (isCompaction) for (const [name, value] of Object.entries(compactionEnvironment)) process.env[name] ??= value
+  const isCompaction = hasCompactionWorkload(profile)
+  const environment = profile === 'corruption' ? corruptionEnvironment : compactionEnvironment
+  if (isCompaction) for (const [name, value] of Object.entries(environment)) process.env[name] ??= value
   // Short enough that every range is checked during a run.
   process.env.BASE_KV_STORAGE_REPLICA_CHECK_MS ??= '5000'
   using around = new Surroundings(NODES, new Set(schedule.flatMap(({ kind }) => needOf(kind) ?? [])))

@@ -24,6 +24,7 @@ const nodeFaults = {
   restart: { about: 'restart gracefully' },
   'wipe one': { about: 'kill -9 and restart with an empty disk; once per run' },
   'corrupt one': { about: 'kill -9, corrupt a data file and restart; once per run' },
+  'flip a bit': { about: 'kill -9, flip a bit of a key in a table without a trace in its metadata, and restart' },
   'copy one': { about: 'kill -9; it restarts, and a copy of its data directory starts beside it and must exit' },
   'drain one': { about: 'it is drained, then undrained' },
   'isolate one': { needs: 'networks', about: 'partition a node from the others' },
@@ -67,14 +68,16 @@ const toProcesses = [
   'restart',
 ] as const satisfies readonly NodeFault[]
 
+const corrupts = (kind: FaultKind): boolean => kind === 'corrupt one' || kind === 'flip a bit'
+
 /** What each profile mixes. */
 export const profiles = {
   mixed: [...toProcesses, ...rangeChanges],
   /** Unsupported faults are skipped. Corruption is excluded, because with a wiped disk it could destroy a majority. */
-  all: [...(Object.keys(nodeFaults) as NodeFault[]).filter((kind) => kind !== 'corrupt one'), ...rangeChanges],
+  all: [...(Object.keys(nodeFaults) as NodeFault[]).filter((kind) => !corrupts(kind)), ...rangeChanges],
   kills: ['kill one', 'kill leader', 'kill majority', 'kill all', 'restart'],
   operations: ['kill leader', 'copy one', 'drain one', 'split', 'transfer'],
-  corruption: ['corrupt one', 'kill leader', 'restart', 'split', 'transfer'],
+  'bad-file': ['corrupt one', 'kill leader', 'restart', 'split', 'transfer'],
   pauses: ['pause one', 'pause leader'],
   ranges: ['kill leader', ...rangeChanges],
   networks: [
@@ -99,9 +102,14 @@ export const profiles = {
   clocks: ['clock jump', 'clock drift', 'kill leader', 'transfer'],
   /** Has its own workload and node settings; see compaction/run-compaction.ts. */
   compaction: ['kill leader', 'kill one', 'kill all', 'pause one', 'restart', ...rangeChanges],
+  /** Has the workload of `compaction`. */
+  corruption: ['flip a bit', ...rangeChanges],
 } as const satisfies Readonly<Record<string, readonly FaultKind[]>>
 
 export type ProfileName = keyof typeof profiles
+
+export const hasCompactionWorkload = (profile: ProfileName): boolean =>
+  profile === 'compaction' || profile === 'corruption'
 
 export interface ScheduleOptions {
   readonly seed: number
@@ -127,7 +135,7 @@ export function planFaults({ seed, seconds, profile }: ScheduleOptions): readonl
   const endMs = seconds * 1_000
   const random = seededRandom(seed)
   const mix: readonly FaultKind[] = profiles[profile]
-  const gaps = profile === 'compaction' ? COMPACTION_GAPS_MS : { node: NODE_GAP_MS, range: RANGE_GAP_MS }
+  const gaps = hasCompactionWorkload(profile) ? COMPACTION_GAPS_MS : { node: NODE_GAP_MS, range: RANGE_GAP_MS }
   const lanes = [
     { kinds: mix.filter((kind) => !isRangeChange(kind)), gap: gaps.node, lasts: LASTS_MS },
     { kinds: mix.filter(isRangeChange), gap: gaps.range, lasts: { least: 0, most: 0 } },
@@ -137,7 +145,8 @@ export function planFaults({ seed, seconds, profile }: ScheduleOptions): readonl
     const planned: PlannedFault[] = []
     // Hit the leader first, because a run without a leader change proves nothing.
     let deck = kinds.filter((kind) => kind.endsWith('leader')).slice(0, 1)
-    let beginMs = FIRST_MS
+    // There are no tables to corrupt at first.
+    let beginMs = kinds.some((kind) => kind === 'flip a bit') ? gap.least : FIRST_MS
     while (beginMs + lasts.least <= endMs) {
       // Draw from a shuffled deck, so that every kind occurs.
       if (deck.length === 0) deck = shuffled(random, kinds).filter((kind) => !isOver(kind, planned))

@@ -15,8 +15,12 @@ export interface Watch {
   stop(): Promise<void>
 }
 
-/** `isFree`: whether no fault keeps a node from running. */
-export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) => boolean): Watch {
+/** `isFree`: whether no fault keeps a node from running. `supervise` is awaited before each look at the cluster. */
+export function watchCluster(
+  cluster: TemporaryCluster,
+  isFree: (name: string) => boolean,
+  supervise?: () => Promise<void>,
+): Watch {
   const leaders = new Map<string, string>()
   const endedAlone = new Set<string>()
   const votersByRange = new Map<string, ReadonlySet<string>>()
@@ -38,6 +42,7 @@ export function watchCluster(cluster: TemporaryCluster, isFree: (name: string) =
   }
   const watching = (async () => {
     while (isRunning) {
+      await supervise?.()
       await look()
       await sleep(EVERY_MS)
     }

@@ -24,6 +24,33 @@ test('forbidden log lines are found, also in a rotated log', async () => {
   }
 })
 
+test('a corrupted node may report its checksum failure, but the other replicas may not differ', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'base-kv-'))
+  try {
+    const diverged = (...digests: string[]): string => JSON.stringify({ msg: 'replicas have diverged', digests })
+    const [zeros, failure] = [
+      '0'.repeat(16),
+      '{"msg":"stored data is corrupt","error":"block at 0 fails its checksum"}',
+    ]
+    const logs = {
+      n1: [failure, '{"msg":"fatal error; exiting"}'],
+      n2: [failure],
+      n3: [diverged('a', 'a', zeros), diverged('a', 'b', zeros), diverged('a', 'b')],
+    }
+    for (const [name, lines] of Object.entries(logs)) {
+      mkdirSync(join(folder, name))
+      writeFileSync(join(folder, name, 'node.log'), lines.join('\n'))
+    }
+    expect(await problemsInLogs(folder, nodes, new Set(['n1']))).toEqual([
+      `n1: ${logs.n1[1]}`,
+      `n2: ${failure}`,
+      ...logs.n3.slice(1).map((line) => `n3: ${line}`),
+    ])
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+})
+
 test('nodes still log these exact messages', () => {
   const packages = fileURLToPath(new URL('../../../', import.meta.url))
   const sources = globSync('{app,base-kv}/*/src/**/*.ts', { cwd: packages })

@@ -1,4 +1,4 @@
-/** The compaction profile: overwrites and deletes under open read views and faults, checked against a model. */
+/** The compaction and corruption profiles: overwrites and deletes under open read views and faults, checked against a model. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
 import type { TemporaryCluster } from '@base-kv/cli/internal'
@@ -27,6 +27,13 @@ export const compactionEnvironment: Readonly<Record<string, string>> = {
   BASE_KV_LOG_LEVEL: 'info',
 }
 
+/** Each store starts as a large one does, and its scrub is too slow to reach a table before a compaction does. */
+export const corruptionEnvironment: Readonly<Record<string, string>> = {
+  ...compactionEnvironment,
+  BASE_KV_STORAGE_VERIFY_AT_START_BYTES_MAX: '1KiB',
+  BASE_KV_STORAGE_SCRUB_BYTES_PER_SECOND: '64KiB',
+}
+
 /** Four ranges, so that every node soon has replicas. */
 const SPLIT_KEYS: readonly string[] = ['h', 'n', 't']
 /** Outlasts most faults: a write with an unknown outcome weakens every later check of its key. */
@@ -34,6 +41,7 @@ const CLIENT_TIMEOUT_MS = 30_000
 /** Includes copying replicas at the throttled snapshot rate. */
 const RECOVERY_TIMEOUT_MS = 60_000
 const COMPARISON_TIMEOUT_MS = 120_000
+const FOUND_TIMEOUT_MS = 60_000
 const PROGRESS_INTERVAL_MS = 5_000
 const OPERATIONS_PER_SECOND_MIN = 5
 
@@ -48,8 +56,14 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   const nodes = cluster.nodes().map(({ name }) => name)
   const levels = new LevelTracker(folder, nodes, (node) => note(`VIOLATION: ${dividedKeyOn(node)}`))
   const nemesis = new Nemesis(cluster, around, note)
-  const watch = watchCluster(cluster, (name) => nemesis.isFree(name))
-  const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, signal, note })
+  const { flips } = nemesis
+  const isFree = (name: string): boolean => nemesis.isFree(name)
+  const watch = watchCluster(
+    cluster,
+    (name) => isFree(name) && flips.hidden?.node !== name,
+    () => flips.supervise(isFree),
+  )
+  const workload = new Workload({ seed, endpoints, folder }, { client, model, checker, flips, signal, note })
   const progress = setInterval(() => {
     note(describeWorkload(workload.counts))
     levels.sample().catch((thrown: unknown) => note(`cannot read LevelDB's files: ${String(thrown)}`))
@@ -65,6 +79,13 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
 
   note('faults and writes have stopped; waiting for the cluster to recover')
   const problems: string[] = []
+  if (flips.hidden) {
+    // A requested compaction verifies the live tables first, so only a bit that LevelDB has already compacted can stay hidden.
+    await client.compact({}).catch(() => {})
+    const untilMs = performance.now() + FOUND_TIMEOUT_MS
+    while (flips.hidden && performance.now() < untilMs) await sleep(200)
+  }
+  if (flips.hidden) problems.push(`${flips.hidden.node} never found the flipped bit in ${flips.hidden.table}`)
   const notRecovered = await waitForRecovery(cluster)
   await watch.stop()
   let replicas = 0
@@ -79,7 +100,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     }
   }
   for (const name of watch.endedAlone) problems.push(`${name} exited unexpectedly`)
-  problems.push(...(await problemsInLogs(folder, cluster.nodes())))
+  problems.push(...(await problemsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
 
   await levels.sample()
   const coverage: Coverage = {
@@ -89,6 +110,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     kills: [...nemesis.counts].reduce((sum, [kind, count]) => sum + (kind.startsWith('kill') ? count : 0), 0),
     levels: levels.deepest,
   }
+  const shouldFlip = schedule.some(({ kind }) => kind === 'flip a bit')
   for (const line of describeCoverage(coverage)) note(line)
   return {
     broken: [...checker.violations, ...[...levels.divided].map(dividedKeyOn), ...problems],
@@ -99,7 +121,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     faults: nemesis.counts,
     replicas,
     property: 'consistent with the model',
-    gaps: coverageGaps(coverage),
+    gaps: [...coverageGaps(coverage), ...(shouldFlip && flips.count === 0 ? ['no bit was flipped'] : [])],
   }
 }
 

@@ -4,9 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, type KvErrorCode, type Random, toKvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { seededRandom } from '@base-kv/test-kit/internal'
+import type { BitFlips } from '../bit-flips.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { takeBackup } from './backup.ts'
-import type { Checker } from './checker.ts'
+import type { Checker, ReadChecker } from './checker.ts'
 import type { KeyState, Model } from './model.ts'
 import { probeReplicas } from './probe-replicas.ts'
 import { decodeValue, encodeValue, VALUE_BYTES } from './values.ts'
@@ -23,7 +24,7 @@ const BACKUP_RETRY_MS = 2_000
 const BACKUP_STALLS_MS: readonly number[] = [3_000, 12_000, 20_000]
 /** Reads concentrate on the hot keys whose versions are still moving through the upper levels. */
 const RECENT_KEYS = 36
-/** No fault of this profile justifies these errors. */
+/** Only a flipped bit justifies these errors, and only the last two. */
 const UNEXPECTED: ReadonlySet<KvErrorCode> = new Set(['BadRequest', 'InternalError', 'Corrupt', 'StorageFailed'])
 
 export interface WorkloadCounts {
@@ -53,6 +54,7 @@ interface WorkloadDeps {
   readonly client: KvClient
   readonly model: Model
   readonly checker: Checker
+  readonly flips: Pick<BitFlips, 'overlaps'>
   readonly signal: AbortSignal
   note(text: string): void
 }
@@ -73,6 +75,8 @@ export class Workload {
   }
   readonly #options: WorkloadOptions
   readonly #deps: WorkloadDeps
+  /** Until a node finds a flipped bit, it may answer wrongly for that key. Its backups may not. */
+  readonly #reads: ReadChecker
   readonly #stopping = new AbortController()
   readonly #signal: AbortSignal
   readonly #workers: readonly Promise<void>[]
@@ -80,6 +84,7 @@ export class Workload {
   constructor(options: WorkloadOptions, deps: WorkloadDeps) {
     this.#options = options
     this.#deps = deps
+    this.#reads = deps.checker.excusing((period, key) => deps.flips.overlaps(period, key))
     this.#signal = AbortSignal.any([deps.signal, this.#stopping.signal])
     const plan = planWrites(seededRandom(options.seed))
     const random = seededRandom(options.seed + 1)
@@ -110,6 +115,9 @@ export class Workload {
   }
 
   #reportIfUnexpected(name: string, { code, message }: KvError): void {
+    const nowMs = sharedClock.monotonicMs()
+    const isAboutFiles = code === 'Corrupt' || code === 'StorageFailed'
+    if (isAboutFiles && this.#deps.flips.overlaps({ fromMs: nowMs, toMs: nowMs })) return
     if (UNEXPECTED.has(code)) this.#deps.checker.report(`${name} ${code}`, `${name} failed with ${code}: ${message}`)
   }
 
@@ -139,18 +147,18 @@ export class Workload {
   }
 
   async #read(random: Random): Promise<void> {
-    const { client, model, checker } = this.#deps
+    const { client, model } = this.#deps
     const keys = random.below(4) === 0 ? model.keys : this.#recentKeys()
     const key = keys[random.below(keys.length)]
     if (key === undefined) return
     const fromMs = sharedClock.monotonicMs()
     const state = decodeValue(await client.get(key, { signal: this.#signal }))
-    checker.checkKey('a linearizable get', key, state, { fromMs, toMs: sharedClock.monotonicMs() })
+    this.#reads.checkKey('a linearizable get', key, state, { fromMs, toMs: sharedClock.monotonicMs() })
     this.counts.reads++
   }
 
   async #probe(): Promise<void> {
-    this.counts.replicaReads += await probeReplicas(this.#recentKeys(), this.#deps)
+    this.counts.replicaReads += await probeReplicas(this.#recentKeys(), { ...this.#deps, checker: this.#reads })
   }
 
   #recentKeys(): string[] {
@@ -164,14 +172,16 @@ export class Workload {
 
   /** A scan is not a snapshot, so each key may show any state that it had during the scan. */
   async #scan(): Promise<void> {
-    const { client, checker } = this.#deps
+    const { client, model } = this.#deps
     const fromMs = sharedClock.monotonicMs()
     const items = new Map<string, KeyState>()
     for await (const page of client.scanPages({}, { signal: this.#signal })) {
       for (const { key, value } of page) items.set(Buffer.from(key).toString(), decodeValue(value))
       await sleep(SCAN_PAGE_PAUSE_MS, undefined, { signal: this.#signal })
     }
-    checker.checkListing('a scan', items, { fromMs, toMs: sharedClock.monotonicMs() })
+    const period = { fromMs, toMs: sharedClock.monotonicMs() }
+    for (const key of new Set([...model.keys, ...items.keys()]))
+      this.#reads.checkKey('a scan', key, items.get(key) ?? null, period)
     this.counts.scans++
   }
 
