@@ -1,6 +1,7 @@
 /** Takes a consistent cut of a running cluster and writes it to a directory or a stream. */
 import { isRetryableIfIdempotent, KvError, type RangeId, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { decodeState } from '@base-kv/range/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { directoryWriter } from './backup-directory.ts'
 import type { BackupHeader, BackupWriter } from './backup-medium.ts'
@@ -21,6 +22,8 @@ interface BackupDeps {
   readonly signal: AbortSignal
   /** The backup is written, but the cluster's metrics will not show it. */
   onUnrecorded?(): void
+  /** The replicas of this range have diverged, so the leader's version, which the backup has, may be the wrong one. */
+  onDiverged?(service: string, range: RangeId): void
 }
 
 /** Durable when resolved. On failure, removes what it has written. @throws KvError, and errors of the file system */
@@ -69,6 +72,16 @@ function headerOf({ plan, services, gaps, takenAt, views }: Cut): BackupHeader {
   }
 }
 
+function hasDiverged(state: Uint8Array): boolean {
+  try {
+    return decodeState(state).replicasDiffer
+  } catch (thrown) {
+    // A cluster of a later release can be backed up, although this one cannot read its state.
+    if (thrown instanceof KvError) return false
+    throw thrown
+  }
+}
+
 /** Reads from all nodes in parallel, one range at a time from each. */
 async function download(
   { session, plan, views }: Cut,
@@ -85,7 +98,8 @@ async function download(
     async function* checked(): AsyncGenerator<Uint8Array> {
       const request = v1.BackupReadRequest.encode({ session, service, rangeId }).finish()
       for await (const message of nodes.read(address, request, signal)) {
-        checker.add(message)
+        const part = checker.add(message)
+        if (part && 'state' in part && hasDiverged(part.state)) deps.onDiverged?.(service, rangeId as RangeId)
         yield message
         deps.progress(LENGTH_BYTES + message.length)
       }

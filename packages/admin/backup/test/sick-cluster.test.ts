@@ -23,11 +23,11 @@ function backupsOf(cluster: NodeCluster) {
   const root = mkdtempSync(join(tmpdir(), 'base-kv-backup-'))
   currentSimulation().defer(() => rmSync(root, { recursive: true }))
   let count = 0
-  return async (options = {}) => {
+  return async (options = {}, onDiverged: (service: string) => void = quiet) => {
     const directory = join(root, String(++count))
     const endpoints = cluster.nodes.map(({ address }) => address)
     const openChannel = (address: string) => cluster.clientDeps.openChannel(address, {})
-    const deps = { openChannel, progress: quiet, signal: new AbortController().signal }
+    const deps = { openChannel, progress: quiet, signal: new AbortController().signal, onDiverged }
     await createBackup({ directory, endpoints, timeoutMs: 10_000, ...options }, deps).catch((thrown) => {
       expect(existsSync(directory)).toBe(false)
       throw thrown
@@ -92,4 +92,23 @@ test.each([0, 1, 2])('a backup is complete when endpoint %i is partitioned, even
   if (at === 0) await sleep(90_000)
   const { missing, ranges } = await backupsOf(cluster)({ allowPartial: true, timeoutMs: 30_000 })
   expect([missing, ranges.map(({ keys }) => keys)]).toEqual([undefined, [1]])
+})
+
+test('a backup says which ranges have diverged replicas', async () => {
+  const cluster = await startNodes(3, { mayDiverge: true })
+  await cluster.client.put('key', 'value')
+  const backUp = backupsOf(cluster)
+  const diverged: string[] = []
+  await backUp({}, (service) => diverged.push(service))
+  expect(diverged).toEqual([])
+  for (const { name, storage, range } of cluster.nodes) {
+    const data = storage.data.range(range.id)
+    data.put('user', 'other', Buffer.from(name))
+    data.setApplied(data.record.applied)
+  }
+  const { node, range } = await cluster.leaderOf('key')
+  await node.run(async () => range.driver.check.begin())
+  await until('the check finds it', () => range.replicasDiffer)
+  await backUp({}, (service) => diverged.push(service))
+  expect(diverged).toEqual(['kv.store'])
 })

@@ -10,7 +10,7 @@ import {
   verifyBackup,
   writeBackup,
 } from '@base-kv/backup/internal'
-import { KvError, showBytes } from '@base-kv/base/internal'
+import { KvError, showBytes, type RangeId, shortRangeId } from '@base-kv/base/internal'
 import { checkScan } from '@base-kv/client/internal'
 import { openChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions, parseDuration } from '../client-options.ts'
@@ -43,6 +43,10 @@ interface RestoreFlags extends ClientFlags {
 export async function create(directory: string, { store, allowPartial, ...flags }: CreateFlags): Promise<void> {
   const services = store === undefined ? undefined : [...new Set([store].flat())]
   const onUnrecorded = (): void => printWarning('no node recorded the backup, so the metrics do not show it')
+  const onDiverged = (service: string, range: RangeId): void =>
+    printWarning(
+      `range ${shortRangeId(range)} of ${service} has diverged replicas; the backup has the leader's version, which may be wrong`,
+    )
   const { endpoints, tls, token } = await clientOptions(flags)
   const credentials = { ...(tls ? { tls } : {}), ...tokenOptions(token) }
   const format = parseFormat(flags.output)
@@ -50,7 +54,7 @@ export async function create(directory: string, { store, allowPartial, ...flags 
   const isStream = directory === '-'
   const manifest = await interruptibly((signal) => {
     const dial = (address: string): ReturnType<typeof openChannel> => openChannel(address, credentials)
-    const deps = { openChannel: dial, progress: progress('received', signal), signal, onUnrecorded }
+    const deps = { openChannel: dial, progress: progress('received', signal), signal, onUnrecorded, onDiverged }
     return isStream
       ? writeBackup(streamWriter(takeStandardOutput(signal)), options, deps)
       : createBackup({ ...options, directory }, deps)
