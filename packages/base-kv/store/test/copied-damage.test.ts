@@ -240,7 +240,7 @@ async function holdCheck(cluster: StoreCluster, late: StoreNode): Promise<() => 
   return async () => {
     cluster.filter = () => true
     // A report with an unknown provenance makes the leader log its verdict.
-    leader.inject({ ...reports.get(late), round: 0 })
+    leader.inject(Object.assign(reports.get(late)!, { round: 0 }))
     await until('the check passes', () => !running.underWay && leader.logged('all replicas are consistent'))
   }
 }
