@@ -37,6 +37,7 @@ const stored = {
   record: record(9, 2, 'state'),
   segments: [{ boundary: wholeKeySpace, slot: 3 }],
   localSlot: 4,
+  provenance: [SELF.store],
 }
 
 test.each<[string, Uint8Array, (input: Uint8Array) => unknown]>([
