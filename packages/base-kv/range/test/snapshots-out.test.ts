@@ -50,7 +50,6 @@ class Sender {
     return this.out.send({ indexMin: logIndex(1), resume }, () => ({
       view,
       state: firstState(initialConfig([])),
-      provenance: undefined,
       checkFiles: async (pace) => {
         await pace(1)
         if (this.corruption) throw this.corruption

@@ -23,11 +23,14 @@ const CHECK_COST = 0.25
 export interface SnapshotSource {
   readonly view: RangeView
   readonly state: ReplicatedState
-  readonly provenance: Provenance | undefined
+  /** Absent means unknown. */
+  readonly provenance?: Provenance | undefined
   /** The size of the range, which sets the time limit. */
   readonly bytes?: number
   /** Verifies the files under the view. @throws KvError Corrupt, StorageFailed, or whatever `pace` throws */
   checkFiles(pace: Pace): Promise<void>
+  /** @deprecated Is never called: a snapshot of corrupt files always fails. */
+  givesWay?(corruption: KvError): boolean
   /** Reports a read error and rethrows it. */
   failed(thrown: unknown): never
 }
