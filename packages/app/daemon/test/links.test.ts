@@ -86,6 +86,7 @@ test('a low disk counts against fault tolerance and a decommission, and health s
 
 test('a decommissioned node is not ready', async () => {
   const { leader, first } = await startThree()
+  for (const node of [leader, first]) await until('it is ready', async () => (await status(node, '/readyz')) === 200)
   expect((await decommission(leader, first)).status).toBeLessThan(300)
   await until('it is not ready', async () => (await status(first, '/readyz')) === 503)
   expect(first.store.describe().ranges.filter(({ role }) => role === 'Leader')).toEqual([])
