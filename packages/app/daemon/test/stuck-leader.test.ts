@@ -143,3 +143,20 @@ test.each([300, 700])('a range is unavailable while its leaders come and go on l
   expect(puts).toBe(0)
   expect(reports.filter(({ status }) => status !== 'unavailable')).toEqual([])
 })
+
+test.each([0, 3_000, 7_000])(
+  'a snapshot comes from the successor of a leader whose links lose large messages, with writes after %i ms',
+  async (idleMs) => {
+    using scene = await startWithLateVoters(3, 1)
+    const { c, leader, late } = scene
+    await c.client.put('large', Buffer.alloc(100_000))
+    c.degradeLinks(leader, { messageBytesMax: 1_400 })
+    await late[0]!.start()
+    await sleep(idleMs)
+    await until(
+      'a put succeeds',
+      () => c.client.put('key', Buffer.alloc(2_000), { timeoutMs: 3_000 }).then(() => true),
+      30_000,
+    )
+  },
+)

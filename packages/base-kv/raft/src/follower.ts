@@ -80,6 +80,7 @@ function appendEntries(core: Core, entries: readonly Entry[]): void {
 export function onHeartbeat(core: Core, message: Message): void {
   learnFromHeartbeat(core, message.commit, message.index)
   if (message.round === 0) return
+  // The wire has no field of its own for the state of the snapshot. Earlier releases ignore `force` in this message.
   const fields = { round: message.round, hintIndex: Math.floor(core.syncMs), force: isSnapshotArriving(core) }
   core.sendInTerm(core.message(MessageType.heartbeatResponse, message.from, fields))
 }
@@ -101,7 +102,6 @@ export function onSnapshotOffer(core: Core, message: Message): void {
   }
   core.pull = { from: message.from, snapshot }
   core.out.pull = core.pull
-  core.pullProgressMs ??= core.nowMs
 }
 
 /** Resets the core to a snapshot that the driver has durably installed. */

@@ -157,7 +157,8 @@ export function onHeartbeatResponse(core: Core, leading: LeaderState, peer: Peer
   if (message.round > leading.round) return
   peer.round = Math.max(peer.round, message.round)
   peer.isFollowing = true
-  if (message.force) peer.catchingUpMs = core.nowMs
+  const { force: isSnapshotArriving } = message
+  if (isSnapshotArriving) peer.catchingUpMs = core.nowMs
   leading.dirty = true
   onFollowerAlive(core, leading, peer, message.hintIndex)
 }

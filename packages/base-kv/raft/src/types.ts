@@ -339,7 +339,7 @@ export interface RaftMachine {
    * safe: a snapshot is requested only if the log lacks its index, and the log is frozen during the pull.
    */
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void
-  /** Reports that data of the snapshot has arrived. @internal */
+  /** Reports that data of the snapshot has arrived, or that a new sender has been asked for it. @internal */
   snapshotProgressed(nowMs: number): void
   snapshotFailed(nowMs: number): void
   /** Reports that messages in flight to the store were lost. */

@@ -78,7 +78,7 @@ export class ReplicaSnapshots {
       const keepsIdle = storage.log.bytes(id) < logBytesMaxOf(this.#context.dataBytes) && this.#mayBeResumed()
       this.outgoing.expire(keepsIdle ? options.compaction.patienceMs : 0)
     }
-    this.incoming.giveUpWhenStalled(nowMs)
+    this.incoming.giveUpWhenStalled(nowMs, this.#context.leader)
   }
 
   /** Members pull only from the leader, and only while its log cannot serve them. */

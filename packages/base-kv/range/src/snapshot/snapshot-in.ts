@@ -15,6 +15,7 @@ import {
   type LogIndex,
   type RangeId,
   sameBytes,
+  type StoreId,
 } from '@base-kv/base/internal'
 import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
 import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage/internal'
@@ -32,6 +33,11 @@ import type {
 
 /** A pull is aborted if the sender is silent for this long. */
 const STALLED_MS = 30_000
+/**
+ * The same for a sender that no longer leads, counted across retries. The new leader may do better, and must get its chance
+ * before it gives way itself (stuck-leader.ts in the Raft core).
+ */
+const FORMER_LEADER_STALLED_MS = 10_000
 /** Received chunks that are not yet durable. Those that arrive during a sync share the next one. */
 const WRITES_MAX = 8
 /** A store that is low on disk still takes snapshots up to this size. Otherwise it could not join a new cluster. */
@@ -48,7 +54,7 @@ export interface SnapshotInHost {
   freesSpace(arriving: ReplicatedState): boolean
   /** Calls `install` with the replicas here that the snapshot replaces, once they do nothing any more. */
   takeOver(arriving: ReplicatedState, install: Install): Promise<void>
-  /** A part with data has arrived. */
+  /** A part with data has arrived, or the first pull from another sender has begun. */
   progressed(): void
   /** The snapshot is installed. */
   installed(loaded: LoadedSnapshot): void
@@ -82,6 +88,8 @@ export class SnapshotIn {
   #interrupted: { readonly from: Member; readonly resume: SnapshotResume } | null = null
   /** The last offer that was postponed, so that its repetitions do not open a view at the sender. */
   #postponed: { readonly index: LogIndex; readonly boundary: Boundary } | null = null
+  /** The sender of the latest pull, and when it last made progress. Null once a snapshot is installed. */
+  #sender: { readonly store: StoreId; readonly progressMs: number } | null = null
   /** Nothing may be applied while this is set. */
   installing = false
 
@@ -96,6 +104,7 @@ export class SnapshotIn {
 
   begin(from: Member, offered: SnapshotMeta): void {
     assert(!this.#pull, 'one snapshot at a time')
+    if (this.#sender?.store !== from.store) this.#progressed(from)
     // Deferred, so that it never runs inside the Ready cycle that requested it.
     const ended = Promise.resolve().then(() => this.#run(pull, from, offered))
     const pull: Pull = {
@@ -112,10 +121,20 @@ export class SnapshotIn {
     this.#pull = pull
   }
 
-  giveUpWhenStalled(nowMs: number): void {
-    const since = this.#pull?.waitingSinceMs ?? nowMs
-    if (nowMs - since < STALLED_MS) return
-    this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${STALLED_MS / 1000} s`))
+  giveUpWhenStalled(nowMs: number, leader: StoreId | null): void {
+    const [waitingSinceMs = null, sender] = [this.#pull?.waitingSinceMs, this.#sender]
+    if (waitingSinceMs === null || !sender) return
+    const [sinceMs, limitMs] =
+      leader === null || leader === sender.store
+        ? [waitingSinceMs, STALLED_MS]
+        : [sender.progressMs, FORMER_LEADER_STALLED_MS]
+    if (nowMs - sinceMs >= limitMs)
+      this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
+  }
+
+  #progressed({ store }: Member): void {
+    this.#sender = { store, progressMs: this.#host.nowMs() }
+    this.#host.progressed()
   }
 
   /** Aborts the current pull and discards its chunks, unless it is already installing. Later pulls are allowed. */
@@ -141,6 +160,7 @@ export class SnapshotIn {
       const loaded = isRefused ? null : await this.#pullFrom(pull, from, index)
       if (this.#closed) return
       if (!loaded) return this.#host.postponed(offered)
+      this.#sender = null
       this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
@@ -209,7 +229,7 @@ export class SnapshotIn {
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
-        this.#host.progressed()
+        this.#progressed(from)
         if (!this.#isLarge) for (const [key, value] of part.pairs) bytes += key.length + value.length
         const { space } = this.#host.storage
         // A snapshot that frees space afterwards may use the disk's reserve, until that is critical.
