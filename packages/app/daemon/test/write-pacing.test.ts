@@ -110,7 +110,7 @@ test('a leader in deep debt hands over, is degraded, and gets no range back', as
     status: 'degraded',
     faultTolerance: 0,
     problems: [
-      { code: 'NodeDegraded', message: expect.stringMatching(`^node ${sick.name} is far behind with compaction`) },
+      { code: 'NodeDegraded', message: expect.stringMatching(`^node ${sick.name} has a large compaction backlog`) },
     ],
   })
   const canStop = async ({ name }: typeof sick) =>
@@ -152,7 +152,7 @@ test('a paced range delays no range with other voters, and its error names the n
   n2!.disk.limitWrites(MIB / 2)
   n4!.disk.limitWrites(MIB / 4)
   const [paced, free] = await Promise.all([offer(cluster, 'a', { perSecond: 16 }), offer(cluster, 'm', {})])
-  expect(paced.errors.join()).toContain('node n4 is behind with compaction')
+  expect(paced.errors.join()).toContain('node n4 has a compaction backlog')
   expect(free.errors).toEqual([])
   expect(free.slowestMs).toBeLessThan(100)
 })
@@ -172,5 +172,13 @@ test('while all nodes are in deep debt, the leader stays, and neither renewals n
   expect(light.errors).toEqual([])
   expect(light.slowestMs).toBeLessThan(300)
   expect(lock.signal.aborted).toBe(false)
+  expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
+})
+
+test('while all nodes are in deep debt, a write that wakes a range does not move its leader', async () => {
+  const { cluster, leader } = await start()
+  for (const node of cluster.nodes) node.disk.limitWrites(MIB / 4)
+  const { term } = leader.range.describe()
+  for (let left = 4; left > 0; left--, await sleep(7_000)) await cluster.client.put('a', 'x')
   expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
 })

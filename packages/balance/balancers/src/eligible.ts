@@ -67,7 +67,7 @@ function stalled({ node, host, statistics }: StoreDescriptor, view: StoreView, l
       }
 }
 
-/** Debt is no problem of one store if half of them have it, as no better ones exist then. */
+/** If half of the stores are in deep debt, none is avoided for it, because too few better ones exist. */
 function inDebt(store: StoreDescriptor, { landscape: { stores } }: StoreView): Problem | null {
   const impairment = debtImpairment(store)
   if (!impairment || 2 * stores.filter(debtImpairment).length >= stores.length) return null

@@ -65,7 +65,7 @@ export function diskImpairment(store: StoreEvidence): Impairment | null {
 export function debtImpairment({ statistics }: StoreEvidence): Impairment | null {
   const bytesPerSecond = statistics?.['disk.writeLimit']
   if (!bytesPerSecond) return null
-  return { kind: 'slowDisk', symptom: `is far behind with compaction: it takes only ${formatSize(bytesPerSecond)}/s` }
+  return { kind: 'slowDisk', symptom: `has a large compaction backlog: it takes only ${formatSize(bytesPerSecond)}/s` }
 }
 
 /**

@@ -30,7 +30,7 @@ interface MembershipParts {
 /** Why a leader transfers its leadership by itself, and how often it may do so. */
 const MOVE_AWAY = {
   space: { reason: 'the disk is nearly full', intervalMs: 60_000 },
-  compaction: { reason: 'compaction is far behind', intervalMs: 5_000 },
+  compaction: { reason: 'the compaction backlog is large', intervalMs: 5_000 },
 } as const
 export type MoveAwayCause = keyof typeof MOVE_AWAY
 /** How long a new member may take to confirm its feature level. */

@@ -2,12 +2,13 @@
 import type { StoreId } from '@base-kv/base/internal'
 import { impairmentLimits } from '@base-kv/landscape/internal'
 import type { Config } from '@base-kv/raft/internal'
-import type { WriteLimit } from '../health/peer-status.ts'
+import { NO_WRITE_LIMIT, type WriteLimit } from '../health/peer-status.ts'
 
 /** A voter is an outlier if the limit of the range's quorum is this many times higher than its own. */
 const OUTLIER_FACTOR = 4
 
-type LimitOf = (store: StoreId) => WriteLimit
+/** Null for a store that does not reply to heartbeats. */
+type LimitOf = (store: StoreId) => WriteLimit | null
 
 export interface RangeLimit {
   /** The rate at which the leader may write. Infinity if no voter limits it. */
@@ -21,22 +22,27 @@ export interface RangeLimit {
 /** Learners do not count, and neither does a follower in deep debt that the quorum can do without. Both may lag. */
 export function rangeLimit(config: Config, leader: StoreId, limitOf: LimitOf): RangeLimit {
   let lowest: RangeLimit = { bytesPerSecond: Infinity, store: null, isOptional: false }
+  const presumedLimitOf = (store: StoreId): WriteLimit => limitOf(store) ?? NO_WRITE_LIMIT
   for (const { store } of [...config.voters, ...config.nextVoters]) {
-    const { bytesPerSecond, writers } = limitOf(store)
+    const { bytesPerSecond, writers } = presumedLimitOf(store)
     if (bytesPerSecond / writers >= lowest.bytesPerSecond) continue
     const isDeep = bytesPerSecond < impairmentLimits.writeLimitBytesPerSecond
-    const isSpare = isOutlier(config, store, limitOf)
-    // A leader must apply what it commits, so it keeps to its own limit until another voter has taken over.
-    if (isDeep && isSpare && store !== leader) continue
-    lowest = { bytesPerSecond: bytesPerSecond / writers, store, isOptional: isSpare && !isDeep }
+    // A follower acknowledges entries without applying them, so it is left out even while another voter is down. A leader
+    // must apply what it commits.
+    if (isDeep && store !== leader && isOutlier(config, store, presumedLimitOf)) continue
+    lowest = {
+      bytesPerSecond: bytesPerSecond / writers,
+      store,
+      isOptional: !isDeep && isOutlier(config, store, limitOf),
+    }
   }
   return lowest
 }
 
-/** Whether a quorum could take writes much faster than this voter. */
+/** Whether a quorum of voters that reply could take writes much faster than this voter. */
 export function isOutlier({ voters, nextVoters }: Config, store: StoreId, limitOf: LimitOf): boolean {
-  const fasterLimit = OUTLIER_FACTOR * limitOf(store).bytesPerSecond
+  const fasterLimit = OUTLIER_FACTOR * (limitOf(store)?.bytesPerSecond ?? Infinity)
   const hasFasterMajority = (members: Config['voters']): boolean =>
-    2 * members.filter((member) => limitOf(member.store).bytesPerSecond > fasterLimit).length > members.length
+    2 * members.filter((member) => (limitOf(member.store)?.bytesPerSecond ?? 0) > fasterLimit).length > members.length
   return hasFasterMajority(voters) && (nextVoters.length === 0 || hasFasterMajority(nextVoters))
 }

@@ -49,6 +49,8 @@ export class WritePacer {
   readonly #refusals = new Map<StoreId, KvError>()
   #own = NO_WRITE_LIMIT
   #isPeerInDebt = false
+  /** Number of queues in which writes wait for compaction, as of the last refresh. */
+  #pacedQueues = 0
   /** Since when this store's limit has been that of deep debt. Infinity if it is higher. */
   #deepSinceMs = Number.POSITIVE_INFINITY
   #refreshedMs = Number.NEGATIVE_INFINITY
@@ -92,11 +94,13 @@ export class WritePacer {
     this.#own = bytesPerSecond === Infinity ? NO_WRITE_LIMIT : { bytesPerSecond, writers: this.#countWriters(nowMs) }
     const isDeep = bytesPerSecond < impairmentLimits.writeLimitBytesPerSecond
     this.#deepSinceMs = isDeep ? Math.min(this.#deepSinceMs, nowMs) : Number.POSITIVE_INFINITY
-    this.#isPeerInDebt &&= peers.stores().some((store) => this.#limitOf(store) !== NO_WRITE_LIMIT)
+    this.#isPeerInDebt &&= peers.stores().some((store) => (this.#limitOf(store) ?? NO_WRITE_LIMIT) !== NO_WRITE_LIMIT)
+    this.#pacedQueues = 0
     for (const [name, { queue, config }] of this.#queues) {
       // A new queue starts with unused time, so one is kept while there is debt.
       if (queue.isEmpty && !this.isActive) this.#queues.delete(name)
       else queue.pace = this.#paceOf(config)
+      if (!queue.isEmpty && queue.pace.bytesPerSecond < Infinity) this.#pacedQueues++
     }
     if (this.isInDeepDebt) this.#giveUpLeaderships(nowMs)
   }
@@ -124,10 +128,14 @@ export class WritePacer {
     for (const { data } of entries) this.#count(`${from} ${voterSetOf(range.driver.config)}`, data.length)
   }
 
-  /** For a write to a range that this store leads. @returns false, without calling `proceed`, if it need not wait */
+  /**
+   * For a write to a range that this store leads. The queues that wait for compaction share its `queueBytesMax` equally.
+   * @returns false, without calling `proceed`, if it need not wait
+   */
   delay(range: Range, write: Omit<QueuedWrite, 'range'>): boolean {
     const { config } = range.driver
-    return this.#add(voterSetOf(config), config, { ...write, range })
+    const queueBytesMax = (write.queueBytesMax ?? Infinity) / Math.max(1, this.#pacedQueues)
+    return this.#add(voterSetOf(config), config, { ...write, range, queueBytesMax })
   }
 
   /** Resolves when this much of an incoming snapshot may be written. @throws KvError TryLater */
@@ -166,17 +174,17 @@ export class WritePacer {
   #refusalFor(store: StoreId): KvError {
     let refusal = this.#refusals.get(store)
     if (!refusal) {
-      const message = `${TOO_FAST.message}: ${storeLabel(store, this.#context.nodeOf(store))} is behind with compaction`
+      const message = `${TOO_FAST.message}: ${storeLabel(store, this.#context.nodeOf(store))} has a compaction backlog`
       this.#refusals.set(store, (refusal = new KvError('TryLater', message, { hint: TOO_FAST.hint })))
     }
     return refusal
   }
 
-  readonly #limitOf = (store: StoreId): WriteLimit => {
+  readonly #limitOf = (store: StoreId): WriteLimit | null => {
     const { id, peers, electionTimeoutMs } = this.#context
     if (store === id) return this.#own
     const { writeLimit, repliedMs } = peers.of(store)
-    return this.#refreshedMs - repliedMs > REPORT_KEPT_FOR * electionTimeoutMs ? NO_WRITE_LIMIT : writeLimit
+    return this.#refreshedMs - repliedMs > REPORT_KEPT_FOR * electionTimeoutMs ? null : writeLimit
   }
 
   /** A successor then leaves this store out. A hibernating range takes no writes, and is left to the balancers. */
@@ -185,7 +193,7 @@ export class WritePacer {
     for (const { isLeader, driver } of hibernation.awake) {
       if (!isLeader || !isOutlier(driver.config, id, this.#limitOf)) continue
       const isEligible = (store: StoreId): boolean =>
-        this.#limitOf(store).bytesPerSecond >= impairmentLimits.writeLimitBytesPerSecond
+        (this.#limitOf(store)?.bytesPerSecond ?? 0) >= impairmentLimits.writeLimitBytesPerSecond
       driver.moveLeadershipAway(nowMs, 'compaction', isEligible)
     }
   }

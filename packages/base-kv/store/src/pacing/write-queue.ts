@@ -12,6 +12,8 @@ const BURST_MS = 50
 const OVERDRAFT_MS = 10
 /** However slow the store is, a write at the head of its line ends its wait before the caller's deadline. */
 const COST_MAX_MS = 1_000
+/** A range without a backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
+const NO_BACKLOG_ROOM = 1.5
 
 /** Raft sends a follower no more at once. Further writes would wait in the range instead, in front of the small ones. */
 export const WINDOW_BYTES = limits.inflightAppendBytesMax
@@ -95,10 +97,8 @@ export class WriteQueue {
       return false
     }
     const round = Math.max(head?.round ?? 0, (line.rounds.get(write.range) ?? 0) + 1)
-    const { queueBytesMax = Infinity } = this.pace.bytesPerSecond < Infinity ? write : {}
-    const bytesMax = Math.min(queueBytesMax, limits.pendingBytesMax)
-    // Every line may have one write, and ranges without a backlog get more room. A flood would otherwise get them refused.
-    if (head && this.#bytes + write.bytes > (round === head.round ? 1.5 : 1) * bytesMax) {
+    // Every line may have one write. A flood of large writes would otherwise get the small ones refused.
+    if (head && this.#bytes + write.bytes > this.#bytesMax(write) * (round === head.round ? NO_BACKLOG_ROOM : 1)) {
       const refusal = hasRoom(write) ? this.pace.refusal : TOO_FAST
       if (refusal) write.proceed(refusal)
       return refusal !== null
@@ -118,6 +118,10 @@ export class WriteQueue {
     const writes = [...this.#lines.values()].flatMap((line) => line.writes)
     this.#lines.clear()
     for (const write of writes) write.proceed(why)
+  }
+
+  #bytesMax({ queueBytesMax = Infinity }: QueuedWrite): number {
+    return Math.min(limits.pendingBytesMax, this.pace.bytesPerSecond < Infinity ? queueBytesMax : Infinity)
   }
 
   #costMs({ bytes }: QueuedWrite): number {

@@ -151,7 +151,7 @@ export const nodesMutants: readonly Mutant[] = [
       {
         package: 'store',
         file: 'pacing/range-limit.ts',
-        find: 'isOptional: isSpare && !isDeep',
+        find: 'isOptional: !isDeep && isOutlier(config, store, limitOf)',
         replace: 'isOptional: false',
       },
     ],
