@@ -38,10 +38,11 @@ export class RemoteOperator {
     })
     this.#repeat('move', async () => {
       const { ranges } = await this.#client.describe()
-      await this.#moveTogether([this.#guest.random.pick(ranges)])
+      if (ranges.length > 0) await this.#moveTogether([this.#guest.random.pick(ranges)])
     })
     this.#repeat('transfer', async () => {
       const { ranges } = await this.#client.describe()
+      if (ranges.length === 0) return
       const range = this.#guest.random.pick(ranges)
       const to = nameOf(this.#guest.random.pick(this.#world.machines))
       await this.#client.transfer({ rangeId: range.rangeId, to })

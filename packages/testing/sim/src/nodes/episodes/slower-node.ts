@@ -18,6 +18,8 @@ const LOADED_MS = 7_500
 export const slowerNode: Episode = async (deps) => {
   const { rig } = deps
   const { world, prng } = rig
+  // Such a run has debt on every node already.
+  if (world.plan.hasCompactionDebt) return
   using scene = await healForLoad(deps)
   const configsFor = (letter: string) => {
     const range = rangeOfLetter(rig, letter)
