@@ -72,6 +72,9 @@ const STARTING_HINT =
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
+/** Whether the problem is of a range that has a leader, but commits nothing. */
+export const isWriteOutage = ({ hint }: HealthProblem): boolean => hint === STALLED_HINT || hint === FROZEN_HINT
+
 const replacedHint = (nodes: readonly string[]): string =>
   `those nodes run with new, empty stores; put the old store directories back, or run \`base-kv cluster recover --dry-run --lost ${nodes.toSorted().join()}\``
 
@@ -350,7 +353,7 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const [first] = problems
   if (status === 'unavailable') {
     const unavailable = total('unavailableRanges')
-    const isLeaderless = !problems.some(({ hint }) => hint === STALLED_HINT || hint === FROZEN_HINT)
+    const isLeaderless = !problems.some(isWriteOutage)
     const count =
       unavailable > 0
         ? `, ${unavailable} of ${total('ranges')} ranges ${isLeaderless ? 'have no leader' : 'are unavailable'}`

@@ -103,7 +103,7 @@ export interface ClusterObservation {
   readonly votersPerRange?: ReadonlyMap<string, number | null>
   /** The stores whose nodes announced their shutdown. They hand over their ranges first, but the reports of that can come later. */
   readonly leftStores?: ReadonlySet<string>
-  /** @deprecated The services whose ranges count as changing leader if no replica reports its progress, as up to release 0.4.0. */
+  /** The services in which a node sees no outage. It decides for ranges whose voters, up to release 0.4.0, report no progress. */
   readonly servedServices?: ReadonlySet<string>
   /** @deprecated Not needed: the leader's report shows whether a voter keeps up. */
   readonly completeRanges?: ReadonlyMap<string, ReadonlySet<string>>

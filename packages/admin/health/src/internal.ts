@@ -1,7 +1,7 @@
 /** admin/health: the health of a cluster, the checks before a node stops, and recovery. Start with survey.ts. */
 export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './cluster-view.ts'
 export { clusterView, shortStore, showRef } from './cluster-view.ts'
-export { assessHealth, healthProblem } from './assess-health.ts'
+export { assessHealth, healthProblem, isWriteOutage } from './assess-health.ts'
 export { isUnavailable, judgeRange } from './availability.ts'
 export { brokerProblems } from './broker-problems.ts'
 export {
@@ -24,7 +24,7 @@ export {
   stopHint,
   stopObstacles,
 } from './node-checks.ts'
-export { observeCluster } from './observe.ts'
+export { observeCluster, servedServices } from './observe.ts'
 export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './recovery/recover-cluster.ts'
 export { isOutage, recoverCluster, type RecoveryDeps } from './recovery/recover-cluster.ts'
 export {

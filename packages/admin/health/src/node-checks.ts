@@ -159,7 +159,7 @@ export function drainObstacles(observation: ClusterObservation, nodes: Nodes): s
 }
 
 const AFTER_MOVE = ' once its move in progress has ended'
-const MOVE_STEP = 'drain the nodes, which cancels the moves to them, or wait until the move has ended'
+const MOVE_STEP = 'wait until the move has ended, or cancel it by draining the node that is receiving the replica'
 const NO_QUORUM = 'already has no quorum'
 export const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
 export const CUT_OFF = ': the remaining voters cannot reach each other'

@@ -1,5 +1,6 @@
 /** Liveness and readiness probes, and the health of the cluster. */
 import { KvError, shortRangeId } from '@base-kv/base/internal'
+import { isWriteOutage } from '@base-kv/health/internal'
 import type { RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminNode } from './admin-node.ts'
 import { endpoint, isOn } from './endpoint.ts'
@@ -75,7 +76,8 @@ function requireServing(node: AdminNode, leaderless: readonly string[]): void {
   const outages = problems.filter(({ severity, code }) => severity === 'critical' && code !== 'ReplicasDiffer')
   if (outages[0]) {
     const count = services.reduce((sum, { unavailableRanges }) => sum + unavailableRanges, 0)
-    const head = count > 0 ? `${count} ranges have no leader: ` : ''
+    const head =
+      count > 0 ? `${count} ranges ${outages.some(isWriteOutage) ? 'are unavailable' : 'have no leader'}: ` : ''
     throw new KvError('TryLater', head + outages.map(({ message }) => message).join('; '), { hint: outages[0].hint })
   }
   // The list comes from gossip alone, so it can differ from the health check during an election, split or merge.

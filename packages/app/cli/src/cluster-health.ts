@@ -11,6 +11,7 @@ import {
   type HealthProblem,
   isOutage,
   observeCluster,
+  servedServices,
 } from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
@@ -71,7 +72,8 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     : []
   if (context && hiddenNodes.length > 0) return { health: context, view, mqtt, hiddenNodes }
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
-  return { health: assessHealth({ ...observation, reported }), view, mqtt, hiddenNodes }
+  const served = context && { servedServices: servedServices(observation, context) }
+  return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
 }
 
 /**

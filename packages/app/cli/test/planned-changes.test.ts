@@ -61,6 +61,25 @@ test('the cluster stays healthy during splits, transfers and merges', async () =
   expect(summaries.join()).toContain('changing leader')
 })
 
+test('no replica is stalled or lags during splits, even if it learns of the election before it applies the split', async () => {
+  const c = await startNodes(3, { settings: noBalancers, latencyMs: 3 })
+  for (const node of c.nodes) node.disk.slow(5)
+  await sleep(1_000)
+  let [stalled, isDone] = [0, false]
+  const watch = async () => {
+    for (; !isDone; await sleep(2))
+      stalled += c.nodes
+        .flatMap(({ store }) => store.describe().ranges)
+        .filter((range) => range.stalled || range.applyLagMs).length
+  }
+  const load = new ClientLoad(c.client)
+  const watching = watch()
+  for (const key of 'bcdefghijklm') await splitAt(c, key)
+  isDone = true
+  await Promise.all([watching, load.stop()])
+  expect(stalled).toBe(0)
+})
+
 test('a drain reports no outage', async () => {
   const c = await startCluster(KEYS)
   const { admin } = c.named('n1')

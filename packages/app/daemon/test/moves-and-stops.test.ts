@@ -30,7 +30,7 @@ test('can-stop refuses a machine that a move is about to give a second voter', a
   expect(await call('can-stop?machine=m2')).toMatchObject({
     canStop: false,
     reasons: [expect.stringContaining('would lose its quorum once its move in progress has ended')],
-    hint: expect.stringContaining('drain the nodes'),
+    hint: expect.stringContaining('draining the node'),
   })
   for (const node of ['n2', 'n3', 'n4']) expect(await call(`can-stop?node=${node}`)).toMatchObject({ canStop: true })
   expect(await outcome).toBe('moved')

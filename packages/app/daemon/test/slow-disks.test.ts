@@ -127,6 +127,19 @@ describe.each([600, 2_000])('when every sync takes %i ms', (syncMs) => {
   })
 })
 
+test('a cluster whose syncs take 2.5 s is not reported as unavailable while its writes succeed', async () => {
+  const c = await startSlow(2_500)
+  const client = c.openClient({ timeoutMs: 30_000 })
+  const statuses = new Set()
+  const puts = []
+  for (let i = 0; i < 60; i++, await sleep(700)) {
+    if (i % 2 === 0) puts.push(client.put('key', `${i}`))
+    statuses.add((await c.nodes[0]!.admin.request('/cluster/health')).json.status)
+  }
+  await Promise.all(puts)
+  expect(statuses).not.toContain('unavailable')
+})
+
 test('two fast voters of five elect a leader with the votes of slow ones', async () => {
   const c = await startNodes(5, { settings: noBalancers })
   const { range } = await c.leaderOf('')

@@ -221,6 +221,12 @@ export class RangeDriver {
     if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause, isEligible)
   }
 
+  /** Call it for a replica that was found on disk. It does not know what it has missed, or whether it has a leader. @internal */
+  restarted(): void {
+    this.#parts.lag.restarted()
+    this.#parts.stall.lostLeader(this.#context.nowMs())
+  }
+
   /** Starts an election without waiting for the election timeout. */
   campaign(): void {
     this.#context.raft.campaign(this.#context.nowMs())

@@ -24,13 +24,16 @@ export class ReplicaLag {
   /** The highest commit index that a leader has mentioned. It can be beyond this replica's log. */
   #leaderCommit = 0
   /** A replica that has restarted does not know what it missed, until it has applied a leader's commit index. */
-  #isCatchingUp: boolean
+  #isCatchingUp = false
   #sampledMs = Number.NEGATIVE_INFINITY
   #published = ''
 
   constructor(context: ReplicaContext) {
     this.#context = context
-    this.#isCatchingUp = context.raft.term > 1
+  }
+
+  restarted(): void {
+    this.#isCatchingUp = true
   }
 
   received({ type, commit, snapshot }: Message): void {

@@ -260,7 +260,7 @@ export class ReplicaRegistry {
     }
     let reason = findInconsistency(found)
     try {
-      if (reason === null) this.open(found)
+      if (reason === null) this.open(found).driver.restarted()
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown
       reason = thrown.message
