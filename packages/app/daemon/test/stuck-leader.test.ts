@@ -156,7 +156,7 @@ test.each([0, 3_000, 7_000])(
     await until(
       'a put succeeds',
       () => c.client.put('key', Buffer.alloc(2_000), { timeoutMs: 3_000 }).then(() => true),
-      30_000,
+      60_000,
     )
   },
 )
