@@ -14,7 +14,7 @@ test('a search of complete nodes meets every fault and episode, and finds no vio
 }, 900_000)
 
 test('complete nodes heal themselves after minutes of faults', async () => {
-  const { out } = await sim('--nodes', '--seeds', '1', '--from', '500', '--json')
+  const { out } = await sim('--nodes', '--seeds', '1', '--from', '1500', '--json')
   const sums = JSON.parse(out) as {
     readonly simulatedMs: number
     readonly operations: number
@@ -22,11 +22,11 @@ test('complete nodes heal themselves after minutes of faults', async () => {
   }
   expect(sums.violations).toEqual([])
   expect(sums.simulatedMs).toBeGreaterThan(120_000)
-  expect(sums.operations).toBeGreaterThan(100)
+  expect(sums.operations).toBeGreaterThan(1_000)
 }, 600_000)
 
 // The seed modulo 3 selects the service, so each service runs once.
-test.each(['10', '2', '3'])(
+test.each(['4', '5', '6'])(
   'the MQTT stores match their models under splits, merges and elections, seed %s',
   async (seed) => {
     const { out } = await sim('--brokers', '--seeds', '1', '--from', seed, '--json')
@@ -36,8 +36,7 @@ test.each(['10', '2', '3'])(
       readonly coverage: Readonly<Record<string, number>>
     }
     expect(sums.violations).toEqual([])
-    // The floor only rules out an idle run. Hung disks more than halve the count.
-    expect(sums.operations).toBeGreaterThan(200)
+    expect(sums.operations).toBeGreaterThan(400)
     for (const event of ['split', 'merge', 'election']) expect(sums.coverage[event]).toBeGreaterThan(2)
   },
   600_000,
