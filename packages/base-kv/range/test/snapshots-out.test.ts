@@ -149,16 +149,19 @@ describe('outgoing snapshots', () => {
     for (const stream of streams) await expect(stream.next()).rejects.toMatchObject({ message: 'this node stops' })
   })
 
-  test.each(['Corrupt', 'StorageFailed'] as const)(
-    'one fails if the check of its files fails with %s',
-    async (code) => {
-      const sender = new Sender()
-      sender.corruption = new KvError(code, 'a bad table')
-      const view = new View()
-      await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
-      expect([sender.out.count, view.closed]).toEqual([0, 1])
-    },
-  )
+  test('one from corrupt files fails', async () => {
+    const sender = new Sender()
+    sender.corruption = new KvError('Corrupt', 'a block fails its checksum')
+    const view = new View()
+    await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
+    expect([sender.out.count, view.closed]).toEqual([0, 1])
+  })
+
+  test('one is sent if only the check of its files meets a bad sector', async () => {
+    const sender = new Sender()
+    sender.corruption = new KvError('StorageFailed', 'cannot read a table: EIO')
+    expect(await rest(sender.send(new View()))).toEqual(['host/1', ...WHOLE])
+  })
 
   test('what the source refuses is the error of the stream', async () => {
     const { out } = new Sender()

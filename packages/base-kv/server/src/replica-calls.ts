@@ -43,7 +43,10 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
         }
         try {
           // A recovery fences all other replicas. This step is slow, so it precedes the checks that can go out of date.
-          await range?.admin.verifyFiles()
+          await range?.admin.verifyFiles().catch((thrown: unknown) => {
+            // A bad sector may belong to another range, and must not keep the only survivor from serving.
+            if (toKvError(thrown).code !== 'StorageFailed') throw thrown
+          })
           if (range) refuseRecover(deps, store, range, request)
           const elsewhere = await replicasElsewhere.of(call.storeName())
           if (range) refuseTakingBack(deps, store, range, { elsewhere, lost: request.lostStores })

@@ -88,6 +88,11 @@ test('a replica with a corrupt table is not recovered', async () => {
   expect(await recoverWhile(null, verifyFiles)).toMatchObject({ message: 'a block fails its checksum', recovered: 0 })
 })
 
+test('a replica that shares a table with a bad sector is recovered', async () => {
+  const verifyFiles = (): Promise<void> => Promise.reject(new KvError('StorageFailed', 'cannot read a table: EIO'))
+  expect(await recoverWhile(null, verifyFiles)).toMatchObject({ code: 'Ok', recovered: 1 })
+})
+
 test.each([lost, null])('it is when that half is led by %s, because no node serves it', async (leader) => {
   expect(await recoverWhile(leader)).toMatchObject({ code: 'Ok', recovered: 1 })
 })

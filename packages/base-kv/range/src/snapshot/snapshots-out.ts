@@ -54,7 +54,7 @@ const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
 
 interface Open extends SnapshotSource {
   readonly id: string
-  /** Why the view's files are not known to be intact; null once they are verified. */
+  /** Why the view's files must not be copied, if anything. */
   readonly doubt: Promise<KvError | null>
   readonly sinceMs: number
   /** Null while the view is idle. */
@@ -179,7 +179,8 @@ export class SnapshotsOut {
       })
       return null
     } catch (thrown) {
-      if (thrown instanceof KvError) return thrown
+      // A bad sector hides no key, because a read of it fails too. It may belong to another range, and stay for ever.
+      if (thrown instanceof KvError) return thrown.code === 'StorageFailed' ? null : thrown
       throw thrown
     }
   }
