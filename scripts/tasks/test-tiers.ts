@@ -32,6 +32,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/app/daemon/test', [
     'balancing',
     'displayed-load',
+    'diverged-range',
     'idempotency-keys',
     'inherited-load',
     'join-obstacles',

@@ -39,7 +39,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   KeysUnserved:
     'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
   ReplicasDiffer:
-    'see `base-kv range list`; unless one is replaced within minutes, choose the correct replica as in docs/concepts.md',
+    'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',

@@ -5,7 +5,7 @@
  * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, type Landscape, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
+import { type Command, diskImpairment, type Landscape, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
@@ -185,12 +185,17 @@ export function evaluate(
   }
 }
 
-/** Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. */
+/**
+ * Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. A store
+ * with a stalled disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
+ */
 function losesVersion(command: Command, { range }: RouteEntry, { stores }: Landscape): boolean {
   if (command.kind !== 'changeReplicas' || !range.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]
   const members = [...range.config.voters, ...range.config.learners]
-  return stores.some(({ id }) => members.includes(id) && !kept.includes(id))
+  return stores.some(
+    (store) => members.includes(store.id) && !kept.includes(store.id) && diskImpairment(store)?.kind !== 'stalled',
+  )
 }
 
 interface Proposal {

@@ -136,9 +136,13 @@ export class LifecycleControl implements Lifecycle {
       )
       .every(({ descriptor }) => (descriptor.leaving === 'no') === (lifecycle === 'active'))
     let waitingFor = ''
-    if (lifecycle === 'decommissioning' && replicas > 0)
+    if (lifecycle === 'decommissioning' && replicas > 0) {
+      const isHeld = observation.stores.some(
+        ({ node, ranges }) => node === name && ranges?.some((one) => one.replicasDiffer),
+      )
       waitingFor = `${replicas} ${replicas === 1 ? 'replica' : 'replicas'} to move`
-    else if (lifecycle !== 'active' && leaders > 0)
+      if (isHeld) waitingFor += ', which a range with diverged replicas prevents; see `base-kv status`'
+    } else if (lifecycle !== 'active' && leaders > 0)
       waitingFor = `${leaders} ${leaders === 1 ? 'leader' : 'leaders'} to move`
     else if (lifecycle !== 'active' && isReceiving(observation, name)) waitingFor = 'a move to the node to end'
     else if (!isAnnounced) waitingFor = 'the node to confirm the request'
