@@ -45,11 +45,12 @@ export const stopNodes: Episode = async (deps) => {
   const { rig, tools, probe } = deps
   const { prng, world } = rig
   await setScene(rig)
-  if (rig.machines.length > 3 && prng.chance(0.5)) await beginSlowMove(deps)
   const nodes = chooseNodes(rig)
+  const isMoving = rig.machines.length > 3 && prng.chance(nodes.length > 1 ? 0.8 : 0.4)
+  if (isMoving) await beginSlowMove(nodes, deps)
   const coordinator = rig.anyUp()
   if (!coordinator) return
-  const areDrained = prng.chance(0.8) && (await drain(nodes, coordinator, deps))
+  const areDrained = prng.chance(isMoving ? 0.4 : 0.8) && (await drain(nodes, coordinator, deps))
   // `can-stop` counts the other drained nodes of the machine as stopped, so it may be asked for each in turn.
   const groups = areDrained && prng.chance(0.8) ? nodes.map((node) => [node]) : [nodes]
   const ask = async (): Promise<'approved' | 'anyway' | 'refused'> => {
@@ -71,7 +72,7 @@ export const stopNodes: Episode = async (deps) => {
   if (verdict === 'refused') return
   if (nodes.length > 1) world.coverage.add('machineStopped')
   // The operator is in no hurry, and the moves in progress may end first.
-  if (verdict === 'approved' && prng.chance(0.6)) await waitForMoves(rig)
+  if (verdict === 'approved' && prng.chance(0.8)) await waitForMoves(rig)
   await stop(nodes, rig)
   // `can-stop` takes no lock. Only a drain keeps the balancers from starting a move to the nodes.
   const mayHaveMoved = (letter: string): boolean => {
@@ -83,12 +84,12 @@ export const stopNodes: Episode = async (deps) => {
   await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps, mayHaveMoved)
 }
 
-/** Starts to move a range to random nodes, which takes as long as for a large one. */
-async function beginSlowMove({ rig, tools }: EpisodeDeps): Promise<void> {
+/** Starts to move a range to `targets` and to random other nodes, which takes as long as for a large one. */
+async function beginSlowMove(targets: readonly Machine[], { rig, tools }: EpisodeDeps): Promise<void> {
   const { prng, machines, nemesis } = rig
   const range = prng.pick(rig.stage.ownership.living)
   for (const machine of machines) nemesis.inject('slowSnapshots', machine)
-  const running = prng.shuffled(machines.filter(({ up }) => up))
+  const running = [...new Set([...targets.slice(0, 2), ...prng.shuffled(machines)])].filter(({ up }) => up)
   if (running.length > 0) tools.beginMove(range.id, running.slice(0, 3))
   await rig.wait(prng.between(200, 1_500))
 }

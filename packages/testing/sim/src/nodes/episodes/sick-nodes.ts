@@ -25,6 +25,7 @@ const SERVING_FOR_MS = 4_000
 const OUTAGE_AFTER_MS = 8_000
 /** A range that cannot serve is watched for this long, which lets a stuck leader give way. */
 const WATCHED_MS = 16_000
+const HANG_NOTICED_MS = 7_000
 const STATUS_GAP_MS = 4_000
 
 interface Scene {
@@ -43,7 +44,8 @@ export const sickNodes: Episode = async (deps) => {
   using load = deps.load(letters)
   const areLinksSlow = sick.size === 0 && rig.prng.chance(0.25)
   if (areLinksSlow) slowAllLinks(rig)
-  else await sicken(sick, rig)
+  else if (sick.size === 0 && rig.prng.chance(0.35)) await hangAndLoseLeader(sick, letters, rig)
+  else await sickenSome(sick, rig)
   await watch({ letters, sick, areLinksSlow, beganMs: rig.world.heap.now }, load, deps)
 }
 
@@ -84,20 +86,31 @@ async function sendAway(letters: readonly string[], { rig, probe }: EpisodeDeps)
   return new Map(away.map((machine) => [machine, 'returning']))
 }
 
-async function sicken(sick: Map<Machine, Sickness>, rig: Rig): Promise<void> {
-  const { prng, world, nemesis } = rig
+function sicken(machine: Machine, sickness: (typeof SICKNESSES)[number], sick: Map<Machine, Sickness>, rig: Rig): void {
+  sick.set(machine, sickness)
+  rig.world.trace.add('sick', machine.number, sickness)
+  if (sickness === 'crash') machine.crash('kill')
+  else if (sickness === 'debt') rig.nemesis.inject('debt', machine)
+  else machine[sickness === 'dataHang' ? 'data' : 'log'].hold()
+}
+
+async function sickenSome(sick: Map<Machine, Sickness>, rig: Rig): Promise<void> {
+  const { prng } = rig
   const others = prng.shuffled(rig.machines.filter((machine) => !sick.has(machine)))
   const victims = others.slice(0, sick.size > 0 ? 1 : prng.pick([1, 2, 2]))
   for (const machine of victims) {
-    const sickness = prng.pick(SICKNESSES)
-    sick.set(machine, sickness)
-    world.trace.add('sick', machine.number, sickness)
-    if (sickness === 'crash') machine.crash('kill')
-    else if (sickness === 'debt') nemesis.inject('debt', machine)
-    else machine[sickness === 'dataHang' ? 'data' : 'log'].hold()
-    // A hang may be noticed before the next fault.
-    if (machine !== victims.at(-1)) await rig.wait(prng.pick([0, 7_000]))
+    sicken(machine, prng.pick(SICKNESSES), sick, rig)
+    if (machine !== victims.at(-1)) await rig.wait(prng.pick([0, HANG_NOTICED_MS]))
   }
+}
+
+/** Independent choices rarely make an election depend on a node whose hang has been noticed. */
+async function hangAndLoseLeader(sick: Map<Machine, Sickness>, letters: readonly string[], rig: Rig): Promise<void> {
+  sicken(rig.prng.pick(rig.machines), rig.prng.pick(['dataHang', 'dataHang', 'logHang'] as const), sick, rig)
+  await rig.wait(HANG_NOTICED_MS)
+  const range = rangeOfLetter(rig, rig.prng.pick(letters))
+  const leader = range && leaderOf(rig, range.id)
+  if (leader && !sick.has(leader)) sicken(leader, 'crash', sick, rig)
 }
 
 function slowAllLinks({ nemesis, prng, world }: Rig): void {
