@@ -19,13 +19,4 @@ export class History extends WorkingHistory {
       usage: () => deps.usage?.() ?? {},
     })
   }
-
-  /** @deprecated The available ranges whose voters are all running. The health model no longer needs them. */
-  completeRanges(service: string): ReadonlySet<string> {
-    const { nodes, ranges } = this.placement(service)
-    const up = new Set(nodes.flatMap((node) => (node.up ? node.name : [])))
-    return new Set(
-      ranges.flatMap(({ id, available, voters }) => (available && voters.every((one) => up.has(one)) ? id : [])),
-    )
-  }
 }

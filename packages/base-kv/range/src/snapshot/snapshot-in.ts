@@ -121,7 +121,7 @@ export class SnapshotIn {
     this.#pull = pull
   }
 
-  giveUpWhenStalled(nowMs: number, leader: StoreId | null): void {
+  giveUpWhenStalled(nowMs: number, leader: StoreId | null = null): void {
     const [waitingSinceMs = null, sender] = [this.#pull?.waitingSinceMs, this.#sender]
     if (waitingSinceMs === null || !sender) return
     const [sinceMs, limitMs] =
