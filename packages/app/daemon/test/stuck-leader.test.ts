@@ -160,3 +160,21 @@ test.each([0, 3_000, 7_000])(
     )
   },
 )
+
+test('a slow snapshot that is arriving continues after its sender has stopped leading', async () => {
+  using scene = await startWithLateVoters(3, 1)
+  const { c, leader, late } = scene
+  const receiver = late[0]!
+  for (const key of 'abcd') await c.client.put(key, Buffer.alloc(1_000_000))
+  // Each part takes over 12 s.
+  c.degradeLinks(receiver, { bytesPerSecond: 80_000 })
+  await receiver.start()
+  await sleep(25_000)
+  await lead(c, '', c.nodes[1]!)
+  const { id } = leader.range
+  await until(
+    'it is installed',
+    () => receiver.storage.data.range(id).get('user', Buffer.from('d')) !== undefined,
+    35_000,
+  )
+})

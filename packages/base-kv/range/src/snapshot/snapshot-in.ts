@@ -34,8 +34,8 @@ import type {
 /** A pull is aborted if the sender is silent for this long. */
 const STALLED_MS = 30_000
 /**
- * The same for a sender that no longer leads, counted across retries. The new leader may do better, and must get its chance
- * before it gives way itself (stuck-leader.ts in the Raft core).
+ * The same for a sender that no longer leads and has sent no data in this pull, counted across retries. The new leader may do
+ * better, and must get its chance before it gives way itself (stuck-leader.ts in the Raft core).
  */
 const FORMER_LEADER_STALLED_MS = 10_000
 /** Received chunks that are not yet durable. Those that arrive during a sync share the next one. */
@@ -75,6 +75,7 @@ interface Pull {
   isDiscarded: boolean
   /** When the wait for the sender began; null while waiting for the local disk. */
   waitingSinceMs: number | null
+  hasData: boolean
 }
 
 export class SnapshotIn {
@@ -117,6 +118,7 @@ export class SnapshotIn {
       failure: null,
       isDiscarded: false,
       waitingSinceMs: null,
+      hasData: false,
     }
     this.#pull = pull
   }
@@ -125,7 +127,7 @@ export class SnapshotIn {
     const [waitingSinceMs = null, sender] = [this.#pull?.waitingSinceMs, this.#sender]
     if (waitingSinceMs === null || !sender) return
     const [sinceMs, limitMs] =
-      leader === null || leader === sender.store
+      leader === null || leader === sender.store || this.#pull?.hasData
         ? [waitingSinceMs, STALLED_MS]
         : [sender.progressMs, FORMER_LEADER_STALLED_MS]
     if (nowMs - sinceMs >= limitMs)
@@ -229,6 +231,7 @@ export class SnapshotIn {
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
+        pull.hasData = true
         this.#progressed(from)
         if (!this.#isLarge) for (const [key, value] of part.pairs) bytes += key.length + value.length
         const { space } = this.#host.storage
