@@ -126,6 +126,16 @@ test('a leader in deep debt hands over, is degraded, and gets no range back', as
   expect((await other.admin.request('/cluster/health')).json.status).toBe('healthy')
 })
 
+test('a leader in deep debt hands over while a voter is down', async () => {
+  const { cluster, leader, follower } = await start()
+  follower.crash()
+  await sleep(5_000)
+  leader.disk.limitWrites(MIB / 4)
+  await offer(cluster, 'a', {})
+  expect(leader.range.isLeader).toBe(false)
+  expect((await offer(cluster, 'a', {})).errors).toEqual([])
+})
+
 test("a learner's debt slows no writes", async () => {
   const { cluster, leader, follower, load } = await start()
   await changeReplicas(cluster, cluster.others(follower), [follower])

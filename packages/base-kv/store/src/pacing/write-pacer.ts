@@ -187,11 +187,14 @@ export class WritePacer {
     return this.#refreshedMs - repliedMs > REPORT_KEPT_FOR * electionTimeoutMs ? null : writeLimit
   }
 
-  /** A successor then leaves this store out. A hibernating range takes no writes, and is left to the balancers. */
+  /**
+   * A successor then leaves this store out, even while another voter is down. It must have reported that it has no deep debt
+   * itself. A hibernating range takes no writes, and is left to the balancers.
+   */
   #giveUpLeaderships(nowMs: number): void {
     const { id, hibernation } = this.#context
     for (const { isLeader, driver } of hibernation.awake) {
-      if (!isLeader || !isOutlier(driver.config, id, this.#limitOf)) continue
+      if (!isLeader || !isOutlier(driver.config, id, (store) => this.#limitOf(store) ?? NO_WRITE_LIMIT)) continue
       const isEligible = (store: StoreId): boolean =>
         (this.#limitOf(store)?.bytesPerSecond ?? 0) >= impairmentLimits.writeLimitBytesPerSecond
       driver.moveLeadershipAway(nowMs, 'compaction', isEligible)
