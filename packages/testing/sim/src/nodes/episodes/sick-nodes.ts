@@ -171,7 +171,9 @@ function hasSoundLeader(rig: Rig, { sick, areLinksSlow }: Scene, letter: string)
   if (areLinksSlow || !leader || sick.has(leader) || range.state.state !== 'Normal') return false
   const replica = leader.up?.store?.range(range.id)
   const hasCommitted = leader.up?.storage?.data.range(range.id).record.applied.term === replica?.driver.term
-  return hasCommitted && !replica?.admin.transferring && haveQuorum(rig, letter, ({ up }) => up !== null)
+  // A voter whose log hangs cannot store a new term, and must not answer in it before.
+  const confirms = (machine: Machine): boolean => machine.up !== null && sick.get(machine) !== 'logHang'
+  return hasCommitted && !replica?.admin.transferring && haveQuorum(rig, letter, confirms)
 }
 
 async function checkStatus({ letters }: Scene, load: SteadyLoad, { rig, tools }: EpisodeDeps): Promise<void> {
