@@ -42,3 +42,12 @@ test('a decommission keeps a version that may be the correct one, and says so', 
     waitingFor: expect.stringContaining('diverged replicas'),
   })
 })
+
+test('a short stall of its disk does not cost a node its version', async () => {
+  const { c, leader, isVoter } = await startDiverged('n2', 'n3')
+  await leader.admin.request('/node/decommission', { method: 'PUT', body: JSON.stringify({ node: 'n2' }) })
+  c.named('n2').disk.hang()
+  await c.client.put('key', 'other')
+  await sleep(15_000)
+  expect(isVoter(c.named('n2'))).toBe(true)
+})

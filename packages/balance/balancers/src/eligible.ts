@@ -19,7 +19,7 @@ import { durationText, type Finding, type View } from '@base-kv/runtime/internal
 export const SILENT_MAX_MS = 2_000
 /** A store whose sync takes this long gives up its leaders, and after `HUNG_MS` its replicas. */
 const STALLED_MS = impairmentLimits.stalledMs
-const HUNG_MS = 30_000
+const HUNG_MS = impairmentLimits.hungMs
 /** Below the first share of free disk space a store takes no replicas; below the second it gives them up. */
 const FREE_SHARE_TO_TAKE = 0.1
 const FREE_SHARE_TO_KEEP = 0.05

@@ -5,7 +5,7 @@
  * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, diskImpairment, type Landscape, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
+import { type Command, impairmentLimits, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
@@ -187,15 +187,16 @@ export function evaluate(
 
 /**
  * Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. A store
- * with a stalled disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
+ * with a hung disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
  */
-function losesVersion(command: Command, { range }: RouteEntry, { stores }: Landscape): boolean {
+function losesVersion(command: Command, { range }: RouteEntry, { landscape, nodes }: Situation): boolean {
   if (command.kind !== 'changeReplicas' || !range.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]
   const members = [...range.config.voters, ...range.config.learners]
-  return stores.some(
-    (store) => members.includes(store.id) && !kept.includes(store.id) && diskImpairment(store)?.kind !== 'stalled',
-  )
+  return landscape.stores.some(({ id, host, statistics }) => {
+    const stalledMs = Math.max(statistics['disk.stalledMs'], nodes?.get(host)?.stalledMs ?? 0)
+    return members.includes(id) && !kept.includes(id) && stalledMs < impairmentLimits.hungMs
+  })
 }
 
 interface Proposal {
@@ -234,7 +235,7 @@ class Admission {
     if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
     if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'this node no longer leads the range' }
-    if (losesVersion(command, entry, this.#situation.landscape))
+    if (losesVersion(command, entry, this.#situation))
       return { verdict: 'busy', obstacle: 'the replicas have diverged, and this one may be the correct one' }
     const obstacle = guards.obstacle(className, command, entry, nowMs)
     if (obstacle !== null) {

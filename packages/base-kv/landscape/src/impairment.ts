@@ -10,6 +10,8 @@ export const impairmentLimits = {
   slowSyncMs: 500,
   /** A disk that completes no sync in this time is stalled. It is also a client's default timeout. */
   stalledMs: 5_000,
+  /** A store whose sync takes this long loses its replicas. */
+  hungMs: 30_000,
   /** How long an entry may wait to be acknowledged or applied, beyond the two syncs that it may have to wait for. */
   lagMs: 2_000,
   /** Lag is measured up to this time. */
