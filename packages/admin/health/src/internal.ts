@@ -18,6 +18,7 @@ export {
   drainObstacles,
   incomingVoters,
   isOnlyMoving,
+  NEEDS_LOW_DISK,
   missingReplicas,
   repairHint,
   servicesOf,

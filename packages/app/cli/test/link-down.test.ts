@@ -22,3 +22,17 @@ test('with a link down, can-stop answers alike in every order of the endpoints',
     expect(codes).toEqual([0, 0, 3])
   }
 })
+
+test('a voter that is low on disk space does not approve the stop of one that it cannot reach', async () => {
+  const c = await startNodes(3)
+  await c.client.put('key', 'value')
+  const [n1, n2] = c.nodes as [ClusterNode, ClusterNode]
+  await run(c, 'range transfer --to n3')
+  n2.disk.fill('low')
+  c.partition(n1, n2)
+  await sleep(10_000)
+  expect((await n2.admin.request('/node/can-stop?node=n1')).json).toMatchObject({
+    canStop: false,
+    reasons: [expect.stringContaining('low on disk space')],
+  })
+})

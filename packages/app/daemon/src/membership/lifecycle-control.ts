@@ -167,7 +167,8 @@ export class LifecycleControl implements Lifecycle {
     const running = new Set([...connected, ...[...live, ...withRunning.stores].map(({ id }) => id)])
     for (const { id } of answers.stores) running.delete(id)
     const silent = allMembers(withRunning).filter(({ id }) => running.has(id))
-    return judgeStop(nodes, drained.sort(), { answers, withRunning, silent })
+    const withLive = { ...answers, stores: [...answers.stores, ...live.filter(({ id }) => running.has(id))] }
+    return judgeStop(nodes, drained.sort(), { answers, withRunning, withLive, silent })
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {

@@ -2,6 +2,7 @@
 import {
   type ClusterObservation,
   isOnlyMoving,
+  NEEDS_LOW_DISK,
   repairHint,
   servicesOf,
   stopHint,
@@ -14,6 +15,8 @@ export interface StopEvidence {
   readonly answers: ClusterObservation
   /** The same, with the stores that are known from gossip to run. */
   readonly withRunning: ClusterObservation
+  /** The same, with all stores that gossip has not declared dead. */
+  readonly withLive: ClusterObservation
   /** The stores that did not answer, but that gossip or an open connection shows to be running. */
   readonly silent: readonly { readonly node: string; readonly service: string }[]
 }
@@ -31,9 +34,13 @@ export function judgeStop(asked: readonly string[], drained: readonly string[], 
 }
 
 function judge(asked: readonly string[], drained: readonly string[], evidence: StopEvidence): StopCheck {
-  const { answers, withRunning } = evidence
+  const { answers, withRunning, withLive } = evidence
   const nodes = [...asked, ...drained]
   const reasons = stopObstacles(answers, nodes)
+  // Without a node that did not answer, a range can seem to refuse writes already, so that the stop would change nothing.
+  const hidden = stopObstacles(withLive, nodes).filter((reason) => reason.includes(NEEDS_LOW_DISK))
+  if (reasons.length === 0 && hidden.length > 0)
+    return { reasons: hidden, hint: stopHint(withLive, nodes, hidden, false) }
   if (reasons.length === 0) return { reasons }
   const services = new Set(servicesOf(withRunning, nodes).map(({ name }) => name))
   const silent = [
