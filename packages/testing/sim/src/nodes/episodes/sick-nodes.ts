@@ -148,7 +148,10 @@ async function watch(scene: Scene, load: SteadyLoad, deps: EpisodeDeps): Promise
   }
 }
 
-/** Whether a healthy voter has a quorum. A voter whose applied data hangs still acknowledges entries of a range that it has. */
+/**
+ * Whether a healthy voter has a quorum. A voter whose applied data hangs still acknowledges entries of a range that it has on
+ * disk, which the right half of a later split is not.
+ */
 function couldWrite(rig: Rig, { sick, areLinksSlow }: Scene, letter: string): boolean {
   const range = rangeOfLetter(rig, letter)
   if (areLinksSlow || !range) return false
@@ -156,8 +159,10 @@ function couldWrite(rig: Rig, { sick, areLinksSlow }: Scene, letter: string): bo
   const replicaAt = ({ up }: Machine) => up?.store?.range(range.id)?.describe()
   const healthy = rig.machines.filter((machine) => !sick.has(machine)).flatMap((machine) => replicaAt(machine) ?? [])
   const logStart = Math.max(...healthy.map(({ snapshotIndex }) => snapshotIndex), 1)
+  const canAppend = (machine: Machine): boolean =>
+    (replicaAt(machine)?.lastIndex ?? 0) >= logStart && (machine.up?.storage?.data.flushedApplied(range.id) ?? 0) > 1
   const acknowledges = (machine: Machine): boolean =>
-    !sick.has(machine) || (sick.get(machine) === 'dataHang' && (replicaAt(machine)?.lastIndex ?? 0) >= logStart)
+    !sick.has(machine) || (sick.get(machine) === 'dataHang' && canAppend(machine))
   const hasHealthyVoter = rig.machines.some(
     (machine) => !sick.has(machine) && range.state.config.voters.some(({ store }) => store === machine.store),
   )
