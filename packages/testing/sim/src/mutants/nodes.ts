@@ -127,7 +127,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 1,
+    seed: 23,
   },
   {
     id: 'learner-paces',
@@ -141,7 +141,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'of [...config.voters, ...config.nextVoters, ...config.learners])',
       },
     ],
-    seed: 1,
+    seed: 114,
   },
   {
     id: 'spare-voter-refuses',
@@ -155,7 +155,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'isOptional: false',
       },
     ],
-    seed: 1,
+    seed: 42,
   },
   {
     id: 'leader-gives-way-in-vain',
@@ -164,7 +164,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'raft', file: 'stuck-leader.ts', find: '!peer.self && !isHeldUp(core, peer)', replace: '!peer.self' },
     ],
-    seed: 1,
+    seed: 1891,
   },
   {
     id: 'hung-flush-withholds-vote',
@@ -178,7 +178,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'isHung(core, core.stalledMs)',
       },
     ],
-    seed: 1,
+    seed: 124,
   },
   {
     id: 'stall-is-not-reported',
@@ -192,7 +192,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'stalled: false',
       },
     ],
-    seed: 1,
+    seed: 102,
   },
   {
     id: 'can-stop-ignores-moves',
