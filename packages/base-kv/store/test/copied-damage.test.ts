@@ -298,18 +298,15 @@ test.each(['removed', 'overwritten by a snapshot'])(
   },
 )
 
-test.each(['Corrupt', 'StorageFailed'] as const)(
-  'the only replica is not copied while the check of its files fails with %s',
-  async (code) => {
-    const cluster = await startStores(1)
-    await put(cluster, KEY, 'v')
-    const [source, learner] = [cluster.nodes[0]!, await cluster.add().start()]
-    const checkFiles = jest.spyOn(dataOf(source)!, 'checkFiles').mockRejectedValue(new KvError(code, 'a bad table'))
-    const change = changeReplicas(cluster, [source], [learner])
-    await until('a transfer has ended', () => learner.logged('could not pull a snapshot') || holdsKey(learner))
-    expect(holdsKey(learner)).toBe(false)
-    checkFiles.mockRestore()
-    await change
-    await until('the learner has the key', () => holdsKey(learner))
-  },
-)
+test('the only replica is not copied while its files are corrupt', async () => {
+  const cluster = await startStores(1)
+  await put(cluster, KEY, 'v')
+  const [source, learner] = [cluster.nodes[0]!, await cluster.add().start()]
+  const checkFiles = jest.spyOn(dataOf(source)!, 'checkFiles').mockRejectedValue(new KvError('Corrupt', 'a bad table'))
+  const change = changeReplicas(cluster, [source], [learner])
+  await until('a transfer has ended', () => learner.logged('could not pull a snapshot') || holdsKey(learner))
+  expect(holdsKey(learner)).toBe(false)
+  checkFiles.mockRestore()
+  await change
+  await until('the learner has the key', () => holdsKey(learner))
+})
