@@ -199,7 +199,7 @@ test('the space of intact tables is freed in the background, and before a reques
   await storage.close()
 })
 
-test('new tables are linked periodically, and the large ones of level 0 at every check', async () => {
+test('tables are linked once they are old, and the large ones of level 0 at every check', async () => {
   await using folder = await temporaryFolder()
   await writeOnly(folder.path, VALUE)
   const memory = new MemoryBudget(70 << 20)
@@ -210,6 +210,14 @@ test('new tables are linked periodically, and the large ones of level 0 at every
   const storage = await openStorage({ ...options, memory }, { ...deps, clock, timers })
   const isAllLinked = async (): Promise<boolean> =>
     (await linkNames(folder.path)).sort().join() === (await liveNames(folder.path)).sort().join()
+  const passPeriods = async (count: number): Promise<void> => {
+    for (let left = count; left > 0; left--) {
+      nowMs += 12 * options.reclaimCheckMs
+      const pausesBefore = pauses
+      await until('several checks have run', () => pauses > pausesBefore + 20)
+    }
+  }
+  await passPeriods(4)
   await until('the first table is linked', isAllLinked)
   // The second batch begins a new memtable, so LevelDB flushes the first. Its table overlaps the earlier one.
   const [first] = await liveNames(folder.path)
@@ -220,10 +228,9 @@ test('new tables are linked periodically, and the large ones of level 0 at every
 
   await write(storage, 'account', VALUE)
   await storage.compact()
-  const pausesBefore = pauses
-  await until('several checks have run', () => pauses > pausesBefore + 20)
+  await passPeriods(3)
   expect(await linkNames(folder.path)).toEqual([])
-  nowMs += 24 * options.reclaimCheckMs
+  await passPeriods(1)
   await until('the small tables are linked', isAllLinked)
   await storage.close()
 })

@@ -3,11 +3,13 @@ import type { DiskSpace, StorageDeps } from '../ports.ts'
 import type { TableVerifier } from './table-verifier.ts'
 import { TaskTimer } from './task-timer.ts'
 
+/** Old tables are linked once in this many checks, by default every minute. */
+const CHECKS_PER_LINKING = 12
 /**
- * All tables are linked once in this many checks, by default every two minutes. Most tables of a busy store are consumed
- * sooner, and verifying those too would read nearly every byte that compactions read a second time.
+ * A table is old once it has existed for this many of those periods. Most tables of a busy store are consumed sooner, and verifying
+ * those too would read much of what compactions read a second time.
  */
-const CHECKS_PER_LINKING = 24
+const OLD_AFTER_LINKINGS = 3
 /**
  * The data's tables of this size in level 0 are linked at every check. LevelDB deletes the input of a compaction while it
  * holds the mutex that every read takes, and freeing half a gigabyte takes a file system as long as an election timeout. The
@@ -27,6 +29,8 @@ export class LinkKeeper {
   readonly #verifiers: readonly TableVerifier[]
   readonly #timer: TaskTimer
   readonly #running: Promise<void>
+  /** The highest table number of each database at the recent linkings, oldest first. LevelDB numbers its files in sequence. */
+  readonly #highestNumbers = new Map<TableVerifier, number[]>()
   /** The last warning, so that a lasting failure is logged once. */
   #warned = ''
 
@@ -44,7 +48,7 @@ export class LinkKeeper {
 
   async #run(checkMs: number): Promise<void> {
     const { clock, space } = this.#deps
-    let linkAllMs = clock.monotonicMs()
+    let linkOldMs = clock.monotonicMs()
     while (!this.#timer.isStopped) {
       try {
         // Consumed tables take space, so the checks become more frequent as the disk fills.
@@ -55,16 +59,26 @@ export class LinkKeeper {
         this.#warn('cannot verify the tables that a compaction has consumed', thrown)
         continue
       }
-      const linksAll = clock.monotonicMs() >= linkAllMs
-      if (linksAll) linkAllMs = clock.monotonicMs() + CHECKS_PER_LINKING * checkMs
-      await (linksAll ? this.#linkAll() : this.#linkLarge()).catch((thrown: unknown) =>
+      const linksOld = clock.monotonicMs() >= linkOldMs
+      if (linksOld) linkOldMs = clock.monotonicMs() + CHECKS_PER_LINKING * checkMs
+      await this.#link(linksOld).catch((thrown: unknown) =>
         this.#warn('cannot create hard links, so a compaction can hide a corrupt table', thrown),
       )
     }
   }
 
-  async #linkAll(): Promise<void> {
-    for (const { links, manifest } of this.#verifiers) await links.add((await manifest.tables()).keys())
+  async #link(linksOld: boolean): Promise<void> {
+    if (linksOld) for (const verifier of this.#verifiers) await this.#linkOld(verifier)
+    await this.#linkLarge()
+  }
+
+  async #linkOld(verifier: TableVerifier): Promise<void> {
+    const numbers = await verifier.manifest.withTables((tables) => [...tables.keys()])
+    const highest = this.#highestNumbers.get(verifier) ?? []
+    this.#highestNumbers.set(verifier, highest)
+    highest.push(numbers.reduce((one, other) => Math.max(one, other), 0))
+    const oldUpTo = (highest.length > OLD_AFTER_LINKINGS && highest.shift()) || 0
+    await verifier.links.add(numbers.filter((number) => number <= oldUpTo))
   }
 
   async #linkLarge(): Promise<void> {
