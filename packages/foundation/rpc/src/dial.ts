@@ -97,7 +97,8 @@ class SocketCredentials extends grpc.ChannelCredentials {
   override _createSecureConnector(): grpc.experimental.SecureConnector {
     return {
       connect: async (socket) => ({ socket: await this.#handshake(socket), secure: this._isSecure() }),
-      waitForReady: () => Promise.resolve(),
+      // grpc-js repeats a failed attempt even after its channel has closed, and `net.connect` ignores a signal that is already aborted.
+      waitForReady: async () => this.#options.signal.throwIfAborted(),
       getCallCredentials: () => grpc.CallCredentials.createEmpty(),
       destroy() {},
     }
@@ -107,6 +108,8 @@ class SocketCredentials extends grpc.ChannelCredentials {
     const { tls, signal, resolvedFrom } = this.#options
     const report = (error: Error): void => this.#options.onSocketError(error)
     socket.on('error', report)
+    // The signal may have been aborted between `waitForReady` and `net.connect`. grpc-js then destroys the socket.
+    signal.throwIfAborted()
     if (tls === undefined) return socket
     const host = this.#host
     const name = isIP(host) === 0 ? { servername: host } : {}

@@ -170,6 +170,24 @@ describe('certainly not sent', () => {
   })
 })
 
+test('a closed channel does not connect again after a failed attempt', async () => {
+  useSimulatedTime()
+  const rude = net.createServer((socket) => socket.on('error', () => {}).once('data', () => socket.destroy()))
+  rude.listen(0, '127.0.0.1')
+  await once(rude, 'listening')
+  cleanups.push(() => rude.close())
+  const sockets: net.Socket[] = []
+  const onSocket = (event: unknown): void => void sockets.push((event as { socket: net.Socket }).socket)
+  subscribe('net.client.socket', onSocket)
+  cleanups.push(() => (unsubscribe('net.client.socket', onSocket), sockets.forEach((socket) => socket.destroy())))
+
+  const channel = open(`127.0.0.1:${(rude.address() as net.AddressInfo).port}`)
+  await failure(channel.unary('/t/Echo', hi))
+  channel.close()
+  await jest.advanceTimersByTimeAsync(10_000)
+  expect(sockets).toHaveLength(1)
+})
+
 describe('may have been sent', () => {
   test('the connection breaks before the answer', async () => {
     const server = await start()
