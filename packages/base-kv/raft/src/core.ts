@@ -146,6 +146,11 @@ export class Core {
   timeoutMs = 0
   /** Time of the last message from a leader. Votes are rejected for the minimum election timeout after it. */
   leaderContactMs = Number.NEGATIVE_INFINITY
+  /**
+   * The leader that the driver has reported as lost; see lost-leader.ts. The first pre-vote after that needs no timeout. Cleared by
+   * a message from a leader, by the end of that pre-vote, and by granting another replica's.
+   */
+  lostLeader: StoreId | null = null
   /** A restarted voter may have acknowledged a lease before it crashed, so it rejects votes until this time. */
   noVoteUntilMs = Number.NEGATIVE_INFINITY
   /** No campaign starts before this time, which leaves another candidate the time to sync its vote. */

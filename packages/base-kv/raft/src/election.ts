@@ -3,15 +3,24 @@
  *
  * A replica votes at most once per term, only for a log at least as up to date as its own, and responds only after the
  * vote is durable. A pre-vote changes no state. Both are rejected within the minimum election timeout of leader
- * contact, so a partitioned member cannot disrupt the group and leases are safe. Only a leadership transfer overrides
- * this.
+ * contact, so a partitioned member cannot disrupt the group and leases are safe. Only a leadership transfer and the
+ * loss of the leader's connections (lost-leader.ts) override this.
  *
  * On slow disks an election outlasts the election timeout, so no replica starts another while it waits for a sync.
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { isVoter, sameMember } from './config.ts'
 import { type Core, syncTimeMs } from './core.ts'
-import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, countVotes, electable } from './roles.ts'
+import { mayHaveRival, outranks } from './lost-leader.ts'
+import {
+  becomeCandidate,
+  becomeFollower,
+  becomeLeader,
+  becomePreCandidate,
+  countVotes,
+  electable,
+  requestPreVotes,
+} from './roles.ts'
 import { isLogHung, timeForSyncsMs } from './slow-disk.ts'
 import { type Message, MessageType } from './types.ts'
 
@@ -27,7 +36,12 @@ export function onPreVote(core: Core, message: Message): void {
   // The response would leave together with the vote, and start the next election just as this one is won.
   if (core.isSyncingVote || isLogHung(core)) return
   const canVote = term > core.term || (term === core.term && core.leader === null && mayVoteFor(core, message))
-  const grant = canVote && !core.inLease && isUpToDate(core, message)
+  const isRival = core.lostLeader !== null && core.role === 'preCandidate' && term === core.term + 1
+  const prevails = isRival && outranks(core, message)
+  const grant = canVote && !core.inLease && isUpToDate(core, message) && !prevails
+  // The rival may have rejected this replica's pre-vote just before it lost the leader too.
+  if (prevails) requestPreVotes(core)
+  else if (grant && core.lostLeader !== null) becomeFollower(core, core.term, null)
   // Once per timeout only, or a candidate that receives nothing could keep all others from campaigning.
   if (grant && core.noCampaignUntilMs <= core.timerStartMs) {
     core.noCampaignUntilMs = core.nowMs + timeForSyncsMs(core, 3, syncTimeMs(core.logStalledMs, core.lastSyncMs))
@@ -51,7 +65,7 @@ export function onVote(core: Core, message: Message): void {
   const grant =
     !rejected && mayVoteFor(core, message) && (isRepeat || core.leader === null) && isUpToDate(core, message)
   if (grant && !isRepeat) {
-    if (core.role !== 'follower') becomeFollower(core, term, null)
+    if (core.role !== 'follower' || core.lostLeader !== null) becomeFollower(core, term, null)
     core.vote = from
     core.out.hardState = true
     core.restartTimer()
@@ -68,9 +82,19 @@ export function onPreVoteResponse(core: Core, message: Message): void {
   if (core.role !== 'preCandidate' || round !== core.campaignCount) return
   if (!isVoter(core.config, from) || (!reject && term !== core.term + 1)) return
   core.preVotes.set(from.store, !reject)
+  tallyPreVotes(core)
+}
+
+export function tallyPreVotes(core: Core): void {
   const result = countVotes(core, core.preVotes)
-  if (result === 'won') becomeCandidate(core, false)
-  else if (result === 'lost') becomeFollower(core, core.term, null)
+  if (core.lostLeader === null) {
+    if (result === 'won') becomeCandidate(core, false)
+    else if (result === 'lost') becomeFollower(core, core.term, null)
+    return
+  }
+  // A rejection is not final here, because that voter may not have noticed the loss yet. The vote is forced, because the lost
+  // leader may reconnect before it. The new term deposes that leader anyway, so the voters should not reject for its sake.
+  if (result === 'won' && !mayHaveRival(core)) becomeCandidate(core, true)
 }
 
 /** The caller has checked that the message is of the current term. */

@@ -4,9 +4,10 @@
  */
 import { assert, limits, type LogIndex, type Random, type StoreId, type Term } from '@base-kv/base/internal'
 import { Core } from './core.ts'
-import { campaign, onVotePersisted } from './election.ts'
+import { campaign, onVotePersisted, tallyPreVotes } from './election.ts'
 import { installSnapshot } from './follower.ts'
 import { proposeHibernation, wakeUp } from './hibernation.ts'
+import { forgetLeader } from './lost-leader.ts'
 import { changeMembers, quorumIndex } from './membership.ts'
 import { quorumValue } from './quorum.ts'
 import { confirmedReadIndex, joinRound, leaseReadIndex, needsRounds } from './reads.ts'
@@ -93,12 +94,14 @@ class Raft implements RaftMachine {
       this.tickLeader(hasWork)
     } else if (paused) core.restartTimer()
     else if (mayCampaign && this.isElectionDue(nowMs)) campaign(core, false)
+    else if (core.lostLeader !== null && core.role === 'preCandidate') tallyPreVotes(core)
   }
 
   isElectionDue(nowMs: number): boolean {
     const { leading, hibernating, timerStartMs, timeoutMs, noCampaignUntilMs } = this.core
     if (leading || hibernating || nowMs < noCampaignUntilMs) return false
-    return nowMs - timerStartMs >= this.core.stretched(timeoutMs) && electable(this.core)
+    const isFirstAfterLoss = this.core.lostLeader !== null && this.core.role === 'follower' && !this.core.inLease
+    return (isFirstAfterLoss || nowMs - timerStartMs >= this.core.stretched(timeoutMs)) && electable(this.core)
   }
 
   step(nowMs: number, message: Message): void {
@@ -246,6 +249,11 @@ class Raft implements RaftMachine {
   peerUnreachable(store: StoreId): void {
     const peer = this.core.leading?.peers.get(store)
     if (this.core.leading && peer && !peer.self) onUnreachable(this.core.leading, peer)
+  }
+
+  forgetLeader(nowMs: number, store: StoreId): void {
+    this.core.begin(nowMs)
+    forgetLeader(this.core, store)
   }
 
   peerRestarted(store: StoreId): void {

@@ -25,6 +25,7 @@ export function becomeFollower(core: Core, term: number, leader: Member | null):
   core.role = 'follower'
   core.leader = leader
   core.votes = null
+  core.lostLeader = null
   core.hibernating = false
   core.out.status = true
   core.restartTimer()
@@ -46,24 +47,31 @@ export function electable(core: Core): boolean {
 }
 
 export function becomePreCandidate(core: Core): void {
+  if (core.role !== 'follower') core.lostLeader = null
   core.role = 'preCandidate'
   core.leader = null
   startCampaign(core)
   core.preVotes.clear()
   if (isVoter(core.config, core.self)) core.preVotes.set(core.self.store, true)
-  const { last, lastTerm } = core.log
-  for (const member of configVoters(core.config)) {
-    if (sameMember(member, core.self)) continue
-    const fields = { term: core.term + 1, index: last, logTerm: lastTerm, round: core.campaignCount }
-    core.send(core.message(MessageType.preVote, member, fields))
-  }
+  requestPreVotes(core)
   if (countVotes(core, core.preVotes) === 'won') becomeCandidate(core, false)
 }
 
-/** `force` marks a leadership transfer, for which voters ignore the current leader's lease. */
+/** Asks the voters that have not granted the current pre-vote. */
+export function requestPreVotes(core: Core): void {
+  const { term, log, campaignCount: round, timeoutMs } = core
+  const fields = { term: term + 1, index: log.last, logTerm: log.lastTerm, round, hintIndex: Math.ceil(timeoutMs) }
+  for (const member of configVoters(core.config)) {
+    if (sameMember(member, core.self) || core.preVotes.get(member.store)) continue
+    core.send(core.message(MessageType.preVote, member, fields))
+  }
+}
+
+/** With `force`, voters ignore their contact with the current leader. That leader must hold no lease. */
 export function becomeCandidate(core: Core, force: boolean): void {
   core.role = 'candidate'
   core.leader = null
+  core.lostLeader = null
   core.term++
   core.vote = core.self
   core.votes = new Map()

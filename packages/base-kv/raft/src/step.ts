@@ -87,6 +87,7 @@ function onLeaderMessage(core: Core, message: Message): void {
   else if (core.leading) return
   else if (core.leader === null) {
     core.leader = from
+    core.lostLeader = null
     core.out.status = true
   } else if (!sameMember(core.leader, from)) return
   // Any message shows that the leader is alive, even an append that will be rejected.

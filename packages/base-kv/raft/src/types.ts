@@ -344,6 +344,11 @@ export interface RaftMachine {
   snapshotFailed(nowMs: number): void
   /** Reports that messages in flight to the store were lost. */
   peerUnreachable(store: StoreId): void
+  /**
+   * Reports that the connections to and from the store have closed. If it is the leader, this replica grants pre-votes, and its
+   * election is due. Never call it for a store that may serve lease reads. @internal
+   */
+  forgetLeader(nowMs: number, store: StoreId): void
   /** Reports that the store's process has restarted. */
   peerRestarted(store: StoreId): void
   /**

@@ -105,6 +105,10 @@ export class Cluster {
     stepdown: ({ words }) => this.node(numberIn(words, 0)).machine.stepDown(this.nowMs),
     wake: ({ words }) => this.node(numberIn(words, 0)).machine.wake(this.nowMs),
     unreachable: ({ words }) => this.node(numberIn(words, 0)).machine.peerUnreachable(store(numberIn(words, 1))),
+    forget: ({ words, options }) => {
+      for (const number of words.map(Number))
+        this.node(number).machine.forgetLeader(this.nowMs, store(Number(options['leader'])))
+    },
     disk: ({ words, options }) => this.disk(numberIn(words, 0), words[1] ?? '', options),
     compact: ({ words }) => {
       const { index, term, config } = this.node(numberIn(words, 0)).compact(numberIn(words, 1))

@@ -262,6 +262,12 @@ export class RangeDriver {
     this.#context.raft.peerUnreachable(store)
   }
 
+  /** See `RaftMachine.forgetLeader`. @internal */
+  forgetLeader(store: StoreId): void {
+    this.#context.raft.forgetLeader(this.#context.nowMs(), store)
+    this.#context.schedule()
+  }
+
   /** The process of `store` restarted and lost its volatile state. */
   peerRestarted(store: StoreId): void {
     this.#context.raft.peerRestarted(store)

@@ -39,6 +39,7 @@ import {
 import { FrameCounts } from './frame-counts.ts'
 import type { ForwardedWait, GatewayReply, GatewayRequest, OperationForwarder } from './gateway.ts'
 import { OperationStream } from './operation-stream.ts'
+import { PeerClosures } from './peer-closures.ts'
 
 export const PEER_PROTOCOL_VERSION = 1
 
@@ -97,6 +98,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   readonly #onChange: () => void
   readonly #onClock: ClockListener | undefined
   readonly #openChannel: ChannelOpener
+  readonly #closures = new PeerClosures({
+    isLinkUp: (remote) => this.#byStore.has(remote),
+    onClosed: (service, remote) => this.#stores.get(service)?.peerClosed(remote),
+  })
   #peers: Peer[] = []
   // Connected peers only. Of two links to one node, the older is used.
   #byStore = new Map<StoreId, Peer>()
@@ -210,6 +215,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
           else store.receive(messages.map(toProtobuf))
         }
       },
+      onStream: (from) => this.#closures.opened(from),
       onSlowLink: ({ hostId }) => {
         for (const peer of this.#peers)
           if (peer.hello?.hostId === hostId) peer.status.reportedSlowUntilMs = performance.now() + SLOW_NOTICE_MS
@@ -388,6 +394,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       // A second link to the same node may still be up.
       if (this.#byStore.has(remote)) continue
       for (const store of this.#stores.values()) store.peerDown(remote)
+      this.#closures.linkDown(remote)
     }
     this.#dropIfUnlisted(peer)
     this.#onChange()
@@ -428,6 +435,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
         epochConfirmed: store.epoch?.confirmed ?? false,
         renewed: store.renewed.map(({ range, generation }) => ({ range: rangeIdToBytes(range), generation })),
         recreations: store.recreations.map(encodeRecreation),
+        holdsNoLeases: !store.options.range.raft.lease,
       })),
     }
   }

@@ -378,6 +378,20 @@ export class Store {
     }
   }
 
+  /**
+   * The connections to and from `store` have both closed, so its process has probably ended. The ranges that it leads elect
+   * another leader at once, if a majority sees the same. Never call it for a store that may serve lease reads. @internal
+   */
+  peerClosed(store: StoreId): void {
+    const { closed, scheduler, ranges, hibernation, deps } = this.#context
+    if (closed) return
+    scheduler.guard(() => {
+      const led = [...ranges.values()].filter(({ leader }) => leader === store)
+      for (const { driver } of led) driver.forgetLeader(store)
+      hibernation.startElections(deps.clock.monotonicMs(), led)
+    })
+  }
+
   /** The process that serves `store` has started or restarted. */
   peerUp(store: StoreId): void {
     this.#context.scheduler.guard(() => this.#peerUp(store))

@@ -1039,6 +1039,9 @@ export namespace basekv {
             /** HostedStore recreations. */
             recreations: Uint8Array[];
 
+            /** HostedStore holdsNoLeases. */
+            holdsNoLeases: boolean;
+
             /**
              * Encodes the specified HostedStore message. Does not implicitly {@link basekv.v1.HostedStore.verify|verify} messages.
              * @param message HostedStore message or plain object to encode
@@ -1080,6 +1083,9 @@ export namespace basekv {
 
                 /** HostedStore recreations */
                 recreations?: (Uint8Array[]|null);
+
+                /** HostedStore holdsNoLeases */
+                holdsNoLeases?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

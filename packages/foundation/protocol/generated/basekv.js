@@ -1657,6 +1657,7 @@ export const basekv = $root.basekv = (() => {
             HostedStore.prototype.epochConfirmed = false;
             HostedStore.prototype.renewed = $util.emptyArray;
             HostedStore.prototype.recreations = $util.emptyArray;
+            HostedStore.prototype.holdsNoLeases = false;
 
             HostedStore.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1679,6 +1680,8 @@ export const basekv = $root.basekv = (() => {
                 if (message.recreations != null && message.recreations.length)
                     for (let i = 0; i < message.recreations.length; ++i)
                         writer.uint32(58).bytes(message.recreations[i]);
+                if (message.holdsNoLeases != null && $Object.hasOwnProperty.call(message, "holdsNoLeases") && message.holdsNoLeases !== false)
+                    writer.uint32(64).bool(message.holdsNoLeases);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1762,6 +1765,15 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.recreations && message.recreations.length))
                                 message.recreations = [];
                             message.recreations.push(reader.bytes());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.holdsNoLeases = value;
+                            else
+                                delete message.holdsNoLeases;
                             continue;
                         }
                     }

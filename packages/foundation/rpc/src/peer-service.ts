@@ -77,7 +77,11 @@ function takeRaftStream(
     } else stream.write(emptyFrame)
   }, timing.heartbeatMs)
 
-  call.onCancel(stop)
+  const onClosed = handlers.onStream?.(from)
+  call.onCancel(() => {
+    stop()
+    onClosed?.()
+  })
   stream.onMessage = (frame) => {
     watch.received()
     if (frame.length === 0) return
@@ -87,9 +91,13 @@ function takeRaftStream(
     // The decoder fills in every field, although the generated types declare them optional.
     handlers.onMessages(from, messages as v1.RaftMessage[])
   }
-  stream.onEnd = stream.onShutdown = () => {
+  stream.onShutdown = () => {
     stop()
     stream.end()
+  }
+  stream.onEnd = () => {
+    stream.onShutdown()
+    onClosed?.()
   }
   // This frame brings the caller's link up.
   stream.write(handlers.onPacked ? readsPackedFrame : emptyFrame)

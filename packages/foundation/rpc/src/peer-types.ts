@@ -66,6 +66,12 @@ export interface PeerHandlers {
   onMessages(from: v1.HelloRequest, messages: readonly v1.RaftMessage[]): void
   /** Takes a whole encoded `RaftFrame` that holds `packed`. Without this handler, peers send none. Throwing ends the stream. */
   onPacked?(from: v1.HelloRequest, frame: Buffer): void
+  /**
+   * Called when a Raft stream opens. The function that it returns is called after the stream's last message, if the caller closes
+   * the stream or its connection breaks.
+   * @internal
+   */
+  onStream?(from: v1.HelloRequest): () => void
   /** Called every second while the caller's probes of this node are late or lost. */
   onSlowLink?(from: v1.HelloRequest): void
   snapshot(request: v1.PullSnapshotRequest): AsyncIterable<v1.SnapshotChunk.$Properties>

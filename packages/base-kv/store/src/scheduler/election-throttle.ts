@@ -26,9 +26,12 @@ export class ElectionThrottle {
 
   /** Ticks the replica. A due election is queued instead of started. */
   tick(range: Range): void {
-    const isDue = range.driver.isElectionDue
+    this.addIfDue(range)
     range.driver.tick(false)
-    if (isDue) (this.#isPreferred(range) ? this.#preferred : this.#others).add(range)
+  }
+
+  addIfDue(range: Range): void {
+    if (range.driver.isElectionDue) (this.#isPreferred(range) ? this.#preferred : this.#others).add(range)
   }
 
   /** Starts queued elections. Call it after each round of ticks. */

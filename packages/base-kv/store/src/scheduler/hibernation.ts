@@ -61,6 +61,12 @@ export class Hibernation {
     this.#elections.remove(range)
   }
 
+  /** Starts the due elections of these replicas without waiting for the next tick, as far as the throttle allows. */
+  startElections(nowMs: number, ranges: readonly Range[]): void {
+    for (const range of ranges) this.#elections.addIfDue(range)
+    this.#elections.endRound(nowMs)
+  }
+
   tick(nowMs: number, all: Iterable<Range>): void {
     const { size } = this.#ticking
     let left = Math.min(size, Math.max(TICKED_MAX, Math.ceil(size / this.#parts)))

@@ -80,6 +80,13 @@ export class Wiring {
     caller?.enter(() => this.#exchange.giveUp(caller.name, addressOf(to)))
   }
 
+  /** Resets the connections between two machines, whichever opened them. */
+  resetLink(one: number, other: number): void {
+    if (one === other) return
+    this.reset(one, other)
+    this.reset(other, one)
+  }
+
   /** A process has ended, and its machine resets the connections to it. */
   ended(process: Process): void {
     this.#servers.get(process)?.vanish()
