@@ -365,7 +365,17 @@ export class Gateway {
       if (!error || position !== undefined || !isRetryable(error)) reply(error, response, position)
       else this.#park({ ...request, sinceMs }, hops, until, reply, error)
     }
-    if (!this.#forwarder.forward(to, request, hops + 1, onReply, wait)) onReply(noLeader())
+    if (this.#forwarder.forward(to, request, hops + 1, onReply, wait)) return
+    const voter = hops === 0 ? this.#voterInsteadOf(to, request) : undefined
+    if (!voter || !this.#forwarder.forward(voter, request, hops + 1, onReply, wait)) onReply(noLeader())
+  }
+
+  /** A node without a replica learns of a new leader only by gossip. If the old one is unreachable, a voter knows sooner. */
+  #voterInsteadOf(leader: StoreId, { store, key }: GatewayRequest): StoreId | undefined {
+    if (this.#stores.get(store)?.rangeOf(key)) return undefined
+    const reachable = this.#forwarder.reachable(store)
+    if (reachable.includes(leader)) return undefined
+    return this.#directory.ranges(store, [key])[0]?.config.voters.find((voter) => reachable.includes(voter))
   }
 
   /** Looks up the leader in the landscape. Also used if the local replica knows none, as it may have been removed. */
