@@ -44,15 +44,16 @@ export const checkStatus: Episode = async (deps) => {
 export const stopNodes: Episode = async (deps) => {
   const { rig, tools, probe } = deps
   const { prng, world } = rig
-  await setScene(rig)
-  const nodes = chooseNodes(rig)
-  const isMoving = rig.machines.length > 3 && prng.chance(nodes.length > 1 ? 0.8 : 0.4)
+  const pair = prng.chance(0.5) ? await chooseSparePair(rig) : undefined
+  if (!pair) await setScene(rig)
+  const nodes = pair ?? chooseNodes(rig)
+  const isMoving = pair !== undefined || (rig.machines.length > 3 && prng.chance(nodes.length > 1 ? 0.8 : 0.4))
   if (isMoving) await beginSlowMove(nodes, deps)
   const coordinator = rig.anyUp()
   if (!coordinator) return
-  const areDrained = prng.chance(isMoving ? 0.4 : 0.8) && (await drain(nodes, coordinator, deps))
+  const areDrained = prng.chance(isMoving ? 0.3 : 0.8) && (await drain(nodes, coordinator, deps))
   // `can-stop` counts the other drained nodes of the machine as stopped, so it may be asked for each in turn.
-  const groups = areDrained && prng.chance(0.8) ? nodes.map((node) => [node]) : [nodes]
+  const groups = areDrained && !pair && prng.chance(0.8) ? nodes.map((node) => [node]) : [nodes]
   const ask = async (): Promise<'approved' | 'anyway' | 'refused'> => {
     const checks = []
     for (const group of groups) checks.push(await tools.canStop(group, coordinator))
@@ -140,6 +141,21 @@ async function setScene(rig: Rig): Promise<void> {
     else addFaults(rig, machine)
   }
   await rig.wait(prng.between(0, 1_000))
+}
+
+/** Heals the cluster, and finds two nodes that may stop together until a move gives both of them a voter of one range. */
+async function chooseSparePair(rig: Rig): Promise<Machine[] | undefined> {
+  const { prng, machines, nemesis, world, stage } = rig
+  if (machines.length <= 3) return undefined
+  nemesis.heal(world.machines)
+  await rig.wait(3_000)
+  const isSpare = (pair: readonly Machine[]): boolean =>
+    stage.ownership.living.every(({ state }) => {
+      const { voters } = state.config
+      return 2 * voters.filter(({ store }) => pair.some((node) => node.store === store)).length < voters.length
+    })
+  const pairs = machines.flatMap((one, at) => machines.slice(at + 1).map((other) => [one, other]))
+  return prng.shuffled(pairs).find(isSpare)
 }
 
 /** One node, or all nodes of its machine. */

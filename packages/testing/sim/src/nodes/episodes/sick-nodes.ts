@@ -45,6 +45,8 @@ export const sickNodes: Episode = async (deps) => {
   const areLinksSlow = sick.size === 0 && rig.prng.chance(0.25)
   if (areLinksSlow) slowAllLinks(rig)
   else if (sick.size === 0 && rig.prng.chance(0.35)) await hangAndLoseLeader(sick, letters, rig)
+  else if (sick.size === 0 && rig.prng.chance(0.35)) indebtMajority(sick, letters, rig)
+  else if (sick.size > 0 && rig.prng.chance(0.7)) crashFollower(sick, letters, rig)
   else await sickenSome(sick, rig)
   await watch({ letters, sick, areLinksSlow, beganMs: rig.world.heap.now }, load, deps)
 }
@@ -111,6 +113,27 @@ async function hangAndLoseLeader(sick: Map<Machine, Sickness>, letters: readonly
   const range = rangeOfLetter(rig, rig.prng.pick(letters))
   const leader = range && leaderOf(rig, range.id)
   if (leader && !sick.has(leader)) sicken(leader, 'crash', sick, rig)
+}
+
+/** The running voters of the range that has the letter, and its leader. */
+function votersOf(letter: string, rig: Rig): { readonly voters: Machine[]; readonly leader: Machine | undefined } {
+  const range = rangeOfLetter(rig, letter)
+  const isVoter = ({ up, store }: Machine): boolean =>
+    up !== null && range?.state.config.voters.some((voter) => voter.store === store) === true
+  return { voters: rig.prng.shuffled(rig.machines.filter(isVoter)), leader: range && leaderOf(rig, range.id) }
+}
+
+/** The pacer refuses writes only if the quorum needs a voter in debt. */
+function indebtMajority(sick: Map<Machine, Sickness>, letters: readonly string[], rig: Rig): void {
+  const { voters } = votersOf(rig.prng.pick(letters), rig)
+  for (const machine of voters.slice(voters.length >> 1)) sicken(machine, 'debt', sick, rig)
+}
+
+/** The leader's quorum then depends on the voters that are still catching up. */
+function crashFollower(sick: Map<Machine, Sickness>, letters: readonly string[], rig: Rig): void {
+  const { voters, leader } = votersOf(rig.prng.pick(letters), rig)
+  const follower = voters.find((machine) => machine !== leader && !sick.has(machine))
+  if (follower) sicken(follower, 'crash', sick, rig)
 }
 
 function slowAllLinks({ nemesis, prng, world }: Rig): void {
