@@ -208,4 +208,25 @@ export const nodesMutants: readonly Mutant[] = [
     ],
     seed: 1,
   },
+  {
+    id: 'dead-leader-awaits-timeout',
+    bug: 'followers wait for the election timeout although the connections of their leader have closed',
+    among: 'nodes',
+    edits: [{ package: 'server', file: 'peer-closures.ts', find: 'if (stream.holdsNoLeases)', replace: 'if (false)' }],
+    seed: 1,
+  },
+  {
+    id: 'one-follower-deposes',
+    bug: 'a follower that has lost its connections to the leader campaigns without a majority',
+    among: 'nodes',
+    edits: [
+      {
+        package: 'raft',
+        file: 'election.ts',
+        find: "result === 'won' && !mayHaveRival(core)",
+        replace: 'true',
+      },
+    ],
+    seed: 1,
+  },
 ]

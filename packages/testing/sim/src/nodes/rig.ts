@@ -47,7 +47,7 @@ export class Rig {
         logged: (_level, message): void => this.onLog(machine, message),
       })
     }
-    const connections = { died() {}, reset: (from: number, to: number) => this.wiring.reset(from, to) }
+    const connections = { died() {}, reset: (from: number, to: number) => this.#reset(from, to) }
     this.nemesis = new StoreNemesis(world, prng.fork(), connections, ownership, nodeFaultsOf(world, prng.fork()))
   }
 
@@ -113,6 +113,13 @@ export class Rig {
     })
     await this.wait(TIMEOUT_MS, () => answers.length > 0 || !process.isAlive || process.machine.isPaused)
     return answers.length > 0 ? (answers[0] as T | KvError) : new KvError('OutcomeUnknown', 'the node did not answer')
+  }
+
+  /** Resets the connections that one node has opened to another, or those in both directions, or all of the node. */
+  #reset(from: number, to: number): void {
+    const others = this.prng.pick([null, [to], this.world.machines.map(({ number }) => number)])
+    if (others) for (const other of others) this.wiring.resetLink(from, other)
+    else this.wiring.reset(from, to)
   }
 
   #ended(process: Process): void {

@@ -9,6 +9,7 @@ import { must } from '../checkers/violation.ts'
 import { missingReplica, replicasText } from '../stores/missing-replica.ts'
 import type { StoresResult } from '../stores/run.ts'
 import { Stage, type StageOptions } from '../stores/stage.ts'
+import { closeConnections } from './episodes/closed-connections.ts'
 import type { Episode, EpisodeDeps } from './episodes/episode.ts'
 import { checkHealthy } from './episodes/healthy-cluster.ts'
 import { lastingFaults } from './episodes/lasting-faults.ts'
@@ -37,6 +38,7 @@ const LAST_EPISODES: readonly Episode[] = [
   lastingFaults,
   sickNodes,
   slowerNode,
+  closeConnections,
   stopNodes,
   decommissionNodes,
 ]

@@ -76,6 +76,7 @@ export class Nemesis {
 
   /** Schedules the restart of a crashed node. */
   restartLater(node: Node): void {
+    this.closeConnections(node, 1)
     this.wakeAll()
     this.after(this.prng.pick([0.05, 0.5, 2, 6]), () => {
       if (node.up) return
@@ -393,5 +394,18 @@ export class Nemesis {
     const store = this.prng.pick(stores.slice(0, this.nodes.length))
     this.count('unreachable', node.number, storeNumber(store))
     node.replica.input((machine) => machine.peerUnreachable(store))
+    if (this.leader) this.closeConnections(this.leader, this.prng.pick([0.3, 1]))
+  }
+
+  /** Tells that share of the others that their connections to `node` have closed, whether or not it runs. */
+  private closeConnections(node: Node, share: number): void {
+    const { swarm, heap } = this.world
+    if (swarm.raft.lease || !swarm.faults.has('unreachable')) return
+    for (const other of this.nodes.filter(() => this.prng.chance(share))) {
+      heap.after(this.prng.gap(swarm.latencyMs), () => {
+        if (other.up && !other.paused && !this.stopped)
+          other.replica?.input((machine, nowMs) => machine.forgetLeader(nowMs, stores[node.number] as StoreId))
+      })
+    }
   }
 }

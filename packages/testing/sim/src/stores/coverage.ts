@@ -96,6 +96,8 @@ export const nodeSituations = [
   'readWithoutCommits',
   'refusedByPacer',
   'askedDuringMove',
+  'electedAtOnce',
+  'leaderKeptLeading',
   'drained',
   'stopApproved',
   'stopRefused',
