@@ -14,12 +14,13 @@ test('a cluster that is killed, paused and reshaped under load keeps every guara
   // Match the entire output, so that a failure prints it.
   expect(stdout).toMatch(/\nverdict: PASS \d+ operations linearizable .*, \d+ replicas equal key by key\n$/)
   expect(code).toBe(0)
-  // Every planned step is accounted for, and each failed one is marked.
+  // Every planned step is accounted for, and refused range changes are only counted.
   const numbers = (pattern: RegExp) => pattern.exec(stdout)!.slice(1).map(Number)
   const [faults, changes] = numbers(/(\d+) node faults planned, and up to (\d+) range changes/)
-  const [done, failed, skipped] = numbers(/range changes: (\d+) done, (\d+) failed, (\d+) skipped/)
+  const [done, failed, skipped] = numbers(/range changes: (\d+) done, (\d+) refused.*?, (\d+) skipped/)
   expect(done! + failed! + skipped!).toBe(changes)
-  expect(stdout.match(/ s {2}(?:split|merge|move|transfer) failed: /g) ?? []).toHaveLength(failed!)
+  expect(stdout).not.toMatch(/ s {2}(?:split|merge|move|transfer) failed: /)
+  expect(stdout).toMatch(/\nsafety: no acknowledged write was lost.*\navailability: the longest outage .* was [\d.]+ s/)
   expect(stdout).toContain(`through ${faults! + done!} faults`)
 }, 200_000)
 

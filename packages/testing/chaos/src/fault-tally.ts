@@ -5,7 +5,9 @@ import { type FaultKind, isRangeChange, type PlannedFault } from './schedule.ts'
 export function describePlan(schedule: readonly PlannedFault[]): string {
   const changes = schedule.filter(({ kind }) => isRangeChange(kind)).length
   const faults = `${schedule.length - changes} node faults planned`
-  return changes === 0 ? faults : `${faults}, and up to ${changes} range changes, which may fail while nodes are down`
+  return changes === 0
+    ? faults
+    : `${faults}, and up to ${changes} range changes, which may be refused while nodes are down`
 }
 
 export class FaultTally {
@@ -26,6 +28,7 @@ export class FaultTally {
     const [done, failed] = [total(this.done, true), total(this.failed, true)]
     const skipped = planned - done - failed
     const reason = skipped === 0 ? '' : ' because an earlier change was still running or no range was suitable'
-    return [faults, `range changes: ${done} done, ${failed} failed, ${skipped} skipped${reason}`]
+    const expected = failed === 0 ? '' : ' (as expected during faults)'
+    return [faults, `range changes: ${done} done, ${failed} refused${expected}, ${skipped} skipped${reason}`]
   }
 }

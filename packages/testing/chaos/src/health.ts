@@ -15,10 +15,16 @@ const SCAN_WITHIN_MS = 30_000
 /** The balancers' default target. */
 const VOTERS = 3
 
+/** A time on `performance.now()`. A function is asked each time, so that it can postpone the deadline. */
+export type Deadline = number | (() => number)
+
+export const hasPassed = (deadline: Deadline): boolean =>
+  performance.now() > (typeof deadline === 'number' ? deadline : deadline())
+
 /** Polls `holds`, which returns what is missing, or null. @returns what is still missing at the deadline, or null */
 export async function waitFor(
   { endpoints }: Pick<TemporaryCluster, 'endpoints'>,
-  deadlineMs: number,
+  deadline: Deadline,
   missing: (view: ClusterView) => string | null,
 ): Promise<string | null> {
   for (;;) {
@@ -26,7 +32,7 @@ export async function waitFor(
       return toKvError(thrown).message
     })
     if (why === null) return null
-    if (performance.now() > deadlineMs) return why
+    if (hasPassed(deadline)) return why
     await sleep(POLL_MS)
   }
 }
@@ -77,11 +83,11 @@ export interface IdleComparison extends Comparison, Period {}
  * Compares the replicas of an idle cluster. Balancers may still move one, so a comparison counts only if nothing changed
  * during it. @returns the reason if there was no such period
  */
-export async function compareWhenIdle(cluster: TemporaryCluster, deadlineMs: number): Promise<IdleComparison | string> {
+export async function compareWhenIdle(cluster: TemporaryCluster, deadline: Deadline): Promise<IdleComparison | string> {
   const look = (): Promise<ClusterView> => fetchView(cluster.endpoints, DESCRIBE_TIMEOUT_MS)
   const missing = (view: ClusterView): string | null => whyLagging(view, cluster.endpoints.length)
   for (;;) {
-    const uneven = await waitFor(cluster, deadlineMs, missing)
+    const uneven = await waitFor(cluster, deadline, missing)
     if (uneven !== null) return uneven
     const fromMs = sharedClock.monotonicMs()
     const before = await look()
@@ -89,7 +95,7 @@ export async function compareWhenIdle(cluster: TemporaryCluster, deadlineMs: num
     if (missing(before) === null && shapeOf(before) === shapeOf(await look())) {
       return { ...comparison, fromMs, toMs: sharedClock.monotonicMs() }
     }
-    if (performance.now() > deadlineMs) return 'the ranges did not stabilize'
+    if (hasPassed(deadline)) return 'the ranges did not stabilize'
   }
 }
 

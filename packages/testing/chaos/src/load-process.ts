@@ -6,6 +6,7 @@ import { seededRandom, startRegisterLoad } from '@base-kv/test-kit/internal'
 import { LETTERS } from './letters.ts'
 import type { LoadOrder, LoadReport } from './load.ts'
 import { sharedClock } from './shared-clock.ts'
+import type { ClientRequest } from './silence.ts'
 
 const CLIENTS = 4
 /** Leaves CPU time for the nodes. */
@@ -15,9 +16,17 @@ const REPORT_EVERY_MS = 500
 
 const { name, seed, endpoints, historyFile } = JSON.parse(process.argv[2] ?? '') as LoadOrder
 const client = openClient({ endpoints, timeoutMs: TIMEOUT_MS, unreachablePatienceMs: TIMEOUT_MS })
+const failures: ClientRequest[] = []
 const load = startRegisterLoad(
   Array.from({ length: CLIENTS }, () => client),
-  { name, letters: LETTERS, clock: sharedClock, random: seededRandom(seed), pause: () => sleep(PAUSE_MS) },
+  {
+    name,
+    letters: LETTERS,
+    clock: sharedClock,
+    random: seededRandom(seed),
+    pause: () => sleep(PAUSE_MS),
+    onFailure: (request) => failures.push({ ...request, hasFailed: true }),
+  },
 )
 
 const report = (isDone: boolean): LoadReport => ({
@@ -26,6 +35,7 @@ const report = (isDone: boolean): LoadReport => ({
   refused: load.refusedCount,
   slowestMs: load.slowestMs,
   flaws: load.flaws,
+  failures: isDone ? failures : [],
   isDone,
 })
 

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { KvError } from '@base-kv/base/internal'
 import type { RegisterOperation } from '@base-kv/test-kit/internal'
+import type { ClientRequest } from './silence.ts'
 
 /** The only argument of a load process. */
 export interface LoadOrder {
@@ -23,6 +24,8 @@ export interface LoadReport {
   readonly slowestMs: number
   /** Errors that no fault excuses. */
   readonly flaws: readonly string[]
+  /** The requests that ended with an error. Only the last report lists them. */
+  readonly failures: readonly ClientRequest[]
   readonly isDone: boolean
 }
 
@@ -33,7 +36,15 @@ interface LoadProcess {
   report: LoadReport
 }
 
-const NOTHING: LoadReport = { operations: 0, unknown: 0, refused: 0, slowestMs: 0, flaws: [], isDone: false }
+const NOTHING: LoadReport = {
+  operations: 0,
+  unknown: 0,
+  refused: 0,
+  slowestMs: 0,
+  flaws: [],
+  failures: [],
+  isDone: false,
+}
 
 /** Every call has a deadline, so a client that is still waiting by then hangs. */
 const STOPS_WITHIN_MS = 30_000

@@ -325,8 +325,10 @@ export class Nemesis {
       this.#record(kind, null)
       this.#note(`${kind}: ${words}`)
     } catch (thrown) {
-      // A dead node or a concurrent change can cause a rejection.
-      this.#record(kind, toKvError(thrown).message)
+      // A dead node or a concurrent change can cause a rejection, which is only counted. No fault explains these two codes.
+      const { code, message } = toKvError(thrown)
+      if (code === 'InternalError' || code === 'Corrupt') this.#record(kind, message)
+      else this.#tally.add(kind, 'failed')
     }
   }
 

@@ -17,12 +17,13 @@ import { Load } from './load.ts'
 import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { problemsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
-import type { RunFindings, Work } from './run-context.ts'
+import { operationsMin, type RunFindings, type Work } from './run-context.ts'
 import { hasCompactionWorkload, type Need, needOf, planFaults } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.ts'
+import { StarvationWatch } from './starvation.ts'
 import { leftOut, Surroundings } from './surroundings.ts'
-import { judge } from './verdict.ts'
+import { judge, summarize } from './verdict.ts'
 import { watchCluster } from './watch.ts'
 import { asReads, compareWhenIdle, whyUnhealthy, waitFor } from './health.ts'
 
@@ -62,12 +63,13 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     log.push(line)
     say(line)
   }
+  using starvation = new StarvationWatch({ pids: () => cluster.nodes().map(({ pid }) => pid) })
   const closing = new AbortController()
   let isKept = true
   try {
     const clients = isCompaction ? 'the compaction workload' : `${CLIENT_PROCESSES} client processes`
     note(`${NODES} nodes run in ${cluster.folder}; starting ${clients}`)
-    const work: Work = { seconds, seed, schedule, around, signal: closing.signal, note }
+    const work: Work = { seconds, seed, schedule, around, starvation, signal: closing.signal, note }
     const findings = await Promise.race([(isCompaction ? runCompaction : breakAndCheck)(cluster, work), signalled])
     if (findings === null) {
       isKept = false
@@ -76,8 +78,10 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     }
     for (const violation of findings.broken.slice(0, SHOWN_MAX)) note(`BROKEN: ${violation}`)
     log.push('', ...findings.broken)
-    const { passed, line } = judge({ ...findings, leftOut: [...missing.values()] })
+    const all = { ...findings, leftOut: [...missing.values()], starvedMs: starvation.totalMs }
+    const { passed, line } = judge(all)
     say(`faults: ${[...findings.faults].map(([kind, count]) => `${kind} ${count}`).join(', ') || 'none'}`)
+    for (const result of summarize(all)) say(result)
     isKept = !passed
     if (isKept) say(whatIsKept(cluster.folder, options))
     say(line)
@@ -94,7 +98,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
 }
 
 async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
-  const { seconds, seed, schedule, around, note } = work
+  const { seed, schedule, around, starvation, note } = work
   const { endpoints, folder } = cluster
   if (schedule.some(({ kind }) => kind === 'wipe one')) await hastenReplacement(endpoints)
   const nemesis = new Nemesis(cluster, around, note)
@@ -111,34 +115,38 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
 
   note('faults have stopped; waiting for the cluster to recover')
   const broken: string[] = []
+  const unavailable: string[] = []
   const healedMs = performance.now()
   const before = load.reports.map(({ operations }) => operations)
-  const unhealthy = await waitFor(cluster, healedMs + HEALTHY_WITHIN_MS, (view) => {
+  const unhealthy = await waitFor(cluster, starvation.deadlineIn(HEALTHY_WITHIN_MS), (view) => {
     const waiting = load.reports.filter(({ operations }, at) => operations <= (before[at] ?? 0)).length
     return whyUnhealthy(view, NODES) ?? (waiting > 0 ? `${waiting} client processes get no responses` : null)
   })
   if (unhealthy === null) note(`recovered after ${((performance.now() - healedMs) / 1_000).toFixed(1)} s`)
-  else broken.push(`not recovered after ${HEALTHY_WITHIN_MS / 1_000} s: ${unhealthy}`)
+  else unavailable.push(`not recovered after ${HEALTHY_WITHIN_MS / 1_000} s: ${unhealthy}`)
   clearInterval(progress)
   const toMs = sharedClock.monotonicMs()
   const [history] = await Promise.all([load.stop(), data.stop()])
   await watch.stop()
   for (const name of watch.endedAlone) broken.push(`${name} exited unexpectedly`)
   for (const { flaws } of load.reports) broken.push(...flaws)
-  const silence = longestSilence(history, { fromMs, toMs }, timesWithoutMajority(await nemesis.hindrances()))
-  if (silence !== null) {
-    const [lastedS, sinceS] = [silence.lastedMs / 1_000, (silence.fromMs - fromMs) / 1_000]
-    const words = `${lastedS.toFixed(1)} s of unavailability for prefix ${silence.letter}, starting at ${sinceS.toFixed(0)} s`
-    note(`at most ${words}, while a majority was healthy`)
-    if (silence.lastedMs > SILENCE_MS_MAX) broken.push(`${words}, though a majority was healthy`)
-  }
+  const requests = [...history, ...load.reports.flatMap(({ failures }) => failures)]
+  const withoutMajority = timesWithoutMajority(await nemesis.hindrances())
+  const silence = longestSilence(requests, { fromMs, toMs }, withoutMajority)
+  const blamedMs =
+    longestSilence(requests, { fromMs, toMs }, [...withoutMajority, ...starvation.periods])?.lastedMs ?? 0
+  let availability = silence
+    ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s, for prefix ${silence.letter}`
+    : 'no request waited'
+  if (blamedMs > SILENCE_MS_MAX) unavailable.push(`${availability}, and the limit is ${SILENCE_MS_MAX / 1_000} s`)
+  else if (silence && silence.lastedMs > SILENCE_MS_MAX) availability += ', while the machine starved the nodes'
 
   let replicas = 0
   if (unhealthy === null) {
     await data.verify()
     const used = new Set(history.map(({ key }) => key))
     for (const read of await readAll(endpoints, used)) history.push(read)
-    const comparison = await compareWhenIdle(cluster, performance.now() + HEALTHY_WITHIN_MS)
+    const comparison = await compareWhenIdle(cluster, starvation.deadlineIn(HEALTHY_WITHIN_MS))
     if (typeof comparison === 'string') broken.push(`replicas did not converge: ${comparison}`)
     else {
       broken.push(...comparison.differences)
@@ -154,8 +162,10 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   note(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
   return {
     broken: [...broken, ...flaws],
+    unavailable,
+    availability,
     operations,
-    operationsMin: seconds * OPERATIONS_PER_SECOND_MIN,
+    operationsMin: operationsMin(work, OPERATIONS_PER_SECOND_MIN),
     leaderChanges: watch.leaderChanges,
     undecided: undecided.length,
     faults: nemesis.counts,

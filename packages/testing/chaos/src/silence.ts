@@ -2,7 +2,6 @@
  * Measures unavailability. One crashed, hung or partitioned node may make keys unavailable for a few seconds, until others
  * take over. Two at once may be a range's majority, so such periods are excused.
  */
-import type { RegisterOperation } from '@base-kv/test-kit/internal'
 
 /** Times are from `sharedClock`. */
 export interface Period {
@@ -22,7 +21,17 @@ export interface Silence extends Period {
   readonly lastedMs: number
 }
 
+export interface ClientRequest {
+  readonly key: string
+  readonly beginMs: number
+  /** Null in a history if the outcome is unknown. Such a request is ignored, because it is also listed as failed. */
+  readonly endMs: number | null
+  readonly hasFailed?: boolean
+}
+
 export const SILENCE_MS_MAX = 10_000
+/** A failure continues an outage if the next request begins this soon. Otherwise quick refusals would add up to nothing. */
+const FAILURE_LASTS_MS = 1_000
 
 /** The periods in which more than one node was impaired. */
 export function timesWithoutMajority(hindrances: readonly Hindrance[]): Period[] {
@@ -45,32 +54,61 @@ export function timesWithoutMajority(hindrances: readonly Hindrance[]): Period[]
   return times
 }
 
-/** @param run the period in which clients sent requests */
+/**
+ * The longest period in which requests for the keys of one letter waited or failed, and none succeeded. Time in which no client
+ * asked for them ends such a period, because the keys may have been available then.
+ * @param run the period in which clients sent requests
+ */
 export function longestSilence(
-  history: readonly RegisterOperation[],
+  requests: readonly ClientRequest[],
   run: Period,
   excused: readonly Period[],
 ): Silence | null {
-  const answers = new Map<string, number[]>()
-  for (const { key, endMs } of history) {
-    const letter = key.charAt(0)
-    const atMs = answers.get(letter) ?? [run.toMs]
-    if (endMs !== null) atMs.push(endMs)
-    answers.set(letter, atMs)
-  }
+  const disjoint = union(excused)
   let longest: Silence | null = null
-  for (const [letter, atMs] of answers) {
-    let fromMs = run.fromMs
-    for (const toMs of atMs.sort((a, b) => a - b)) {
-      const longestMs = longest?.lastedMs ?? 0
-      if (toMs - fromMs > longestMs) {
-        const lastedMs = toMs - fromMs - sharedMs({ fromMs, toMs }, excused)
-        if (lastedMs > longestMs) longest = { letter, fromMs, toMs, lastedMs }
-      }
-      fromMs = toMs
+  for (const letter of new Set(requests.map(({ key }) => key.charAt(0)))) {
+    for (const { fromMs, toMs } of outagesOf(requests.filter(({ key }) => key.startsWith(letter)))) {
+      const period = { fromMs: Math.max(fromMs, run.fromMs), toMs: Math.min(toMs, run.toMs) }
+      const lastedMs = period.toMs - period.fromMs - sharedMs(period, disjoint)
+      if (lastedMs > (longest?.lastedMs ?? 0)) longest = { letter, ...period, lastedMs }
     }
   }
   return longest
+}
+
+function* outagesOf(requests: readonly ClientRequest[]): Generator<Period> {
+  const events = requests
+    .flatMap(({ beginMs, endMs, hasFailed }) =>
+      endMs === null
+        ? []
+        : [
+            { atMs: beginMs, kind: 'began' },
+            { atMs: endMs, kind: hasFailed ? 'failed' : 'succeeded' },
+          ],
+    )
+    .sort((a, b) => a.atMs - b.atMs)
+  let [waiting, fromMs, failedMs] = [0, 0, Number.NEGATIVE_INFINITY]
+  for (const { atMs, kind } of events) {
+    if (kind === 'began') {
+      if (waiting++ === 0 && atMs - failedMs > FAILURE_LASTS_MS) fromMs = atMs
+      continue
+    }
+    waiting--
+    yield { fromMs, toMs: atMs }
+    failedMs = kind === 'failed' ? atMs : Number.NEGATIVE_INFINITY
+    if (kind === 'succeeded') fromMs = atMs
+  }
+}
+
+/** The same times as periods that do not overlap. */
+function union(periods: readonly Period[]): Period[] {
+  const merged: Period[] = []
+  for (const period of periods.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = merged.at(-1)
+    if (!last || period.fromMs > last.toMs) merged.push(period)
+    else merged[merged.length - 1] = { fromMs: last.fromMs, toMs: Math.max(last.toMs, period.toMs) }
+  }
+  return merged
 }
 
 const sharedMs = (one: Period, others: readonly Period[]): number =>

@@ -1,7 +1,13 @@
 /** The verdict of a run. It fails on a violation, and also, as inconclusive, if it exercised too little. */
 export interface Findings {
-  /** One sentence per violation: a non-linearizable result, diverged replicas, or a cluster that did not heal. */
+  /** One sentence per violation of safety, such as a non-linearizable result, diverged replicas or a node that exited. */
   readonly broken: readonly string[]
+  /** One sentence per violation of availability: an outage that was too long, or a cluster that did not heal. */
+  readonly unavailable?: readonly string[]
+  /** What was measured of availability, if anything. */
+  readonly availability?: string
+  /** For how long the machine kept a node from running. */
+  readonly starvedMs?: number
   readonly operations: number
   /** A run with fewer operations is inconclusive. */
   readonly operationsMin: number
@@ -31,8 +37,17 @@ export function judge(findings: Findings): Verdict {
     const more = others.length === 0 ? '' : `; and ${others.length} more`
     return { passed: false, line: `verdict: FAIL (${first}${more})` }
   }
+  const { unavailable = [] } = findings
+  if (unavailable.length > 0) {
+    return {
+      passed: false,
+      line: `verdict: FAIL (${operations} operations were ${property}, but ${unavailable.join('; ')})`,
+    }
+  }
   const little = tooLittle(findings)
-  if (little.length > 0) return { passed: false, line: `verdict: FAIL (inconclusive: ${little.join('; ')})` }
+  if (little.length > 0) {
+    return { passed: false, line: `verdict: FAIL (inconclusive: ${[...little, ...starvationOf(findings)].join('; ')})` }
+  }
   const total = [...faults.values()].reduce((sum, count) => sum + count, 0)
   return {
     passed: true,
@@ -42,6 +57,27 @@ export function judge(findings: Findings): Verdict {
       (leftOut.length === 0 ? '' : `; SKIPPED: ${leftOut.join('; ')}`),
   }
 }
+
+/** The lines before the verdict: safety first, then availability, then what the machine contributed. */
+export function summarize(findings: Findings): string[] {
+  const { broken, unavailable = [], availability = 'the cluster recovered', operations, replicas } = findings
+  const { property = 'linearizable' } = findings
+  // Only a cluster that has recovered is read back.
+  const loss = replicas > 0 ? 'no acknowledged write was lost' : 'the data could not be read back'
+  return [
+    broken.length > 0 ? `safety: VIOLATED: ${broken[0]}` : `safety: ${loss}; ${operations} operations were ${property}`,
+    unavailable.length > 0 ? `availability: VIOLATED: ${unavailable.join('; ')}` : `availability: ${availability}`,
+    ...starvationOf(findings).map((text) => `note: ${text}, which does not count against the cluster`),
+  ]
+}
+
+/** Shorter starvation is normal while nodes start, and explains no failure. */
+const STARVATION_SHOWN_MS = 5_000
+
+const starvationOf = ({ starvedMs = 0 }: Findings): string[] =>
+  starvedMs < STARVATION_SHOWN_MS
+    ? []
+    : [`the machine starved the nodes of CPU time for ${Math.round(starvedMs / 1_000)} s`]
 
 function tooLittle({ operations, operationsMin, leaderChanges, undecided, gaps = [] }: Findings): string[] {
   return [

@@ -1,32 +1,37 @@
 import { expect, test } from '@jest/globals'
-import type { RegisterOperation } from '@base-kv/test-kit/internal'
 import { longestSilence, timesWithoutMajority } from '../src/silence.ts'
 
-const read = (key: string, endMs: number): RegisterOperation => {
-  return { kind: 'get', key, client: 'c', beginMs: endMs - 1, found: null, endMs }
-}
-const lost = (key: string, beginMs: number): RegisterOperation => {
-  return { kind: 'put', key, client: 'c', beginMs, value: 'v', endMs: null }
-}
+const served = (key: string, beginMs: number, endMs: number) => ({ key, beginMs, endMs })
+const failed = (key: string, beginMs: number, endMs: number) => ({ key, beginMs, endMs, hasFailed: true })
 const run = { fromMs: 0, toMs: 20_000 }
+const lastedMs = (...requests: ReturnType<typeof served>[]) => longestSilence(requests, run, [])?.lastedMs
 
-test('the longest unavailability is measured per letter, over the entire run', () => {
-  const steady = Array.from({ length: 20 }, (_, second) => read('b/0', second * 1_000))
-  expect(longestSilence(steady, run, [])).toEqual({ letter: 'b', fromMs: 0, toMs: 1_000, lastedMs: 1_000 })
-  const silent = [...steady, read('d/0', 12_000), read('d/1', 5_000)]
-  expect(longestSilence(silent, run, [])).toEqual({ letter: 'd', fromMs: 12_000, toMs: 20_000, lastedMs: 8_000 })
-  // A request that never got a response.
-  expect(longestSilence([...steady, lost('f/0', 3)], run, [])).toMatchObject({ letter: 'f', lastedMs: 20_000 })
+test('an outage lasts while requests for one letter wait and none succeeds', () => {
+  const requests = [failed('d/0', 1_000, 11_000), served('d/1', 5_000, 13_000), served('b/0', 6_000, 6_010)]
+  expect(longestSilence(requests, run, [])).toEqual({ letter: 'd', fromMs: 1_000, toMs: 13_000, lastedMs: 12_000 })
+  expect(lastedMs(...requests, served('d/2', 7_990, 8_000))).toBe(7_000)
   expect(longestSilence([], run, [])).toBeNull()
 })
 
-test('excused periods do not count', () => {
-  const history = [read('b/0', 1_000), read('b/0', 16_000)]
+test('time in which no client asked does not count, and separates two outages', () => {
+  expect(lastedMs(served('d/0', 0, 10), served('d/0', 19_000, 19_020))).toBe(20)
+  expect(lastedMs(failed('d/0', 0, 6_000), served('d/0', 9_000, 16_000))).toBe(7_000)
+})
+
+test('requests that keep failing at once are an outage', () => {
+  expect(lastedMs(...Array.from({ length: 30 }, (_, at) => failed('d/0', 500 * at, 500 * at + 1)))).toBe(14_501)
+})
+
+test('excused periods do not count, and count once where they overlap', () => {
   const excused = [
     { fromMs: 500, toMs: 2_000 },
+    { fromMs: 11_000, toMs: 12_000 },
     { fromMs: 10_000, toMs: 13_000 },
   ]
-  expect(longestSilence(history, run, excused)).toMatchObject({ fromMs: 1_000, lastedMs: 11_000 })
+  expect(longestSilence([served('b/0', 1_000, 16_000)], run, excused)).toMatchObject({
+    fromMs: 1_000,
+    lastedMs: 11_000,
+  })
 })
 
 test('a majority may be lost while two nodes are impaired, but not while one has several faults', () => {

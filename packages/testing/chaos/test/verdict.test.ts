@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { type Findings, judge } from '../src/verdict.ts'
+import { type Findings, judge, summarize } from '../src/verdict.ts'
 
 const fine: Findings = {
   broken: [],
@@ -41,6 +41,27 @@ test('an inconclusive run fails with a different message than a violation', () =
 test('a violation takes precedence over an inconclusive run', () => {
   const { passed, line } = judge({ ...fine, leaderChanges: 0, broken: ['n2 ended by itself', 'key "b/0": …'] })
   expect({ passed, line }).toEqual({ passed: false, line: 'verdict: FAIL (n2 ended by itself; and 1 more)' })
+})
+
+test('the summary leads with safety, and reports availability separately', () => {
+  expect(summarize({ ...fine, availability: 'the longest outage was 1 s', starvedMs: 1_000 })).toEqual([
+    'safety: no acknowledged write was lost; 5000 operations were linearizable',
+    'availability: the longest outage was 1 s',
+  ])
+  const down = { ...fine, replicas: 0, unavailable: ['not recovered after 30 s'] }
+  expect(summarize(down)).toEqual([
+    'safety: the data could not be read back; 5000 operations were linearizable',
+    'availability: VIOLATED: not recovered after 30 s',
+  ])
+  const line = 'verdict: FAIL (5000 operations were linearizable, but not recovered after 30 s)'
+  expect(judge(down)).toEqual({ passed: false, line })
+})
+
+test('a machine that starved the nodes is named', () => {
+  const starved = { ...fine, starvedMs: 42_000 }
+  expect(judge(starved).passed).toBe(true)
+  expect(summarize(starved).at(-1)).toContain('the machine starved the nodes of CPU time for 42 s')
+  expect(judge({ ...starved, operations: 9 }).line).toMatch(/inconclusive: 9 operations.*; the machine starved/)
 })
 
 test('a profile can name the property that it checked and what it failed to exercise', () => {

@@ -39,6 +39,8 @@ export interface RegisterLoadOptions {
   readonly random: Random
   /** After each operation of each client. */
   pause(): Promise<void>
+  /** Called for each request that ends with an error, including those that the history leaves out. */
+  onFailure?(request: { readonly key: string; readonly beginMs: number; readonly endMs: number }): void
 }
 
 /** The requests are valid, a healthy disk returns correct bytes, and a node that rejects a request knows why. */
@@ -48,7 +50,7 @@ const ERRORS_MAX = 100
 /** @param clients one per worker; a client may appear several times */
 export function startRegisterLoad(
   clients: readonly RegisterClient[],
-  { name: loadName = '', letters, clock, random, pause }: RegisterLoadOptions,
+  { name: loadName = '', letters, clock, random, pause, onFailure }: RegisterLoadOptions,
 ): RegisterLoad {
   const operations: RegisterOperation[] = []
   const flaws: string[] = []
@@ -83,6 +85,7 @@ export function startRegisterLoad(
         believed.set(key, valueAfter(done))
       } catch (thrown) {
         const { code, message, applied } = toKvError(thrown)
+        onFailure?.({ key, beginMs: operation.beginMs, endMs: clock.monotonicMs() })
         if (INEXCUSABLE.has(code) && flaws.length < ERRORS_MAX) {
           flaws.push(`${name} ${operation.kind} ${JSON.stringify(key)} is answered with ${code}: ${message}`)
         }

@@ -3,7 +3,7 @@ import { toKvError } from '@base-kv/base/internal'
 import type { TemporaryCluster } from '@base-kv/cli/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
-import { whyLagging, scanOwn, waitFor } from '../health.ts'
+import { type Deadline, hasPassed, whyLagging, scanOwn, waitFor } from '../health.ts'
 import type { Checker } from './checker.ts'
 import { type KeyState, type Model, showState } from './model.ts'
 import { getFromReplica, keysOfRange, listReplicas, type Replica } from './replicas.ts'
@@ -23,14 +23,14 @@ interface CompareDeps {
 
 /**
  * Reads all replicas once they have caught up. A range that a balancer changes meanwhile is read again. Writes must have
- * stopped. @returns the contents, or why they could not be read by `deadlineMs`
+ * stopped. @returns the contents, or why they could not be read by the deadline
  */
-export async function readAllReplicas(deadlineMs: number, deps: CompareDeps): Promise<ReplicaContents[] | string> {
+export async function readAllReplicas(deadline: Deadline, deps: CompareDeps): Promise<ReplicaContents[] | string> {
   const { cluster } = deps
   const byIdentity = new Map<string, ReplicaContents>()
   for (;;) {
     let voters = 0
-    const lagging = await waitFor(cluster, deadlineMs, (view) => {
+    const lagging = await waitFor(cluster, deadline, (view) => {
       voters = view.ranges.reduce((sum, range) => sum + range.voters.length, 0)
       return whyLagging(view, cluster.endpoints.length)
     })
@@ -43,7 +43,7 @@ export async function readAllReplicas(deadlineMs: number, deps: CompareDeps): Pr
     } catch (thrown) {
       problem = toKvError(thrown).message
     }
-    if (performance.now() > deadlineMs) return problem
+    if (hasPassed(deadline)) return problem
   }
 }
 

@@ -5,7 +5,7 @@ import type { TemporaryCluster } from '@base-kv/cli/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { Nemesis } from '../nemesis.ts'
 import { countConsistencyChecks, problemsInLogs } from '../node-logs.ts'
-import type { RunFindings, Work } from '../run-context.ts'
+import { operationsMin, type RunFindings, type Work } from '../run-context.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { watchCluster } from '../watch.ts'
 import { whyUnhealthy, waitFor } from '../health.ts'
@@ -46,10 +46,10 @@ const PROGRESS_INTERVAL_MS = 5_000
 const OPERATIONS_PER_SECOND_MIN = 5
 
 export async function runCompaction(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
-  const { seconds, seed, schedule, around, signal, note } = work
+  const { seconds, seed, schedule, around, starvation, signal, note } = work
   const { endpoints, folder } = cluster
   using client = openClient({ endpoints, timeoutMs: CLIENT_TIMEOUT_MS, unreachablePatienceMs: CLIENT_TIMEOUT_MS })
-  await splitRanges(cluster, client)
+  await splitRanges(cluster, client, work)
 
   const model = new Model(allKeys)
   const checker = new Checker(model, (text) => note(`VIOLATION: ${text}`))
@@ -86,12 +86,13 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     while (flips.hidden && performance.now() < untilMs) await sleep(200)
   }
   if (flips.hidden) problems.push(`${flips.hidden.node} never found the flipped bit in ${flips.hidden.table}`)
-  const notRecovered = await waitForRecovery(cluster)
+  const notRecovered = await waitForRecovery(cluster, work)
   await watch.stop()
+  const unavailable: string[] = []
   let replicas = 0
-  if (notRecovered !== null) problems.push(`not recovered after ${RECOVERY_TIMEOUT_MS / 1_000} s: ${notRecovered}`)
+  if (notRecovered !== null) unavailable.push(`not recovered after ${RECOVERY_TIMEOUT_MS / 1_000} s: ${notRecovered}`)
   else {
-    const contents = await readAllReplicas(performance.now() + COMPARISON_TIMEOUT_MS, { cluster, client, model })
+    const contents = await readAllReplicas(starvation.deadlineIn(COMPARISON_TIMEOUT_MS), { cluster, client, model })
     if (typeof contents === 'string') problems.push(`replicas did not converge: ${contents}`)
     else {
       compareReplicas(contents, stoppedMs, { model, checker })
@@ -114,8 +115,9 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   for (const line of describeCoverage(coverage)) note(line)
   return {
     broken: [...checker.violations, ...[...levels.divided].map(dividedKeyOn), ...problems],
+    unavailable,
     operations: coverage.puts + coverage.deletes + coverage.reads,
-    operationsMin: seconds * OPERATIONS_PER_SECOND_MIN,
+    operationsMin: operationsMin(work, OPERATIONS_PER_SECOND_MIN),
     leaderChanges: watch.leaderChanges,
     undecided: 0,
     faults: nemesis.counts,
@@ -127,14 +129,14 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
 
 const dividedKeyOn = (node: string): string => `divided key: ${node} has versions of one key in two tables of a level`
 
-async function splitRanges(cluster: TemporaryCluster, client: KvClient): Promise<void> {
-  const problem = await waitForRecovery(cluster)
+async function splitRanges(cluster: TemporaryCluster, client: KvClient, work: Work): Promise<void> {
+  const problem = await waitForRecovery(cluster, work)
   if (problem !== null) throw new KvError('InternalError', `the cluster did not start: ${problem}`)
   for (const key of SPLIT_KEYS) await client.split({ key })
 }
 
-const waitForRecovery = (cluster: TemporaryCluster): Promise<string | null> =>
-  waitFor(cluster, performance.now() + RECOVERY_TIMEOUT_MS, (view) => whyUnhealthy(view, cluster.endpoints.length))
+const waitForRecovery = (cluster: TemporaryCluster, { starvation }: Work): Promise<string | null> =>
+  waitFor(cluster, starvation.deadlineIn(RECOVERY_TIMEOUT_MS), (view) => whyUnhealthy(view, cluster.endpoints.length))
 
 const countDeleted = (model: Model): number =>
   model.keys

@@ -1,0 +1,71 @@
+/**
+ * Records when the machine kept a node from running. A cluster cannot serve then, so a run must not blame it. Linux reports how long
+ * each thread has waited for a CPU. On other systems, and if the whole machine stalls, only this process's own late timer shows it.
+ */
+import { readFileSync } from 'node:fs'
+import { sharedClock } from './shared-clock.ts'
+import type { Period } from './silence.ts'
+
+const SAMPLE_MS = 500
+/** A node is starved if its main thread waits for a CPU for this share of the time. A run on two otherwise idle cores stays below it. */
+const WAITING_SHARE = 2 / 3
+/** A deadline is extended to at most this many times its length. */
+const EXTENSION_FACTOR_MAX = 5
+
+export interface StarvationDeps {
+  /** Of the nodes that run now. */
+  pids(): readonly number[]
+  nowMs?(): number
+  /** How long the main thread has waited for a CPU since it started. Undefined if that is unknown. */
+  waitedMs?(pid: number): number | undefined
+}
+
+export class StarvationWatch implements Disposable {
+  readonly periods: Period[] = []
+  readonly #deps: Required<StarvationDeps>
+  readonly #timer = setInterval(() => this.sample(), SAMPLE_MS).unref()
+  #sampledMs: number
+  #waitedMs = new Map<number, number>()
+
+  constructor(deps: StarvationDeps) {
+    this.#deps = { nowMs: () => sharedClock.monotonicMs(), waitedMs: runQueueMs, ...deps }
+    this.#sampledMs = this.#deps.nowMs()
+  }
+
+  get totalMs(): number {
+    return this.periods.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0)
+  }
+
+  /** @returns a function that gives the deadline on `performance.now()`, postponed by the starvation since this call */
+  deadlineIn(ms: number): () => number {
+    const [beganMs, starvedMs] = [performance.now(), this.totalMs]
+    return () => beganMs + Math.min(ms + this.totalMs - starvedMs, EXTENSION_FACTOR_MAX * ms)
+  }
+
+  sample(): void {
+    const [fromMs, toMs, before] = [this.#sampledMs, this.#deps.nowMs(), this.#waitedMs]
+    this.#sampledMs = toMs
+    this.#waitedMs = new Map()
+    let longestMs = toMs - fromMs - SAMPLE_MS
+    for (const pid of this.#deps.pids()) {
+      const waitedMs = this.#deps.waitedMs(pid)
+      if (waitedMs === undefined) continue
+      this.#waitedMs.set(pid, waitedMs)
+      longestMs = Math.max(longestMs, waitedMs - (before.get(pid) ?? waitedMs))
+    }
+    if (longestMs >= WAITING_SHARE * (toMs - fromMs)) this.periods.push({ fromMs, toMs })
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer)
+  }
+}
+
+/** The second field of `schedstat` is in nanoseconds. */
+function runQueueMs(pid: number): number | undefined {
+  try {
+    return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+  } catch {
+    return undefined
+  }
+}
