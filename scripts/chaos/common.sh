@@ -60,6 +60,33 @@ leader() {
 
 write() { kv put "$prefix$1" "$2" --timeout 20s -o table; }
 
+# Usage: with_outage NODE COMMAND…. Writes through NODE every 10 ms while the `base-kv` command runs, and until a later write succeeds.
+# Then prints the longest time without an acknowledged write.
+with_outage() {
+  local url
+  url=http://$(node_field "$1" admin)/kv/${prefix}probe
+  shift
+  node --input-type=module - "$url" "$base_kv" "$@" << 'JS'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+const [url, ...command] = process.argv.slice(2)
+const put = () => fetch(url, { method: 'PUT', body: 'probe' }).then((reply) => reply.text().then(() => reply.ok), () => false)
+await put()
+let [acknowledgedMs, outageMs, code] = [performance.now(), 0, null]
+once(spawn(process.execPath, command, { stdio: ['ignore', 'inherit', 'inherit'] }), 'exit').then(([exitCode]) => (code = exitCode ?? 1))
+for (let isOver = false; !isOver; await sleep(10)) {
+  const hadEnded = code !== null
+  const isAcknowledged = await put()
+  outageMs = Math.max(outageMs, performance.now() - acknowledgedMs)
+  if (isAcknowledged) acknowledgedMs = performance.now()
+  isOver = hadEnded && (isAcknowledged || outageMs > 10_000)
+  if (isOver) console.log(`longest time without an acknowledged write: ${isAcknowledged ? '' : 'at least '}${Math.round(outageMs)} ms`)
+}
+process.exit(code)
+JS
+}
+
 expect_value() {
   local found
   found=$(kv get "$prefix$1" --timeout 20s -o raw)

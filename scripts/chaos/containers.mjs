@@ -66,6 +66,8 @@ const client = openClient({ endpoints, timeoutMs: 5_000 })
 const run = Date.now()
 let isOver = false
 let written = 0
+let acknowledgedMs = 0
+let outageMs = 0
 
 /** One key, one writer: it holds what was acknowledged last or something newer. */
 async function write(number) {
@@ -77,6 +79,8 @@ async function write(number) {
       await client.put(key, String(++sent))
       acknowledged = sent
       written++
+      outageMs = Math.max(outageMs, performance.now() - acknowledgedMs)
+      acknowledgedMs = performance.now()
     } catch (thrown) {
       if (thrown.name !== 'KvError') throw thrown
     }
@@ -103,11 +107,17 @@ const counts = {}
 // The current fault is ended first, so that no node stays paused or dead.
 let isInterrupted = false
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => (isInterrupted = true))
-for (const untilMs = Date.now() + seconds * 1_000; Date.now() < untilMs && !isInterrupted; await awhile()) {
+for (const untilMs = Date.now() + seconds * 1_000; Date.now() < untilMs && !isInterrupted;) {
   const [name, node] = [any(Object.keys(faults)), any(nodes)]
   console.log(name === 'kill all' ? name : `${name} ${node.name}`)
   counts[name] = (counts[name] ?? 0) + 1
+  outageMs = 0
+  acknowledgedMs = performance.now()
   await faults[name](node)
+  await awhile()
+  const waitingMs = performance.now() - acknowledgedMs
+  const outage = waitingMs > outageMs ? `at least ${Math.round(waitingMs)}` : Math.round(outageMs)
+  console.log(`  longest time without an acknowledged write: ${outage} ms`)
 }
 if (isInterrupted) process.exit(130)
 isOver = true

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Kills a leader. Writes wait until another node leads, and acknowledged writes are still there.
+# Kills a leader, and measures how long writes wait until another node leads. Acknowledged writes are still there.
 . "$(dirname "$0")/common.sh"
 use_local_cluster
 
@@ -9,7 +9,8 @@ killed=$(leader)
 
 step "Kill its leader, $killed"
 clean_up() { kv cluster start "$killed" > /dev/null; }
-kv cluster kill "$killed"
+for survivor in $nodes; do [ "$survivor" = "$killed" ] || break; done
+with_outage "$survivor" cluster kill "$killed"
 
 step "Write and read without $killed"
 write river Danube

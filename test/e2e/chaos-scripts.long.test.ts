@@ -23,7 +23,9 @@ function runScript(name: string, cluster: TestCluster) {
 
 async function passes(name: string) {
   await using cluster = await TestCluster.up()
-  expect(runScript(name, cluster)).toEqual({ status: 0, output: expect.stringMatching(/\nPASS: .*\n$/) })
+  const result = runScript(name, cluster)
+  expect(result).toEqual({ status: 0, output: expect.stringMatching(/\nPASS: .*\n$/) })
+  if (name === 'leader-kill') expect(result.output).toMatch(/without an acknowledged write: \d+ ms\n/)
 }
 
 withCurl.each(['leader-kill', 'rolling-restart', 'slow-node', 'split-brain'])('%s.sh passes', passes, WITHIN_MS)
@@ -35,7 +37,7 @@ withCurl(
     await using cluster = await TestCluster.up({ nodes: 1 })
     const output = expect.stringMatching(/\nFAIL: .*: Write and read without n1\n$/)
     expect(runScript('leader-kill', cluster)).toEqual({ status: 69, output })
-    expect(await cluster.kv.count({ prefix: 'chaos/' })).toBe(1)
+    expect(await cluster.kv.count({ prefix: 'chaos/' })).toBe(2)
   },
   WITHIN_MS,
 )
