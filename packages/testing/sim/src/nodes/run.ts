@@ -37,6 +37,7 @@ const LAST_EPISODES: readonly Episode[] = [
   ...EPISODES,
   lastingFaults,
   sickNodes,
+  sickNodes,
   slowerNode,
   closeConnections,
   stopNodes,

@@ -3,6 +3,7 @@
  * tell the two apart, so the rule that replaces a dead leader at once must also leave a living one mostly undisturbed.
  */
 import type { RangeId } from '@base-kv/base/internal'
+import type { Member } from '@base-kv/raft/internal'
 import type { Range } from '@base-kv/range/internal'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
@@ -10,7 +11,7 @@ import { replicasText } from '../../stores/missing-replica.ts'
 import { startIfDown } from '../../stores/nemesis.ts'
 import type { Rig } from '../rig.ts'
 import type { Episode } from './episode.ts'
-import { leaderOf } from './range-members.ts'
+import { intactMachine, leaderOf } from './range-members.ts'
 import { healForLoad } from './sick-nodes.ts'
 
 /** Long enough for every link to reconnect after the faults. */
@@ -63,8 +64,6 @@ export const closeConnections: Episode = async (deps) => {
   startIfDown(victim)
 }
 
-const replicasOf = ({ machines }: Rig, id: RangeId): Range[] => machines.flatMap(({ up }) => up?.store?.range(id) ?? [])
-
 /** Balancers keep working, and their transfers, moves and merges cause elections too. */
 const isChanging = (range: Range): boolean =>
   range.admin.transferring || range.isFrozen || range.driver.config.nextVoters.length > 0
@@ -75,9 +74,10 @@ function settledRanges(rig: Rig): Watched[] {
     const led = leader?.up?.store?.range(id)
     if (!leader || !led || isChanging(led)) return []
     const { config, term } = led.driver
-    const replicas = replicasOf(rig, id)
-    const follows = ({ store }: { readonly store: string }): boolean =>
-      replicas.some((one) => one.self.store === store && one.leader === leader.store && !one.driver.snapshots.isPulling)
+    const follows = (voter: Member): boolean => {
+      const replica = intactMachine(rig, voter)?.up?.store?.range(id)
+      return replica?.leader === leader.store && !replica.driver.snapshots.isPulling
+    }
     return config.voters.length >= 3 && config.voters.every(follows) ? [{ id, leader, terms: new Set([term]) }] : []
   })
 }
@@ -87,7 +87,10 @@ async function watch(ranges: readonly Watched[], forMs: number, rig: Rig): Promi
   const undisturbed = new Set(ranges)
   await rig.wait(forMs, () => {
     for (const range of undisturbed) {
-      for (const replica of replicasOf(rig, range.id).filter(({ isLeader }) => isLeader)) {
+      for (const { up } of rig.machines) {
+        // Reading `store` switches to the clock of that process, so each replica must be used before the next is read.
+        const replica = up?.store?.range(range.id)
+        if (!replica?.isLeader) continue
         range.terms.add(replica.driver.term)
         if (isChanging(replica)) undisturbed.delete(range)
       }

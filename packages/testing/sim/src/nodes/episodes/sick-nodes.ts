@@ -16,6 +16,9 @@ const SICKNESSES = ['crash', 'crash', 'crash', 'debt', 'debt', 'dataHang', 'data
 /** A node that is `returning` has been down for long enough to need snapshots, which reach it slowly. */
 type Sickness = (typeof SICKNESSES)[number] | 'returning'
 
+const KINDS = ['slowLinks', 'hangAndLostLeader', 'majorityInDebt', 'majorityInDebt', 'any'] as const
+const KINDS_WHILE_RETURNING = ['crashedFollower', 'crashedFollower', 'crashedFollower', 'any'] as const
+
 const LETTERS_LOADED = 3
 /** More than a short log keeps. */
 const MISSED_WRITES = 12
@@ -42,11 +45,12 @@ export const sickNodes: Episode = async (deps) => {
   const { letters } = healed
   const sick = await sendAway(letters, deps)
   using load = deps.load(letters)
-  const areLinksSlow = sick.size === 0 && rig.prng.chance(0.25)
+  const kind = rig.prng.pick(sick.size > 0 ? KINDS_WHILE_RETURNING : KINDS)
+  const areLinksSlow = kind === 'slowLinks'
   if (areLinksSlow) slowAllLinks(rig)
-  else if (sick.size === 0 && rig.prng.chance(0.35)) await hangAndLoseLeader(sick, letters, rig)
-  else if (sick.size === 0 && rig.prng.chance(0.35)) indebtMajority(sick, letters, rig)
-  else if (sick.size > 0 && rig.prng.chance(0.7)) crashFollower(sick, letters, rig)
+  else if (kind === 'hangAndLostLeader') await hangAndLoseLeader(sick, letters, rig)
+  else if (kind === 'majorityInDebt') indebtMajority(sick, letters, rig)
+  else if (kind === 'crashedFollower') crashFollower(sick, letters, rig)
   else await sickenSome(sick, rig)
   await watch({ letters, sick, areLinksSlow, beganMs: rig.world.heap.now }, load, deps)
 }
@@ -75,7 +79,7 @@ export async function healForLoad(deps: EpisodeDeps): Promise<Disposable & { rea
 async function sendAway(letters: readonly string[], { rig, probe }: EpisodeDeps): Promise<Map<Machine, Sickness>> {
   const { prng, machines, world, nemesis } = rig
   const minority = (Math.min(machines.length, world.plan.votersPerRange ?? 3) - 1) >> 1
-  const away = prng.shuffled(machines).slice(0, prng.pick([0, minority > 1 ? minority : 0, minority]))
+  const away = prng.shuffled(machines).slice(0, prng.pick([0, 0, minority > 1 ? minority : 0, minority, minority]))
   if (away.length === 0) return new Map()
   for (const machine of away) machine.crash('away')
   for (let left = MISSED_WRITES; left > 0; left--) if ((await probe.failures(2_000, letters)).size > 0) break
@@ -166,7 +170,7 @@ async function watch(scene: Scene, load: SteadyLoad, deps: EpisodeDeps): Promise
   }
   for (const letter of readable.filter((one) => haveQuorum(rig, one, ({ up }) => up !== null))) {
     const gets = load.requests(letter, 'get', beganMs)
-    if (!serves(letter)) coverage.add('readWithoutCommits')
+    if (load.requests(letter, 'put', beganMs).some(({ failure }) => failure)) coverage.add('readWithoutCommits')
     must('a leader keeps serving reads', !gets.some(({ failure }) => failure), report(letter, gets))
   }
 }
