@@ -3,6 +3,7 @@
  * when its pipe closes.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { closeSync, mkdirSync, openSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
@@ -37,6 +38,9 @@ export interface Child {
   readonly logFile: string
   /** Throws with the end of its log when the process has ended. */
   check(): void
+  exited(): Promise<void>
+  /** Starts a new process with the same command, after the previous one has exited. */
+  restart(): void
 }
 
 export class Children {
@@ -58,18 +62,28 @@ export class Children {
   /** Starts a server with its output in a file. @param more additional environment variables */
   start(name: string, command: string, args: readonly string[], cwd?: string, more: NodeJS.ProcessEnv = {}): Child {
     const logFile = join(this.folder, `${name}.log`)
-    const log = openSync(logFile, 'a')
-    const child = this.#spawn(name, command, args, {
-      stdio: ['ignore', log, log],
-      logFile,
-      more,
-      ...(cwd ? { cwd } : {}),
-    })
-    closeSync(log)
+    const launch = (): ChildProcess => {
+      const log = openSync(logFile, 'a')
+      const launched = this.#spawn(name, command, args, {
+        stdio: ['ignore', log, log],
+        logFile,
+        more,
+        ...(cwd ? { cwd } : {}),
+      })
+      closeSync(log)
+      return launched
+    }
+    let child = launch()
     return {
       name,
-      pid: child.pid as number,
+      get pid() {
+        return child.pid as number
+      },
       logFile,
+      exited: async () => {
+        if (child.exitCode === null && child.signalCode === null) await once(child, 'exit')
+      },
+      restart: () => void (child = launch()),
       check: () => {
         if (child.exitCode === null && child.signalCode === null) return
         throw new KvError(

@@ -5,6 +5,7 @@ import { elasticTable } from './capped/elastic-report.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
+import { failoverTable } from './failover-suite.ts'
 import { fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
@@ -32,6 +33,7 @@ const HEADLINES = new Set(['64 puts per request, 8 in flight', 'Put, 64 in fligh
 /** The result files that the performance pages show. */
 const FILES = [
   'latest',
+  'failover',
   'sharding',
   'growth',
   'growth-fill-1',
@@ -105,6 +107,8 @@ function overloadTable({ steps, verdicts }: OverloadResults): Table {
 
 export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points.filter(({ name }) => HEADLINES.has(name)))),
+  'failover-headline': () => markdown(failoverTable(read('failover'), false).slice(0, 3)),
+  failover: () => markdown(failoverTable(read('failover'))),
   hardware: () => markdown(hardwareTable()),
   rounds: () => rounds(read('latest')),
   throughput: () => markdown(throughputTable(read('latest').points)),

@@ -11,6 +11,7 @@ import { runDataBench } from './data/data-suite.ts'
 import { runTransactionsBench } from './data/transactions-suite.ts'
 import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
+import { failoverTable, runFailoverBench } from './failover-suite.ts'
 import { fillTable, runFillBench } from './fill-suite.ts'
 import { growthTables, runGrowthBench } from './growth-suite.ts'
 import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'
@@ -77,6 +78,8 @@ async function measure(
           .map((table) => columns(table).join('\n'))
           .join('\n\n'),
       )
+    case 'failover':
+      return pair(await runFailoverBench(options, deps), (results) => columns(failoverTable(results)).join('\n'))
     case 'data':
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'transactions':

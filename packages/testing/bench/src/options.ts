@@ -103,7 +103,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    or in --suite sharding (default ${SHARDING_RANGE_COUNTS})
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
-  --baseline DIR   --suite sharding, entry and mqtt also measure this built checkout, alternately, and print the ratios;
+  --baseline DIR   --suite sharding, entry, failover and mqtt also measure this built checkout, alternately, and print the ratios;
                    --suite elastic measures it instead; --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
@@ -123,6 +123,7 @@ Examples
   npm run bench
   npm run bench -- --suite put --rounds 5
   npm run bench -- --only ours --suite put --suite client --seconds 2 --rounds 1
+  npm run bench -- --suite failover --rounds 7       (the outage after a leader is killed, frozen or stopped)
   npm run bench -- --suite sharding
   npm run bench -- --suite sharding --range-counts 1,32 --workload put,get --baseline ../old --output /tmp/try.json
   npm run bench -- --suite entry --baseline ../old   (CPU time and allocations per log entry, by layer)
@@ -143,7 +144,7 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'mqtt'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt'],
   ['case', 'mqtt'],
   ['sessions', 'mqtt'],
   ['fill', 'growth'],
@@ -164,7 +165,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const twoRanges = values['two-ranges']
   if (alone && twoRanges) throw usage(`--two-ranges does not apply to --suite ${alone}`)
   if (values['range-counts'] !== undefined) {
-    if (alone && alone !== 'sharding') throw usage(`--range-counts does not apply to --suite ${alone}`)
+    if (alone && alone !== 'sharding' && alone !== 'failover')
+      throw usage(`--range-counts does not apply to --suite ${alone}`)
     if (twoRanges) throw usage('--two-ranges and --range-counts exclude each other')
   }
   const defaultCounts = alone === 'sharding' ? SHARDING_RANGE_COUNTS : twoRanges ? '1,2' : COMPARED_RANGE_COUNTS
@@ -199,7 +201,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       wholeNumber('--cpu-cap', values['cpu-cap'] ?? CPU_CAP_PERCENT.default, CPU_CAP_PERCENT.max, CPU_CAP_PERCENT.min) /
       100,
     workloads: workloadsOf(values.workload ?? []),
-    sides: alone && alone !== 'growth' && alone !== 'data' && alone !== 'mqtt' ? ['ours'] : sidesOf(values.only),
+    sides: alone && !['growth', 'failover', 'data', 'mqtt'].includes(alone) ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber('--seconds', values.seconds ?? (alone && DEFAULT_SECONDS[alone]) ?? '4', 3_600),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
@@ -232,6 +234,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'backup',
     'services',
     'mqtt',
+    'failover',
   ].includes(suite)
 
 function parse(args: readonly string[]) {

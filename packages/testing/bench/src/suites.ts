@@ -119,6 +119,7 @@ export const suiteNames = [
   'scan',
   'client',
   'growth',
+  'failover',
   'data',
   'transactions',
   'sharding',
