@@ -2,7 +2,7 @@
  * Connects this node's balancers to their inputs (the landscape and overrides, from gossip) and to the local stores
  * that execute their commands.
  */
-import { type Clock, type Log, toKvError, WorkThrottle } from '@base-kv/base/internal'
+import { type Clock, type Log, pollUntil, toKvError, WorkThrottle } from '@base-kv/base/internal'
 import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config/internal'
 import { type Command, emptyLandscape, type Landscape, PLACEMENT_VERSION } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
@@ -29,6 +29,8 @@ const EVALUATION_DELAY_MS = 100
 const PAUSE_FACTOR = 50
 /** How often stores check whether the size of a range must be measured again. */
 const MEASURE_MS = 5_000
+/** Gossip can announce a new store before its node has completed the handshake with this one. */
+const HANDSHAKE_WAIT = { intervalMs: 50, timeoutMs: 10_000 }
 
 type Descriptors = ReturnType<typeof describeStores>
 
@@ -187,11 +189,23 @@ export class Balancing {
     })
   }
 
+  #knowsTargets(command: Command, store: Store): boolean {
+    const range = store.range(command.range)
+    if (command.kind !== 'changeReplicas' || !range) return true
+    const known = new Set([...range.members, range.self, ...this.#deps.peers.known()].map((one) => one.store))
+    return [...command.voters, ...command.learners].every((target) => known.has(target))
+  }
+
   async #execute(name: string, command: Command): Promise<CommandResult> {
     const { stores, peers, log } = this.#deps
     const store = stores.get(name)
     if (!store) return { done: false, why: `this node hosts no store ${name}` }
     const { kind, range } = command
+    if (!this.#knowsTargets(command, store)) {
+      const mayProceed = (): boolean => this.#isStopped || this.#knowsTargets(command, store)
+      await pollUntil(mayProceed, HANDSHAKE_WAIT, { clock: realClock, timers: realTimers })
+      if (this.#isStopped) return { done: false, why: 'this node is stopping' }
+    }
     try {
       await executeCommand(command, { store, peers })
       this.moves.record(name, kind, 'done')
