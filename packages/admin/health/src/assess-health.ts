@@ -33,7 +33,7 @@ const MAIN_SERVICE = 'kv.store'
 
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NotBootstrapped:
-    'start as many nodes as bootstrap.expect requires, or the node that was restored, and check cluster.seeds; remove a service that you do not need from `stores`; if the stores were lost, run `base-kv cluster recover --dry-run`',
+    'start the nodes that have data, if there are any, or else as many as bootstrap.expect requires, and check cluster.seeds; remove a service that you do not need from `stores`',
   RangeUnavailable:
     'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
   KeysUnserved:
@@ -69,11 +69,20 @@ const FROZEN_HINT = 'the merge needs every replica of both ranges; start the mis
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop` before you stop another'
+/** These replace the hints that suggest a decommission, which needs every range to be available. */
+const outageHints: Partial<typeof hints> = {
+  NodeDown: 'start it; if it is running, check its network and whether it is paused',
+  NodeDegraded: 'check its disk, network and CPU, and stop no other node',
+}
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
 /** Whether the problem is of a range that has a leader, but commits nothing. */
 export const isWriteOutage = ({ hint }: HealthProblem): boolean => hint === STALLED_HINT || hint === FROZEN_HINT
+
+/** Whether the problem is due to a bootstrap that has not finished. */
+export const isOfBootstrap = ({ code, hint }: HealthProblem): boolean =>
+  code === 'NotBootstrapped' || hint === hints.NotBootstrapped
 
 const replacedHint = (nodes: readonly string[]): string =>
   `those nodes run with new, empty stores; put the old store directories back, or run \`base-kv cluster recover --dry-run --lost ${nodes.toSorted().join()}\``
@@ -101,14 +110,14 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
   const assessed = surveys.map((survey) =>
-    assessService(
-      survey,
-      observation.votersPerRange?.get(survey.name) ?? null,
-      (id) => names.get(id) ?? `store ${id.slice(0, 8)}`,
-    ),
+    assessService(survey, observation, (id) => names.get(id) ?? `store ${id.slice(0, 8)}`),
   )
   const machines = machinesOf(observation)
   const services = assessed.map(({ service }) => service)
+  const failing = services.flatMap((one) => (one.unavailableRanges + one.unservedSpans > 0 ? one.name : []))
+  const inOutage = new Set(
+    allMembers(observation).flatMap(({ node, service }) => (failing.includes(service) ? node : [])),
+  )
   const problems = ranked([
     ...(surveys.length === 0 ? [healthProblem('NotBootstrapped', 'no store is known yet')] : []),
     ...assessed.flatMap((one) => one.problems),
@@ -122,7 +131,9 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
       }),
     ),
     ...(observation.reported ?? []),
-  ]).map(withBootstrapObstacle)
+  ])
+    .map(withJoinObstacle)
+    .map((problem) => (inOutage.has(problem.node ?? '') ? withOutageHint(problem) : problem))
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) =>
@@ -146,22 +157,25 @@ export const targetVoters = ({ stores }: ServiceSurvey, votersPerRange: number |
 
 function assessService(
   survey: Omit<ServiceSurvey, 'ranges'> & { readonly ranges: readonly JudgedRange[] },
-  votersPerRange: number | null,
+  observation: ClusterObservation,
   nameOf: (store: string) => string,
 ): { service: ServiceHealth; problems: HealthProblem[] } {
   const { name, epoch, ranges, stores } = survey
+  const votersPerRange = observation.votersPerRange?.get(name) ?? null
   const target = targetVoters(survey, votersPerRange)
-  const isNew = epoch === '' && ranges.length === 0 && stores.length > 0
+  const { epochs } = observation
+  const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
+  const isNew = !isBootstrapped && stores.length > 0
   const found = [
     ...survey.gaps.map((gap) =>
-      isNew
+      isNew && ranges.length === 0
         ? healthProblem('NotBootstrapped', 'no range exists on any reachable node: bootstrap is incomplete')
         : healthProblem('KeysUnserved', `no reachable node holds ${showSpan(gap)}`, keysOf(gap)),
     ),
     ...survey.foreign.map((store) =>
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, nameOf })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, isNew, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
@@ -172,7 +186,7 @@ function assessService(
   return {
     service: {
       name,
-      epoch,
+      epoch: epoch || (epochs?.get(name) ?? ''),
       votersPerRange,
       ranges: ranges.length,
       unavailableRanges: found.filter(({ code, severity }) => code === 'RangeUnavailable' && severity === 'critical')
@@ -187,7 +201,7 @@ function assessService(
 function rangeProblems(
   range: JudgedRange,
   survey: ServiceSurvey,
-  { target, nameOf }: { readonly target: number; nameOf(store: string): string },
+  { target, isNew, nameOf }: { readonly target: number; readonly isNew: boolean; nameOf(store: string): string },
 ): HealthProblem[] {
   const problems: HealthProblem[] = []
   const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
@@ -211,8 +225,11 @@ function rangeProblems(
   else if (!isAvailable(range)) {
     const hasQuorum = spareVoters(range) >= 0
     const areReplaced = missing.every((id) => survey.stores.some((one) => one.id !== id && one.node === nameOf(id)))
-    const details = !hasQuorum && areReplaced ? { hint: replacedHint(missing.map(nameOf)) } : {}
-    add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, details)
+    const hint =
+      !hasQuorum && areReplaced
+        ? replacedHint(missing.map(nameOf))
+        : hints[isNew ? 'NotBootstrapped' : 'RangeUnavailable']
+    add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, { hint })
   }
   if (range.availability === 'stalled' && range.descriptor.state === 'WaitingForMerge')
     add('RangeUnavailable', `is frozen for a merge that does not finish${absent}`, { hint: FROZEN_HINT })
@@ -323,9 +340,17 @@ function linkProblems(
   )
 }
 
-/** More nodes do not help a bootstrap whose nodes cannot meet. */
-function withBootstrapObstacle(problem: HealthProblem, _at: number, all: readonly HealthProblem[]): HealthProblem {
-  const obstacle = problem.code === 'NotBootstrapped' && all.find(({ code }) => code === 'CannotConnect')
+function withOutageHint(problem: HealthProblem): HealthProblem {
+  const hint = outageHints[problem.code]
+  return hint === undefined || problem.hint === STARTING_HINT ? problem : { ...problem, hint }
+}
+
+/** Starting more nodes does not help a node that sees no range because it cannot connect to the others. */
+function withJoinObstacle(problem: HealthProblem, _at: number, all: readonly HealthProblem[]): HealthProblem {
+  const { startKey, endKey } = problem
+  const seesNoRange =
+    problem.code === 'NotBootstrapped' || (problem.code === 'KeysUnserved' && startKey === null && endKey === null)
+  const obstacle = seesNoRange && all.find(({ code }) => code === 'CannotConnect')
   return obstacle ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
 }
 

@@ -101,6 +101,8 @@ export interface ClusterObservation {
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */
   readonly votersPerRange?: ReadonlyMap<string, number | null>
+  /** By service, for those whose bootstrap is over. A node remembers an epoch even if it reaches no replica. */
+  readonly epochs?: ReadonlyMap<string, string>
   /** The stores whose nodes announced their shutdown. They hand over their ranges first, but the reports of that can come later. */
   readonly leftStores?: ReadonlySet<string>
   /** The services in which a node sees no outage. It decides for ranges whose voters, up to release 0.4.0, report no progress. */

@@ -1,4 +1,4 @@
-import { healthProblem } from './assess-health.ts'
+import { healthProblem, isOfBootstrap } from './assess-health.ts'
 import type { ClusterDescription } from './description.ts'
 import type { ClusterHealth, ClusterObservation } from './health-types.ts'
 
@@ -42,11 +42,17 @@ export function observeCluster(
     lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
     machines: new Map(context?.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : []))),
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
+    ...(context && { epochs: epochsOf(context) }),
     reported: [
       ...foreign.map(({ address }) => healthProblem('IdentityConflict', `${address} belongs to another cluster`)),
       ...(context?.problems.filter(({ code }) => REPORTED_BY_NODES.has(code)) ?? []),
     ],
   }
+}
+
+function epochsOf({ services, problems }: ClusterHealth): Map<string, string> {
+  const forming = new Set(problems.filter(isOfBootstrap).map(({ service }) => service))
+  return new Map(services.flatMap(({ name, epoch }) => (epoch && !forming.has(name) ? [[name, epoch]] : [])))
 }
 
 /**

@@ -47,6 +47,19 @@ function cluster(up: string, ...ranges: RangeSpec[]): ClusterObservation {
 }
 
 describe('health', () => {
+  test.each([
+    ['active', 'node decommission c'],
+    ['drained', 'node decommission c'],
+    ['decommissioning', 'need not be started'],
+  ] as const)('a missing %s node can be given up only with a quorum', (lifecycle, advice) => {
+    const hintWith = (up: string) =>
+      assessHealth({ ...cluster(up, { voters: 'abc' }), lifecycles: new Map([['c', lifecycle]]) }).problems.find(
+        ({ node }) => node === 'c',
+      )?.hint
+    expect(hintWith('ab')).toContain(advice)
+    expect(hintWith('a')).toMatch(/^start it; /)
+  })
+
   test('an election among running voters does not suggest a recovery', () => {
     const [problem] = assessHealth(cluster('abc', { voters: 'abc', on: { a: { role: 'Candidate' } } })).problems
     expect(problem).toMatchObject({ code: 'RangeUnavailable', hint: expect.stringContaining('an election') })

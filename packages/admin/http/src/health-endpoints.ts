@@ -39,8 +39,13 @@ export const healthEndpoints = [
       const joined = node.joined()
       const waiting = [...node.landscapes().keys()].filter((name) => !joined.has(name))
       if (waiting.length > 0 || joined.size === 0) {
+        const cause = node
+          .health()
+          .problems.find(
+            ({ severity, service }) => severity === 'critical' && (service === undefined || waiting.includes(service)),
+          )
         throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has reported yet'}`, {
-          hint: 'a new cluster bootstraps once `bootstrap.expect` nodes are running; if the stores of a service were lost, run `base-kv cluster recover --dry-run`',
+          hint: cause?.hint ?? 'retry; if this persists, see `base-kv status`',
         })
       }
       if (node.isDecommissioned()) {

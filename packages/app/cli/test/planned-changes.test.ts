@@ -184,11 +184,11 @@ test('a restarted voter does not count until it is connected, but the network is
   expect((await run(c, 'node can-stop n1')).code).toBe(3)
 })
 
-test('the hints in an outage name the node, and the report that explains it', async () => {
+test('the messages in an outage name the nodes, and the report that explains it', async () => {
   const c = await startCluster()
   const n3 = c.named('n3')
   for (const node of c.others(n3)) node.crash()
   await sleep(20_000)
-  expect((await healthAt(n3)).problems.map(({ hint }) => hint).join()).toContain('node decommission n2`')
+  expect((await healthAt(n3)).problems.map(({ message }) => message).join()).toContain('missing: n1, n2')
   expect((await n3.admin.request('/store/routes?key=a')).text).toContain('GET /cluster/health')
 })

@@ -160,7 +160,7 @@ export class AdminView implements AdminNode {
   keyLevel(): number {
     // A new store has level 1 until its node has bootstrapped the service or heard of it.
     if (!this.#joined.has(KV_STORE) && !this.joined().has(KV_STORE))
-      throw new KvError('TryLater', `this node has not joined ${KV_STORE} yet`)
+      throw new KvError('TryLater', `this node has not joined ${KV_STORE} yet`, { hint: 'see `base-kv status`' })
     const own = this.#serving.stores.get(KV_STORE)?.level ?? FIRST_LEVEL
     return Math.max(own, highestLevel(this.landscapes().get(KV_STORE)?.stores ?? []))
   }

@@ -125,7 +125,7 @@ export class Node {
       (reply) => {
         if (dialNumber !== this.#dialNumber) return
         if (!this.#deps.epochs.isUndetermined(reply)) this.#open(dialNumber)
-        else this.#lost(new KvError('TryLater', `${this.address} has not joined a cluster yet`))
+        else this.#lost(new KvError('TryLater', `${this.address} has no range and has not reached another node`))
       },
       (thrown: unknown) => dialNumber === this.#dialNumber && this.#lost(toKvError(thrown)),
     )

@@ -75,7 +75,11 @@ function nodesTable(view: ClusterView, health: ClusterHealth): string {
   const replicas = replicaColumns(view)
   // A silent endpoint without a name is usually the published port of a node that is listed as unreachable already.
   const hasNamedFailure = view.nodes.some(({ state, store }) => state === 'unreachable' && store !== '')
-  const nodes = view.nodes.filter(({ store }) => store !== '' || !hasNamedFailure)
+  // A restarted node has met no peer during an outage, but its report remembers the members.
+  const nameAt = (address: string): string | undefined => health.nodes.find((one) => one.address === address)?.name
+  const nodes = view.nodes
+    .map((node) => (node.store === '' ? { ...node, node: nameAt(node.address) ?? node.node } : node))
+    .filter(({ store }) => store !== '' || !hasNamedFailure)
   return table(
     ['NODE', ...(sharesMachines ? ['MACHINE'] : []), 'STORE', 'ADDRESS', 'STATE', ...replicas.header, 'UPTIME', 'PID'],
     nodes.map((node) => [
@@ -104,8 +108,11 @@ export async function rangeList(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const description = await withClient(flags, (client) => client.describe())
   const view = clusterView(description)
-  for (const { code, message } of assessHealth(observeCluster([description])).problems)
+  for (const { code, message } of assessHealth(observeCluster([description])).problems) {
     if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
+    // Descriptors alone do not tell a new cluster from one whose replicas are all down.
+    if (code === 'NotBootstrapped') printWarning('no reachable node holds a range; see `base-kv status`')
+  }
   await print(format, {
     json: view.ranges.map(rangeJson),
     table: () => rangesTable(view.ranges, format),

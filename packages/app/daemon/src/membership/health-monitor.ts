@@ -24,6 +24,8 @@ import type { Roster } from './roster.ts'
  * node.
  */
 const LINK_FAULT_AFTER_MS = 10_000
+/** Nodes learn a new epoch before its first range reports. This much later, a missing range is an outage. */
+const BOOTSTRAP_MS = 10_000
 
 interface HealthMonitorOptions {
   readonly node: string
@@ -71,6 +73,7 @@ export class HealthMonitor {
       members,
       lifecycles: roster.lifecycles(),
       machines: roster.machines(members),
+      epochs: this.#epochs(services),
       leftStores: roster.leftStores(),
       startingNodes: new Set(live.flatMap(({ descriptor: { starting, node } }) => (starting && node ? node : []))),
       votersPerRange: new Map([...services].map((service) => [service, this.#votersPerRange(service)])),
@@ -119,6 +122,21 @@ export class HealthMonitor {
     this.#isJoining =
       !surveyServices(observation).every(isFullyServed) ||
       missingReplicas(observation, this.#options.node, true).length > 0
+  }
+
+  #epochs(services: ReadonlySet<string>): Map<string, string> {
+    const { overlay, roster, clock } = this.#deps
+    const { stores } = overlay.landscape()
+    const epochs = new Map<string, string>()
+    for (const service of services) {
+      const epoch = roster.epochOf(service)
+      if (!epoch) continue
+      // An epoch is the HLC timestamp of its bootstrap.
+      const isOld = Math.abs(clock.wallMs() - Number(epoch) / 2 ** 16) >= BOOTSTRAP_MS
+      if (isOld || stores.some(({ descriptor }) => descriptor.name === service && descriptor.epochConfirmed))
+        epochs.set(service, epoch)
+    }
+    return epochs
   }
 
   /** Every store reports the same conflicts; the health model removes the duplicates. */
