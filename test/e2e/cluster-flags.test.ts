@@ -26,6 +26,15 @@ test('cluster up accepts only the flags that it can honour', async () => {
   expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
 })
 
+test('cluster up starts the stopped nodes and resumes the paused ones', async () => {
+  await using cluster = await TestCluster.up({ nodes: 2, ranges: 2 })
+  await cluster.ok(['put', 'key', 'kept'])
+  await cluster.ok(['cluster', 'kill', 'n1'])
+  await cluster.ok(['cluster', 'pause', 'n2'])
+  expect(await cluster.ok(['cluster', 'up', '--detach', ...cluster.upFlags(2)])).toContain('resuming n2; starting n1')
+  expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
+})
+
 test('start, resume and wipe do not pass over paused nodes', async () => {
   await using cluster = await TestCluster.up({ nodes: 2 })
   for (const name of cluster.names) await cluster.ok(['cluster', 'pause', name])

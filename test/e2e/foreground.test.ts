@@ -60,6 +60,9 @@ describe('cluster up in the foreground', () => {
   test('its nodes end with it when it is killed, also one that another command started', async () => {
     await using cluster = await TestCluster.reserve({ nodes: 2 })
     const cli = await startForeground(cluster)
+    expect(cli.stdout).not.toContain('kill leader')
+    for (const name of cluster.names) await cluster.stop(name, 'SIGKILL')
+    await cluster.ok(['cluster', 'up', '--detach'])
     await cluster.stop('n2', 'SIGKILL')
     await cluster.ok(['cluster', 'start', 'n2'])
     expect(running(cluster)).toEqual(['n1', 'n2'])

@@ -18,7 +18,7 @@ test(
   async () => {
     await using cluster = await TestCluster.up({ env: allStores })
     const command = (words: string) => cluster.ok(['cluster', ...words.split(' ')])
-    expect(await command('up --detach --mqtt')).toContain('added b1, b2, b3')
+    expect(await command('up --detach --mqtt')).toContain('adding b1, b2, b3')
     expect(await command('up --detach --mqtt')).toContain('nothing was changed')
     const [b1, b2] = await brokersOf(cluster)
     const client = await mqtt.connectAsync({ host: '127.0.0.1', port: cluster.basePort + 71, reconnectPeriod: 0 })
@@ -40,7 +40,7 @@ test(
     for (const name of ['n1', 'n2']) await command(`start ${name}`)
     await until('another broker publishes the will', () => hasWill)
     expect([client.connected, mortal.connected]).toEqual([true, false])
-    await command('start b2')
+    expect(await command('up --detach')).toContain('starting b2')
 
     await command('pause b3')
     expect(await states(cluster)).toEqual(['b1 up', 'b2 up', 'b3 paused'])

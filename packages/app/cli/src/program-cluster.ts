@@ -28,7 +28,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
     (await import('./cluster/cluster-folder.ts')).clusterFolder(flags.data)
   const control = () => import('./cluster/control.ts')
 
-  const up = withData(command('up', 'Start a local cluster, unless it is already running'))
+  const up = withData(command('up', 'Start a local cluster, or its stopped and paused nodes and brokers'))
     .option('--nodes <n>', 'number of nodes (default: as in the last run, or 3)')
     .option(
       '--base-port <port>',

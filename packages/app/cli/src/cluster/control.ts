@@ -158,7 +158,7 @@ async function startBroker(folder: string, ports: BrokerPorts, say: Say): Promis
 }
 
 /** Requires the directory lock: if two processes started on one disk, the file would record only one of them. */
-async function spawnStopped(
+export async function spawnStopped(
   folder: string,
   name: string,
 ): Promise<{ readonly node: ClusterNode; readonly spawned: SpawnedNode | null }> {

@@ -7,6 +7,7 @@ import { KvError, toKvError } from '@base-kv/base/internal'
 import { type ClusterDescription, openClient } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
+import { clusterHealth } from '../cluster-health.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { asTyped } from '../program-name.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
@@ -65,12 +66,14 @@ export async function untilReady({
     }
     await sleep(POLL_MS)
   }
-  const reasons = [last, ...(await lowDiskWarnings(endpoints))].join('; ')
+  const report = await clusterHealth({ endpoints: endpoints.join() }).catch(() => undefined)
+  const outage = report?.health.problems.find(({ severity }) => severity === 'critical')
+  const reasons = [outage?.message ?? last, ...(await lowDiskWarnings(endpoints))].join('; ')
   throw new KvError(
     'TryLater',
     `the cluster is not ready and has made no progress for ${STALL_TIMEOUT_MS / 1_000} s: ${reasons}`,
     {
-      hint: 'see `base-kv cluster status` and `base-kv cluster logs n1`',
+      hint: outage?.hint ?? 'see `base-kv cluster status` and `base-kv cluster logs n1`',
     },
   )
 }

@@ -3,7 +3,6 @@ import { KvError } from '@base-kv/base/internal'
 import { clusterCommand, type ClusterFile } from './cluster-folder.ts'
 import { portOf, portsOfBroker } from './ports.ts'
 import { isPreSplit } from './pre-split.ts'
-import { isAlive } from './process-identity.ts'
 import { fetchView } from './readiness.ts'
 
 const DESCRIBE_TIMEOUT_MS = 10_000
@@ -24,12 +23,12 @@ export interface ClusterShape {
 }
 
 /** @throws KvError BadConfig for the first flag that the running cluster does not satisfy */
-export async function refuseUnmetFlags(asked: ClusterShape, cluster: ClusterFile): Promise<void> {
-  const { folder, nodes, basePort, mqttPort, ranges } = asked
+export function refuseUnmetFlags(asked: ClusterShape, cluster: ClusterFile): void {
+  const { folder, nodes, basePort, mqttPort } = asked
   const command = (words: string): string => `\`${clusterCommand(folder, words)}\``
-  const restart = `stop it with ${command('down')}, then repeat this command`
+  const restart = restartHint(folder)
   const refuse = (flag: string, state: string, hint = restart): never => {
-    throw new KvError('BadConfig', `cannot apply ${flag}: a cluster is already running in ${folder}${state}`, { hint })
+    throw refusal(folder, flag, state, hint)
   }
   if (asked.fresh) refuse('--fresh', '')
   const count = cluster.nodes.length
@@ -46,7 +45,21 @@ export async function refuseUnmetFlags(asked: ClusterShape, cluster: ClusterFile
     const port = portOf(portsOfBroker(cluster, 1).mqtt)
     if (mqttPort !== undefined && mqttPort !== port) refuse(`--mqtt-port ${mqttPort}`, ` with MQTT port ${port}`)
   }
-  const endpoints = cluster.nodes.filter(isAlive).map(({ rpc }) => rpc)
-  if (ranges > 1 && !isPreSplit(await fetchView(endpoints, DESCRIBE_TIMEOUT_MS), ranges))
-    refuse(`--ranges ${ranges}`, ' with other ranges', `use \`base-kv range split\`, or ${restart}`)
 }
+
+/** Call it when the cluster is available: an outage can hide ranges. @throws KvError BadConfig */
+export async function refuseUnmetRanges({ folder, ranges }: ClusterShape, endpoints: readonly string[]): Promise<void> {
+  if (ranges > 1 && !isPreSplit(await fetchView(endpoints, DESCRIBE_TIMEOUT_MS), ranges))
+    throw refusal(
+      folder,
+      `--ranges ${ranges}`,
+      ' with other ranges',
+      `use \`base-kv range split\`, or ${restartHint(folder)}`,
+    )
+}
+
+const restartHint = (folder: string): string =>
+  `stop it with \`${clusterCommand(folder, 'down')}\`, then repeat this command`
+
+const refusal = (folder: string, flag: string, state: string, hint: string): KvError =>
+  new KvError('BadConfig', `cannot apply ${flag}: a cluster is already running in ${folder}${state}`, { hint })

@@ -5,7 +5,6 @@ import { KvError } from '@base-kv/base/internal'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
-  clusterCommand,
   type ClusterFile,
   type ClusterNode,
   configPath,
@@ -21,8 +20,9 @@ import {
   withoutProcess,
   writeCluster,
 } from './cluster-folder.ts'
-import { localCluster, localClusterTable } from './cluster-status.ts'
-import { interruption, throwIfInterrupted } from './interruption.ts'
+import { type LocalCluster, localCluster, localClusterTable } from './cluster-status.ts'
+import { spawnStopped } from './control.ts'
+import { type Interruption, interruption, throwIfInterrupted } from './interruption.ts'
 import { writeNodeConfig } from './node-config-file.ts'
 import { requireAllAlive, startProgress } from './node-exit.ts'
 import {
@@ -36,13 +36,13 @@ import {
   portsOfBroker,
   portsOfNode,
 } from './ports.ts'
-import { identify, isAlive, type ProcessIdentity } from './process-identity.ts'
+import { identify, isAlive, isPaused, type ProcessIdentity, signal } from './process-identity.ts'
 import { preSplit } from './pre-split.ts'
-import { untilReady } from './readiness.ts'
+import { type ReadinessOptions, untilReady } from './readiness.ts'
 import { type SpawnedNode, spawnNode } from './spawn-node.ts'
 import { stopNodes } from './stop-nodes.ts'
 import { supervise } from './supervise.ts'
-import { type ClusterShape, refuseUnmetFlags } from './unmet-flags.ts'
+import { type ClusterShape, refuseUnmetFlags, refuseUnmetRanges } from './unmet-flags.ts'
 
 export interface UpOptions extends ClusterShape {
   readonly detach: boolean
@@ -55,19 +55,14 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   // A signal must not leave half a cluster behind.
   const interrupted = interruption()
   const started = await withFolderLock(options.folder, () => startAll(options, say))
-  if (!started) return alreadyRunning(options, () => throwIfInterrupted(interrupted), say)
+  if (!started) return alreadyRunning(options, interrupted, say)
   const { cluster } = started
   const spawned = new Map(started.spawned)
   const begun = performance.now()
-  const endpoints = cluster.nodes.map((node) => node.rpc)
-  const starting = (): string | undefined =>
-    cluster.nodes.map(({ name }) => startProgress(options.folder, name)).find(Boolean)
-  const check = () => {
-    throwIfInterrupted(interrupted)
-    requireAllAlive(options.folder, spawned)
-  }
+  const waiting = waitingFor(options.folder, cluster.nodes, spawned, interrupted)
+  const { endpoints, check } = waiting
   try {
-    const view = await untilReady({ endpoints, check, starting, say })
+    const view = await untilReady({ ...waiting, say })
     if (view.ranges.some(({ voters, votersUp }) => votersUp < voters.length)) {
       say(
         asTyped('some ranges are under-replicated: the balancers restore the missing replicas; see `base-kv status`\n'),
@@ -89,47 +84,80 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   }
   const seconds = ((performance.now() - begun) / 1_000).toFixed(1)
   say(`ready in ${seconds} s; data in ${showFolder(options.folder)}\n\n`)
-  say(localClusterTable(await localCluster(options.folder, needCluster(options.folder))))
-  say(nextSteps(options.folder, cluster))
+  const local = await localCluster(options.folder, needCluster(options.folder))
+  say(localClusterTable(local))
+  say(nextSteps(options.folder, cluster, local))
   if (options.detach) return 0
   say('\nCtrl-C stops every node. Events:\n')
   return supervise({ folder: options.folder, spawned, interrupted, say })
 }
 
-/** Changes nothing, except that --mqtt adds the brokers that nodes lack. @returns the exit code */
-async function alreadyRunning(options: UpOptions, check: () => void, say: (text: string) => void): Promise<number> {
+/**
+ * Starts or resumes every process that is stopped or paused; --mqtt also adds the brokers that nodes lack. A failure
+ * stops nothing, because the cluster belongs to an earlier command. @returns the exit code
+ */
+async function alreadyRunning(
+  options: UpOptions,
+  interrupted: Interruption,
+  say: (text: string) => void,
+): Promise<number> {
   const { folder } = options
-  await refuseUnmetFlags(options, needCluster(folder))
-  const missing = await withFolderLock(folder, async () => {
+  refuseUnmetFlags(options, needCluster(folder))
+  const { cluster, missing } = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     const { nodes, brokers = [], basePort } = cluster
     const mqttPort = brokers.length > 0 ? cluster.mqttPort : (options.mqttPort ?? cluster.mqttPort)
     const numbers = options.mqtt ? nodes.map(numberOf).filter((number) => !brokers.map(numberOf).includes(number)) : []
-    const ports = numbers.map((number) => portsOfBroker({ basePort, mqttPort }, number))
-    await requireFreePorts(ports)
-    if (ports.length > 0) writeCluster(folder, { ...cluster, mqttPort })
-    return ports
+    const missing = numbers.map((number) => portsOfBroker({ basePort, mqttPort }, number))
+    await requireFreePorts(missing)
+    if (missing.length > 0) writeCluster(folder, { ...cluster, mqttPort })
+    return { cluster, missing }
   })
-  if (missing.length > 0) await untilBrokersReady(folder, await spawnBrokers(folder, missing), check)
-  const change = missing.length > 0 ? `added ${missing.map(({ name }) => name).join(', ')}` : 'nothing was changed'
-  say(`a cluster is already running in ${folder}: ${change}\n\n`)
-  const local = await localCluster(folder, needCluster(folder))
-  say(localClusterTable(local))
-  for (const [kind, all] of [
-    ['node', local.nodes],
-    ['broker', local.brokers],
-  ] as const) {
-    const stopped = all.find(({ state }) => state === 'stopped')
-    if (stopped) say(`\nto restart the stopped ${kind}: ${clusterCommand(folder, `start ${stopped.name}`)}\n`)
+  const paused = processesOf(cluster).filter(isPaused)
+  const stopped = processesOf(cluster).filter((one) => !isAlive(one))
+  const changes = Object.entries({ resuming: paused, starting: stopped, adding: missing }).flatMap(([verb, all]) =>
+    all.length > 0 ? `${verb} ${all.map(({ name }) => name).join(', ')}` : [],
+  )
+  say(`a cluster is already running in ${folder}: ${changes.join('; ') || 'nothing was changed'}\n`)
+  for (const one of paused) signal(one, 'SIGCONT')
+  const spawned = new Map<string, SpawnedNode>()
+  for (const { name } of cluster.nodes.filter((node) => stopped.includes(node))) {
+    const started = await withFolderLock(folder, () => spawnStopped(folder, name))
+    if (started.spawned) spawned.set(name, started.spawned)
   }
+  const waiting = waitingFor(folder, cluster.nodes, spawned, interrupted)
+  // A cluster that is only degraded may never become ready, and there is nothing to wait for if no node was touched.
+  const isChanged = cluster.nodes.some((node) => paused.includes(node) || stopped.includes(node))
+  if (isChanged || !(await localCluster(folder, cluster)).healthy) await untilReady({ ...waiting, say })
+  await refuseUnmetRanges(options, waiting.endpoints)
+  const brokers = [...(cluster.brokers ?? []), ...missing]
+  if (brokers.length > 0) await untilBrokersReady(folder, await spawnBrokers(folder, brokers), waiting.check)
+  say(`\n${localClusterTable(await localCluster(folder, needCluster(folder)))}`)
   return 0
+}
+
+function waitingFor(
+  folder: string,
+  nodes: readonly ClusterNode[],
+  spawned: ReadonlyMap<string, SpawnedNode>,
+  interrupted: Interruption,
+): ReadinessOptions & { readonly check: () => void } {
+  return {
+    endpoints: nodes.map((node) => node.rpc),
+    starting: () => nodes.map(({ name }) => startProgress(folder, name)).find(Boolean),
+    check: () => {
+      throwIfInterrupted(interrupted)
+      requireAllAlive(folder, spawned)
+    },
+  }
 }
 
 /** Starts the nodes; the brokers follow when those are ready. Undefined when the cluster runs already. */
 async function startAll(options: UpOptions, say: (text: string) => void): Promise<StartedNodes | undefined> {
   const { folder } = options
   const before = readCluster(folder)
-  if (before?.nodes.some(isAlive)) return undefined
+  // A foreground supervisor outlives its nodes, and the restarted ones must stay under it.
+  if (before?.nodes.some(isAlive) || (before?.supervisor && isAlive(before.supervisor))) return undefined
   // Brokers may have outlived their nodes.
   await stopNodes(before?.brokers ?? [], 0)
   const known = options.fresh ? undefined : before
@@ -211,9 +239,11 @@ function empty(folder: string, before: ClusterFile | undefined): void {
 const hasData = (folder: string, cluster: ClusterFile): boolean =>
   cluster.nodes.some((node) => existsSync(dataPath(folder, node.name)))
 
-function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>): string {
+function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>, { view }: LocalCluster): string {
   const [endpoints, data] = [endpointsFlag(cluster), dataFlag(folder)]
   const ports = (cluster.brokers ?? []).map(({ mqtt }) => portOf(mqtt))
+  const hasSpareVoter = view?.ranges.every(({ voters, votersUp }) => 2 * (votersUp - 1) > voters.length)
+  const kill = hasSpareVoter ? `  ${programName()} cluster kill leader${data}\n` : ''
   const mqtt = `
 try MQTT (Debian package mosquitto-clients):
   mosquitto_sub -p ${ports[0]} -q 1 -t 'home/#' -v &
@@ -224,7 +254,6 @@ dashboard: http://${cluster.nodes[0]?.admin}/ui/
 
 try next:
   ${programName()} put greeting hello${endpoints}
-  ${programName()} cluster kill leader${data}
-  ${programName()} get greeting${endpoints}
+${kill}  ${programName()} get greeting${endpoints}
 ${ports.length > 0 ? mqtt : ''}`
 }
