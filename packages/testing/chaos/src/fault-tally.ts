@@ -28,7 +28,7 @@ export class FaultTally {
     const [done, failed] = [total(this.done, true), total(this.failed, true)]
     const skipped = planned - done - failed
     const reason = skipped === 0 ? '' : ' because an earlier change was still running or no range was suitable'
-    const expected = failed === 0 ? '' : ' (as expected during faults)'
+    const expected = failed === 0 ? '' : ' (expected while nodes are down or a range is changing)'
     return [faults, `range changes: ${done} done, ${failed} refused${expected}, ${skipped} skipped${reason}`]
   }
 }

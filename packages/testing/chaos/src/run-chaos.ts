@@ -63,7 +63,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     log.push(line)
     say(line)
   }
-  using starvation = new StarvationWatch({ pids: () => cluster.nodes().map(({ pid }) => pid) })
+  using starvation = new StarvationWatch({ nodes: () => cluster.nodes() })
   const closing = new AbortController()
   let isKept = true
   try {
@@ -131,10 +131,11 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   for (const name of watch.endedAlone) broken.push(`${name} exited unexpectedly`)
   for (const { flaws } of load.reports) broken.push(...flaws)
   const requests = [...history, ...load.reports.flatMap(({ failures }) => failures)]
-  const withoutMajority = timesWithoutMajority(await nemesis.hindrances())
-  const silence = longestSilence(requests, { fromMs, toMs }, withoutMajority)
+  const hindrances = await nemesis.hindrances()
+  const silence = longestSilence(requests, { fromMs, toMs }, timesWithoutMajority(hindrances))
   const blamedMs =
-    longestSilence(requests, { fromMs, toMs }, [...withoutMajority, ...starvation.periods])?.lastedMs ?? 0
+    longestSilence(requests, { fromMs, toMs }, timesWithoutMajority([...hindrances, ...starvation.hindrances]))
+      ?.lastedMs ?? 0
   let availability = silence
     ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s, for prefix ${silence.letter}`
     : 'no request waited'
@@ -147,7 +148,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     const used = new Set(history.map(({ key }) => key))
     for (const read of await readAll(endpoints, used)) history.push(read)
     const comparison = await compareWhenIdle(cluster, starvation.deadlineIn(HEALTHY_WITHIN_MS))
-    if (typeof comparison === 'string') broken.push(`replicas did not converge: ${comparison}`)
+    if (typeof comparison === 'string') unavailable.push(`replicas did not converge: ${comparison}`)
     else {
       broken.push(...comparison.differences)
       replicas = comparison.replicas

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { sharedClock } from './shared-clock.ts'
-import type { Period } from './silence.ts'
+import type { Hindrance } from './silence.ts'
 
 const SAMPLE_MS = 500
 /** A node is starved if its main thread waits for a CPU for this share of the time. A run on two otherwise idle cores stays below it. */
@@ -13,15 +13,17 @@ const WAITING_SHARE = 2 / 3
 const EXTENSION_FACTOR_MAX = 5
 
 export interface StarvationDeps {
-  /** Of the nodes that run now. */
-  pids(): readonly number[]
+  nodes(): readonly { readonly name: string; readonly pid: number }[]
   nowMs?(): number
   /** How long the main thread has waited for a CPU since it started. Undefined if that is unknown. */
   waitedMs?(pid: number): number | undefined
 }
 
 export class StarvationWatch implements Disposable {
-  readonly periods: Period[] = []
+  /** A starved node is impaired like one that is paused, so one alone excuses no outage. */
+  readonly hindrances: Hindrance[] = []
+  /** For how long at least one node was starved. */
+  totalMs = 0
   readonly #deps: Required<StarvationDeps>
   readonly #timer = setInterval(() => this.sample(), SAMPLE_MS).unref()
   #sampledMs: number
@@ -30,10 +32,6 @@ export class StarvationWatch implements Disposable {
   constructor(deps: StarvationDeps) {
     this.#deps = { nowMs: () => sharedClock.monotonicMs(), waitedMs: runQueueMs, ...deps }
     this.#sampledMs = this.#deps.nowMs()
-  }
-
-  get totalMs(): number {
-    return this.periods.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0)
   }
 
   /** @returns a function that gives the deadline on `performance.now()`, postponed by the starvation since this call */
@@ -46,14 +44,15 @@ export class StarvationWatch implements Disposable {
     const [fromMs, toMs, before] = [this.#sampledMs, this.#deps.nowMs(), this.#waitedMs]
     this.#sampledMs = toMs
     this.#waitedMs = new Map()
-    let longestMs = toMs - fromMs - SAMPLE_MS
-    for (const pid of this.#deps.pids()) {
+    const lateMs = toMs - fromMs - SAMPLE_MS
+    const starved = this.#deps.nodes().filter(({ pid }) => {
       const waitedMs = this.#deps.waitedMs(pid)
-      if (waitedMs === undefined) continue
-      this.#waitedMs.set(pid, waitedMs)
-      longestMs = Math.max(longestMs, waitedMs - (before.get(pid) ?? waitedMs))
-    }
-    if (longestMs >= WAITING_SHARE * (toMs - fromMs)) this.periods.push({ fromMs, toMs })
+      if (waitedMs !== undefined) this.#waitedMs.set(pid, waitedMs)
+      const sinceMs = waitedMs === undefined ? 0 : waitedMs - (before.get(pid) ?? waitedMs)
+      return Math.max(lateMs, sinceMs) >= WAITING_SHARE * (toMs - fromMs)
+    })
+    for (const { name } of starved) this.hindrances.push({ name, fromMs, toMs })
+    if (starved.length > 0) this.totalMs += toMs - fromMs
   }
 
   [Symbol.dispose](): void {

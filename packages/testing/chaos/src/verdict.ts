@@ -64,8 +64,11 @@ export function summarize(findings: Findings): string[] {
   const { property = 'linearizable' } = findings
   // Only a cluster that has recovered is read back.
   const loss = replicas > 0 ? 'no acknowledged write was lost' : 'the data could not be read back'
+  const unchecked = findings.undecided > 0 ? `, except on ${findings.undecided} keys that could not be checked` : ''
   return [
-    broken.length > 0 ? `safety: VIOLATED: ${broken[0]}` : `safety: ${loss}; ${operations} operations were ${property}`,
+    broken.length > 0
+      ? `safety: VIOLATED: ${broken[0]}`
+      : `safety: ${loss}; ${operations} operations were ${property}${unchecked}`,
     unavailable.length > 0 ? `availability: VIOLATED: ${unavailable.join('; ')}` : `availability: ${availability}`,
     ...starvationOf(findings).map((text) => `note: ${text}, which does not count against the cluster`),
   ]

@@ -14,7 +14,7 @@ test('the summary accounts for every step that the plan announced', () => {
   tally.add('split', 'failed')
   expect(tally.describe(schedule)).toEqual([
     'node faults: 1 done, 1 failed',
-    expect.stringMatching(/^range changes: 1 done, 1 refused \(as expected during faults\), 2 skipped because/),
+    expect.stringMatching(/^range changes: 1 done, 1 refused \(expected while .*\), 2 skipped because/),
   ])
 })
 

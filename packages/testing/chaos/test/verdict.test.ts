@@ -48,6 +48,7 @@ test('the summary leads with safety, and reports availability separately', () =>
     'safety: no acknowledged write was lost; 5000 operations were linearizable',
     'availability: the longest outage was 1 s',
   ])
+  expect(summarize({ ...fine, undecided: 12 })[0]).toContain('except on 12 keys')
   const down = { ...fine, replicas: 0, unavailable: ['not recovered after 30 s'] }
   expect(summarize(down)).toEqual([
     'safety: the data could not be read back; 5000 operations were linearizable',

@@ -93,7 +93,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   if (notRecovered !== null) unavailable.push(`not recovered after ${RECOVERY_TIMEOUT_MS / 1_000} s: ${notRecovered}`)
   else {
     const contents = await readAllReplicas(starvation.deadlineIn(COMPARISON_TIMEOUT_MS), { cluster, client, model })
-    if (typeof contents === 'string') problems.push(`replicas did not converge: ${contents}`)
+    if (typeof contents === 'string') unavailable.push(`replicas did not converge: ${contents}`)
     else {
       compareReplicas(contents, stoppedMs, { model, checker })
       replicas = contents.length
