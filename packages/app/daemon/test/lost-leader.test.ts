@@ -70,6 +70,22 @@ test('a node without a replica does not wait for gossip to name the new leader',
   expect(await elapsedMs(c, async () => expect(await put()).toMatchObject({ status: 200 }))).toBeLessThan(20)
 })
 
+test('a node without a replica waits for a living leader, and not for a paused voter', async () => {
+  const c = await start(4)
+  const [first, second, third, outsider] = c.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode]
+  await changeReplicas(c, [first, second, third])
+  await lead(c, '', first)
+  const put = () => outsider.admin.request('/kv/key', { method: 'PUT', body: 'value' })
+  for (const voter of [second, third]) {
+    await sleep(10_000)
+    await put()
+    voter.pause()
+    resetLink(c, first, outsider)
+    expect(await elapsedMs(c, put)).toBeLessThan(100)
+    voter.resume()
+  }
+})
+
 test('a leader keeps leading while one of its links is reset again and again', async () => {
   const c = await start(3)
   await sleep(1_000)
@@ -97,15 +113,40 @@ test.each(['from', 'to'])('a reset of only the connections %s the leader elects 
   expect(c.nodes.map(({ range }) => range.driver.term)).toEqual([term, term, term])
 })
 
-test('a reset of all links of a living leader costs one election', async () => {
+test.each([0, 150, 400])('a reset of all links of a living leader elects no other, with syncs of %i ms', async (ms) => {
   const c = await start(3)
   await sleep(1_000)
   const leader = await c.leader()
   const { term } = leader.range.driver
+  for (const node of c.nodes) node.disk.slow(ms)
   for (const other of c.others(leader)) resetLink(c, leader, other)
+  await c.client.put('key', 'value')
+  await sleep(3_000)
+  expect(c.nodes.map(({ range }) => range.driver.term)).toEqual([term, term, term])
+})
+
+test('a living leader that refuses its followers for a moment is replaced in one election', async () => {
+  const c = await start(3)
+  await sleep(1_000)
+  const leader = await c.leader()
+  const { term } = leader.range.driver
+  c.refuseConnections(leader)
+  for (const other of c.others(leader)) resetLink(c, leader, other)
+  await sleep(50)
+  c.heal()
   await sleep(3_000)
   await c.client.put('key', 'value')
   expect(c.nodes.map(({ range }) => range.driver.term)).toEqual([term + 1, term + 1, term + 1])
+})
+
+test('a killed leader whose address no longer answers is replaced without an election timeout', async () => {
+  const c = await start(3)
+  await sleep(1_000)
+  await c.client.put('key', 'value')
+  const leader = await c.leader()
+  c.partitionOneWay(c.others(leader), leader)
+  leader.crash()
+  expect(await elapsedMs(c, () => c.leader())).toBeLessThan(100)
 })
 
 test('followers wait for the lease of their leader, even if lease reads are disabled on their own nodes', async () => {

@@ -72,6 +72,8 @@ export interface OperationForwarder {
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply, wait?: ForwardedWait): boolean
   /** Stores of that service on other nodes that are reachable now. */
   reachable(service: string): readonly StoreId[]
+  /** Whether the store's connection has closed and could not be opened again. @internal */
+  isGone?(store: StoreId): boolean
 }
 
 export interface GatewayOptions {
@@ -370,11 +372,10 @@ export class Gateway {
     if (!voter || !this.#forwarder.forward(voter, request, hops + 1, onReply, wait)) onReply(noLeader())
   }
 
-  /** A node without a replica learns of a new leader only by gossip. If the old one is unreachable, a voter knows sooner. */
+  /** A node without a replica learns of a new leader only by gossip. If the old one is gone, a voter knows sooner. */
   #voterInsteadOf(leader: StoreId, { store, key }: GatewayRequest): StoreId | undefined {
-    if (this.#stores.get(store)?.rangeOf(key)) return undefined
+    if (this.#stores.get(store)?.rangeOf(key) || !this.#forwarder.isGone?.(leader)) return undefined
     const reachable = this.#forwarder.reachable(store)
-    if (reachable.includes(leader)) return undefined
     return this.#directory.ranges(store, [key])[0]?.config.voters.find((voter) => reachable.includes(voter))
   }
 

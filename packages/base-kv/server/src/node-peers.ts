@@ -99,7 +99,6 @@ export class NodePeers implements StoreTransport, OperationForwarder {
   readonly #onClock: ClockListener | undefined
   readonly #openChannel: ChannelOpener
   readonly #closures = new PeerClosures({
-    isLinkUp: (remote) => this.#byStore.has(remote),
     onClosed: (service, remote) => this.#stores.get(service)?.peerClosed(remote),
   })
   #peers: Peer[] = []
@@ -269,6 +268,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return [...this.#byStore].flatMap(([store, peer]) => (peer.stores.get(service) === store ? store : []))
   }
 
+  isGone(store: StoreId): boolean {
+    return this.#closures.isLinkLost(store)
+  }
+
   slowLinks(service: string): readonly StoreId[] {
     return this.reachable(service).filter((store) => this.statuses.of(store).link?.isSlow(performance.now()))
   }
@@ -350,6 +353,9 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       },
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
+      onGone: () => {
+        for (const remote of peer.stores.values()) if (!this.#byStore.has(remote)) this.#closures.linkLost(remote)
+      },
       // Reaching itself is normal, because all nodes may share one seed list.
       onRefused: (reason, reply) => {
         this.#log[reason === ITSELF ? 'info' : 'error']('a peer rejected this node', { address, reason })
@@ -377,6 +383,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     this.#identity?.admit(hello)
     this.#applyFences(hello.stores ?? [])
     this.#indexStores()
+    for (const remote of peer.stores.values()) this.#closures.linkUp(remote)
     this.#log.info('connected', { peer: hello.node, address: peer.address })
     if (peer.lastHost !== hello.hostId) {
       for (const remote of peer.stores.values()) for (const store of this.#stores.values()) store.peerUp(remote)
@@ -394,7 +401,6 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       // A second link to the same node may still be up.
       if (this.#byStore.has(remote)) continue
       for (const store of this.#stores.values()) store.peerDown(remote)
-      this.#closures.linkDown(remote)
     }
     this.#dropIfUnlisted(peer)
     this.#onChange()

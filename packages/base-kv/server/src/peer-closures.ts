@@ -1,6 +1,6 @@
 /**
- * Detects that a peer's process has probably ended, because its Raft stream to this node and this node's link to it have both
- * closed. The link alone would not do: a message that was still in flight on the stream would make a follower trust the peer again.
+ * Detects that a peer's process has probably ended, because its Raft stream to this node has closed, and this node's link to it has closed and
+ * could not be opened again. The link alone would not do: a message that was still in flight on the stream would make a follower trust the peer again.
  *
  * Only stores that have declared that they hold no leases are reported, because the followers of the others must wait for those.
  */
@@ -8,7 +8,6 @@ import { parseStoreId, type StoreId } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 
 export interface PeerClosuresDeps {
-  isLinkUp(store: StoreId): boolean
   onClosed(service: string, store: StoreId): void
 }
 
@@ -23,6 +22,7 @@ export class PeerClosures {
   readonly #deps: PeerClosuresDeps
   /** The latest stream from each store. An earlier one may be from an earlier process, with other settings. */
   readonly #streams = new Map<StoreId, IncomingStream>()
+  readonly #lostLinks = new Set<StoreId>()
 
   constructor(deps: PeerClosuresDeps) {
     this.#deps = deps
@@ -38,12 +38,26 @@ export class PeerClosures {
     return () => {
       for (const stream of streams) {
         stream.isOpen = false
-        if (!this.#deps.isLinkUp(stream.store)) this.linkDown(stream.store)
+        if (this.isLinkLost(stream.store)) this.#report(stream.store)
       }
     }
   }
 
-  linkDown(store: StoreId): void {
+  linkUp(store: StoreId): void {
+    this.#lostLinks.delete(store)
+  }
+
+  /** The link has closed, and the store's process has not answered a new handshake. */
+  linkLost(store: StoreId): void {
+    this.#lostLinks.add(store)
+    this.#report(store)
+  }
+
+  isLinkLost(store: StoreId): boolean {
+    return this.#lostLinks.has(store)
+  }
+
+  #report(store: StoreId): void {
     const stream = this.#streams.get(store)
     if (!stream || stream.isOpen) return
     this.#streams.delete(store)

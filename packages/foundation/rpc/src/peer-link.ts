@@ -26,6 +26,8 @@ import { SilenceWatch } from './silence-watch.ts'
 import { throttledWarn } from './throttled-warn.ts'
 
 const BULK_WINDOW_BYTES = 4 * 1024 * 1024
+/** A running peer answers a new handshake within this time. The address of a stopped container may not even refuse one. */
+const ANSWERS_WITHIN_MS = 50
 
 /** @param open replaced by tests */
 export function openPeerLink(options: PeerLinkOptions, open: ChannelOpener = openChannel): PeerLink {
@@ -49,6 +51,9 @@ class DiallingLink implements PeerLink {
   #redialTimer: NodeJS.Timeout | undefined
   #redialMs: number
   #downSince = performance.now()
+  #upSince = 0
+  /** The process whose connection has just been lost, until it answers again or is reported as gone. */
+  #missing: { readonly hostId: string; readonly timer: NodeJS.Timeout } | undefined
   #readsPacked = false
   #wroteSinceBeat = false
   #refused = ''
@@ -67,7 +72,7 @@ class DiallingLink implements PeerLink {
       ? new LinkProbe(open(options.address, this.#channelOptions()), probeTimeoutMs, options)
       : null
     // Deferred, because callbacks must not fire before the owner holds the link.
-    this.#redialTimer = setTimeout(() => this.#dial(), 0)
+    this.#redialAfter(0)
   }
 
   get hello(): v1.HelloReply | undefined {
@@ -129,6 +134,7 @@ class DiallingLink implements PeerLink {
     if (this.#closed) return
     this.#closed = true
     clearTimeout(this.#redialTimer)
+    clearTimeout(this.#missing?.timer)
     this.#drop()
     this.#bulk.close()
     this.#probe?.close()
@@ -172,11 +178,12 @@ class DiallingLink implements PeerLink {
 
   #answered(channel: RpcChannel, watch: SilenceWatch, hello: v1.HelloRequest.$Properties, reply: v1.HelloReply): void {
     watch.received()
+    this.#settleMissing(reply.hostId)
     if (reply.refused !== '') {
       const isNew = reply.refused !== this.#refused
       this.#refused = reply.refused
       this.#drop()
-      this.#redialTimer = setTimeout(() => this.#dial(), this.#timing.refusedRetryMs)
+      this.#redialAfter(this.#timing.refusedRetryMs)
       if (isNew) this.#options.onRefused(reply.refused, reply)
       return
     }
@@ -208,6 +215,7 @@ class DiallingLink implements PeerLink {
   #up(reply: v1.HelloReply, firstFrame: Uint8Array): void {
     this.#readsPacked = decode(() => v1.RaftFrame.decode(firstFrame), this.address).readsPacked
     this.#hello = reply
+    this.#upSince = performance.now()
     this.#redialMs = this.#timing.redialMinMs
     this.#probe?.connected(reply)
     this.#options.onUp(reply)
@@ -223,15 +231,38 @@ class DiallingLink implements PeerLink {
 
   #lost(channel: RpcChannel, reason: string): void {
     if (this.#channel !== channel) return
-    const wasUp = this.#hello !== undefined
+    const before = this.#hello
     this.#drop()
-    if (wasUp) this.#downSince = performance.now()
+    if (before === undefined) {
+      this.#redialAfter(this.#backOffMs())
+      this.#options.log.debug('a peer cannot be reached', { address: this.address, reason })
+      return this.#settleMissing(null)
+    }
+    this.#downSince = performance.now()
+    // A connection that breaks as soon as it is made must not be dialled in a tight loop.
+    this.#redialAfter(this.#downSince - this.#upSince < this.#timing.redialMinMs ? this.#backOffMs() : 0)
+    this.#missing = { hostId: before.hostId, timer: setTimeout(() => this.#settleMissing(null), ANSWERS_WITHIN_MS) }
+    this.#options.onDown(reason)
+  }
+
+  #redialAfter(delayMs: number): void {
+    this.#redialTimer = setTimeout(() => this.#dial(), delayMs)
+  }
+
+  #backOffMs(): number {
     const soon = performance.now() - this.#downSince < this.#timing.redialSoonForMs
-    const redialMs = soon ? Math.min(this.#redialMs, this.#timing.redialSoonMs) : this.#redialMs
+    const delayMs = soon ? Math.min(this.#redialMs, this.#timing.redialSoonMs) : this.#redialMs
     this.#redialMs = Math.min(2 * this.#redialMs, this.#timing.redialMaxMs)
-    this.#redialTimer = setTimeout(() => this.#dial(), redialMs)
-    if (wasUp) this.#options.onDown(reason)
-    else this.#options.log.debug('a peer cannot be reached', { address: this.address, reason })
+    return delayMs
+  }
+
+  /** @param hostId the process that has answered at this address, or null if none has */
+  #settleMissing(hostId: string | null): void {
+    const missing = this.#missing
+    if (!missing) return
+    this.#missing = undefined
+    clearTimeout(missing.timer)
+    if (hostId !== missing.hostId) this.#options.onGone?.()
   }
 
   /** Abandons the current attempt and ignores its later events. */

@@ -12,6 +12,12 @@ export interface PeerLinkOptions {
   onUp(hello: v1.HelloReply): void
   /** Called only after `onUp`. The link keeps reconnecting. */
   onDown(reason: string): void
+  /**
+   * Follows `onDown` unless the same process answers a new handshake at once. That process has then probably ended, whereas after
+   * a reset of the connection it still answers.
+   * @internal
+   */
+  readonly onGone?: () => void
   /** The peer has rejected the handshake. Called once per distinct reason; the link then retries slowly. */
   onRefused(reason: string, hello: v1.HelloReply): void
   readonly timing?: Partial<PeerTiming>

@@ -1,6 +1,6 @@
 /**
  * Closes connections in a healed cluster, by resetting them or by killing a leader, and counts the elections. Followers cannot
- * tell the two apart, so the rule that replaces a dead leader at once must also leave a living one mostly undisturbed.
+ * always tell the two apart, so the rule that replaces a dead leader at once must also leave a living one mostly undisturbed.
  */
 import type { RangeId } from '@base-kv/base/internal'
 import type { Member } from '@base-kv/raft/internal'
@@ -16,6 +16,7 @@ import { healForLoad } from './sick-nodes.ts'
 
 /** Long enough for every link to reconnect after the faults. */
 const SETTLED_AFTER_MS = 4_000
+const REFUSED_MS = 50
 /** Includes an election timeout after a vote that failed. */
 const WATCHED_MS = 2_500
 /** Less than the election timeout minus a heartbeat interval, so that no timer can have caused the election. */
@@ -41,11 +42,23 @@ export const closeConnections: Episode = async (deps) => {
     const ranges = settledRanges(rig)
     const node = prng.chance(0.7) ? (ranges[0]?.leader ?? prng.pick(machines)) : prng.pick(machines)
     const others = prng.shuffled(machines.filter((machine) => machine !== node))
-    world.trace.add('reset', scope, node.number)
-    for (const one of scope === 'all' ? machines : [node])
-      for (const other of scope === 'link' ? others.slice(0, 1) : others) wiring.resetLink(one.number, other.number)
+    const links = (scope === 'all' ? machines : [node]).flatMap((one) =>
+      (scope === 'link' ? others.slice(0, 1) : others).map((other) => [one.number, other.number] as const),
+    )
+    // If the new connections are refused for a moment too, the followers take the leader for dead.
+    const isRefused = prng.chance(0.7)
+    const refuse = (isOn: boolean): void => {
+      for (const [one, other] of links) {
+        world.network.refuseConnections(one, other, isOn)
+        world.network.refuseConnections(other, one, isOn)
+      }
+    }
+    world.trace.add('reset', scope, node.number, isRefused ? 'refused' : 'accepted')
+    refuse(isRefused)
+    world.heap.after(REFUSED_MS, () => refuse(false))
+    for (const link of links) wiring.resetLink(...link)
     for (const { id, terms, leader } of await watch(ranges, WATCHED_MS, rig)) {
-      const mayChange = scope === 'all' || (scope === 'node' && leader === node)
+      const mayChange = isRefused && (scope === 'all' || (scope === 'node' && leader === node))
       must('one election per reset', terms.size <= 2, report(`${scope} of ${node.number}: ${id}`))
       must('a majority loses a leader', mayChange || terms.size === 1, report(`${scope} of ${node.number}: ${id}`))
       if (scope === 'link' && leader === node) world.coverage.add('leaderKeptLeading')
