@@ -63,7 +63,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     log.push(line)
     say(line)
   }
-  using starvation = new StarvationWatch({ nodes: () => cluster.nodes() })
+  const starvation = new StarvationWatch({ nodes: () => cluster.nodes() })
   const closing = new AbortController()
   let isKept = true
   try {
@@ -91,6 +91,8 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
     throw thrown
   } finally {
     closing.abort()
+    // It reads the cluster's folder, which is about to be removed.
+    starvation.stop()
     if (isKept) writeFileSync(join(cluster.folder, 'chaos.log'), log.map((line) => `${line}\n`).join(''))
     around.letGo()
     await cluster.close({ keep: isKept })
@@ -137,7 +139,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     longestSilence(requests, { fromMs, toMs }, timesWithoutMajority([...hindrances, ...starvation.hindrances]))
       ?.lastedMs ?? 0
   let availability = silence
-    ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s, for prefix ${silence.letter}`
+    ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s, for the keys that begin with ${silence.letter}`
     : 'no request waited'
   if (blamedMs > SILENCE_MS_MAX) unavailable.push(`${availability}, and the limit is ${SILENCE_MS_MAX / 1_000} s`)
   else if (silence && silence.lastedMs > SILENCE_MS_MAX) availability += ', while the machine starved the nodes'

@@ -19,7 +19,7 @@ export interface StarvationDeps {
   waitedMs?(pid: number): number | undefined
 }
 
-export class StarvationWatch implements Disposable {
+export class StarvationWatch {
   /** A starved node is impaired like one that is paused, so one alone excuses no outage. */
   readonly hindrances: Hindrance[] = []
   /** For how long at least one node was starved. */
@@ -55,7 +55,7 @@ export class StarvationWatch implements Disposable {
     if (starved.length > 0) this.totalMs += toMs - fromMs
   }
 
-  [Symbol.dispose](): void {
+  stop(): void {
     clearInterval(this.#timer)
   }
 }

@@ -9,7 +9,7 @@ function watch(...steps: [forMs: number, waitsMs: number | undefined][]): Starva
     nowMs: () => nowMs,
     waitedMs: () => waitedMs,
   })
-  starvation[Symbol.dispose]()
+  starvation.stop()
   for (const [forMs, waitsMs] of steps) {
     nowMs += forMs
     waitedMs = waitsMs === undefined ? undefined : (waitedMs ?? 0) + waitsMs
