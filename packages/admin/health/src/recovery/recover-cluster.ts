@@ -334,7 +334,7 @@ const isRunning = ({ stores }: ClusterObservation, name: string): boolean => sto
 function notNamed(observation: ClusterObservation, nodes: readonly string[], what = 'newer writes'): KvError {
   const [problem, step] = nodes.every((node) => isRunning(observation, node))
     ? ['running without their former stores', 'put those store directories back']
-    : ['also unreachable', 'start those nodes']
+    : ['unreachable', 'start those nodes']
   return new KvError('BadRequest', `${problem}, but not named as lost: ${nodes.join(', ')}`, {
     hint: `${step}, because they may hold ${what}, or add them to --lost: ${nodes.join()}`,
   })

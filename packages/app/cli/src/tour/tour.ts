@@ -167,14 +167,10 @@ export function verdict(outcome: Outcome): string {
   const sorted = gaps.toSorted((a, b) => a - b)
   const middle = Math.floor(sorted.length / 2)
   const median = sorted.length % 2 === 1 ? sorted[middle] : ((sorted[middle - 1] ?? 0) + (sorted[middle] ?? 0)) / 2
-  const line = (what: string, gap: number, limit: number): string => {
-    const times = gap / minimumMs
-    const fits = times <= limit ? 'within' : 'OVER'
-    return `  ${what} ${ms(gap).padStart(8)} = ${times.toFixed(2)} × the shortest election time-out, ${fits} ${limit} ×\n`
-  }
   const idle = busyBefore <= IDLE_BUSY_MAX ? 'otherwise idle' : 'NOT otherwise idle: these timings are unreliable'
-  return `How long writes waited after a kill (${gaps.length} kills, shortest election time-out ${minimumMs} ms):
-${line('median', median ?? 0, 1.5)}${line('worst ', sorted.at(-1) ?? 0, 4)}  machine: ${cores()} cores, ${percent(busyBefore)} busy before, ${percent(busyDuring)} during: ${idle}
+  return `How long writes waited after a kill (${gaps.length} kills):
+  median ${ms(median ?? 0)}, worst ${ms(sorted.at(-1) ?? 0)}; the election timeout for a silent leader is ${minimumMs} to ${2 * minimumMs} ms
+  machine: ${cores()} cores, ${percent(busyBefore)} busy before, ${percent(busyDuring)} during: ${idle}
 
 verdict: ${lost === 0 ? 'PASS' : 'FAIL'} ${lost === 0 ? 'nothing acknowledged was lost' : `${lost} acknowledged writes were lost`} \
 (${acknowledged} acknowledged, ${unknown} with unknown outcome, ${gaps.length} kills)
