@@ -121,3 +121,21 @@ test('a full queue refuses the range that filled it, and still takes a write of 
   expect(refused).toHaveLength(1)
   expect(refused[0]).toBe(busy)
 })
+
+test('a range whose writes time out keeps its share', () => {
+  const time = new VirtualTime()
+  const queue = queueAt(4_000, time)
+  const admitted = [0, 0, 0]
+  // Together the ranges want more than the limit, and the last one retries eagerly.
+  for (const [at, intervalMs] of [1_000, 1_000, 250].entries()) {
+    const range = rangeWith(0)
+    const proceed = (refusal: KvError | null) => void (admitted[at]! += Number(refusal === null))
+    const write = (): void => {
+      if (!queue.add({ bytes: 2_000, range, timeoutMs: 3_000, proceed })) proceed(null)
+      time.after(intervalMs, write)
+    }
+    write()
+  }
+  time.advance(60_000)
+  expect(Math.min(...admitted)).toBeGreaterThan(35)
+})

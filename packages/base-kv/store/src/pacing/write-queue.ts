@@ -50,7 +50,7 @@ export interface QueuedWrite {
 
 interface Line {
   /** Sorted by round. Each range has at most one write in a round. */
-  writes: (QueuedWrite & { readonly untilMs: number; readonly round: number })[]
+  writes: (QueuedWrite & { readonly untilMs: number; round: number })[]
   /** The round of each range's newest write. */
   readonly rounds: Map<QueuedRange | undefined, number>
   creditMs: number
@@ -148,7 +148,11 @@ export class WriteQueue {
       this.#spareMs -= shareMs
       line.creditMs = Math.min(COST_MAX_MS, line.creditMs + shareMs)
       let isPaid = true
+      // A refused write passes its round on. Otherwise a range whose writes time out would fall further and further back.
+      const returnedRounds = new Map<QueuedRange | undefined, number>()
       line.writes = line.writes.filter((write) => {
+        const returned = returnedRounds.get(write.range) ?? 0
+        write.round -= returned
         const admittedBytes = admitted.get(write.range) ?? 0
         const fits = hasRoom(write, admittedBytes)
         let refusal: KvError | null = null
@@ -160,11 +164,14 @@ export class WriteQueue {
           else if (nowMs < write.untilMs) return true
           else refusal = fits ? this.pace.refusal : TOO_FAST
         }
-        if (!refusal) admitted.set(write.range, admittedBytes + write.bytes)
+        if (refusal) returnedRounds.set(write.range, returned + 1)
+        else admitted.set(write.range, admittedBytes + write.bytes)
         ended.push([write, refusal])
         this.#bytes -= write.bytes
         return false
       })
+      for (const [range, count] of returnedRounds) line.rounds.set(range, (line.rounds.get(range) ?? count) - count)
+      if (returnedRounds.size > 0) line.writes.sort((one, other) => one.round - other.round)
       if (line.writes.length > 0) continue
       this.#spareMs += line.creditMs
       this.#lines.delete(sizeClass)
