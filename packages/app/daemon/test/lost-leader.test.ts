@@ -125,6 +125,23 @@ test.each([0, 150, 400])('a reset of all links of a living leader elects no othe
   expect(c.nodes.map(({ range }) => range.driver.term)).toEqual([term, term, term])
 })
 
+test.each([
+  ['that comes twice', 0, [60, 0]],
+  ['on slow links', 40, [0]],
+])('a reset %s elects no other leader', async (_, delayMs, pausesMs) => {
+  const c = await start(3)
+  for (const node of c.nodes) c.degradeLinks(node, { delayMs })
+  await sleep(6_000)
+  const leader = await c.leader()
+  const { term } = leader.range.driver
+  for (const pauseMs of pausesMs) {
+    for (const other of c.others(leader)) resetLink(c, leader, other)
+    await sleep(pauseMs)
+  }
+  await sleep(3_000)
+  expect(c.nodes.map(({ range }) => range.driver.term)).toEqual([term, term, term])
+})
+
 test('a living leader that refuses its followers for a moment is replaced in one election', async () => {
   const c = await start(3)
   await sleep(1_000)

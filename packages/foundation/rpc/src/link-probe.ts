@@ -16,6 +16,8 @@ const SLOW_AFTER_TIMEOUTS = 4
 type Listeners = Pick<PeerLinkOptions, 'onClock' | 'onSlowFrom'>
 
 export class LinkProbe {
+  /** Of the last probe that was answered in time; 0 before the first. */
+  roundTripMs = 0
   readonly #channel: RpcChannel
   readonly #timeoutMs: number
   readonly #slowAfterMs: number
@@ -81,7 +83,10 @@ export class LinkProbe {
       const roundTripMs = performance.now() - sentMs
       const isTimely = roundTripMs < this.#timeoutMs
       if (reply && host === this.#host) {
-        if (isTimely) this.#setSlowFrom(Infinity)
+        if (isTimely) {
+          this.#setSlowFrom(Infinity)
+          this.roundTripMs = roundTripMs
+        }
         this.#listeners.onClock?.(reply.nowMs, roundTripMs)
       }
       // A probe that failed at once is repeated on the next beat, so that this loop cannot spin.

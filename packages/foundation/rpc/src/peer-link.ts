@@ -28,6 +28,8 @@ import { throttledWarn } from './throttled-warn.ts'
 const BULK_WINDOW_BYTES = 4 * 1024 * 1024
 /** A running peer answers a new handshake within this time. The address of a stopped container may not even refuse one. */
 const ANSWERS_WITHIN_MS = 50
+/** On a slow link it gets this many round trips instead: for TCP, TLS, HTTP/2 and the call. */
+const HANDSHAKE_ROUND_TRIPS = 4
 
 /** @param open replaced by tests */
 export function openPeerLink(options: PeerLinkOptions, open: ChannelOpener = openChannel): PeerLink {
@@ -240,8 +242,10 @@ class DiallingLink implements PeerLink {
     }
     this.#downSince = performance.now()
     // A connection that breaks as soon as it is made must not be dialled in a tight loop.
-    this.#redialAfter(this.#downSince - this.#upSince < this.#timing.redialMinMs ? this.#backOffMs() : 0)
-    this.#missing = { hostId: before.hostId, timer: setTimeout(() => this.#settleMissing(null), ANSWERS_WITHIN_MS) }
+    const delayMs = this.#downSince - this.#upSince < this.#timing.redialMinMs ? this.#backOffMs() : 0
+    const answerMs = Math.max(ANSWERS_WITHIN_MS, HANDSHAKE_ROUND_TRIPS * (this.#probe?.roundTripMs ?? 0))
+    this.#redialAfter(delayMs)
+    this.#missing = { hostId: before.hostId, timer: setTimeout(() => this.#settleMissing(null), delayMs + answerMs) }
     this.#options.onDown(reason)
   }
 
