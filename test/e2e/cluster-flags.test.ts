@@ -35,6 +35,15 @@ test('cluster up starts the stopped nodes and resumes the paused ones', async ()
   expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
 })
 
+test('cluster up leaves a lost node down', async () => {
+  await using cluster = await TestCluster.up({ nodes: 2 })
+  await cluster.ok(['cluster', 'kill', 'n2'])
+  await cluster.ok(['cluster', 'recover', '--lost', 'n2', '--accept-data-loss'])
+  const output = await cluster.ok(['cluster', 'up', '--detach'])
+  expect(output).toContain('nothing was changed')
+  expect(output).toContain('n2 is decommissioned or lost, so it stays down')
+})
+
 test('start, resume and wipe do not pass over paused nodes', async () => {
   await using cluster = await TestCluster.up({ nodes: 2 })
   for (const name of cluster.names) await cluster.ok(['cluster', 'pause', name])

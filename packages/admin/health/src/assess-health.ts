@@ -69,6 +69,8 @@ const FROZEN_HINT = 'the merge needs every replica of both ranges; start the mis
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop` before you stop another'
+const REMOVED_HINT = 'it is being removed, and need not be started; see `base-kv balancer plan`'
+const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that `base-kv cluster recover` has declared lost'
 /** These replace the hints that suggest a decommission, which needs every range to be available. */
 const outageHints: Partial<typeof hints> = {
   NodeDown: 'start it; if it is running, check its network and whether it is paused',
@@ -300,7 +302,7 @@ function nodeProblems(
   } else if (state === 'down') {
     const severity = replicas > 0 ? 'warning' : 'info'
     const hint = lifecycle === 'decommissioning' && {
-      hint: 'it is being removed, and need not be started; see `base-kv balancer plan`',
+      hint: REMOVED_HINT,
     }
     problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity, ...hint }))
   }
@@ -342,6 +344,7 @@ function linkProblems(
 
 function withOutageHint(problem: HealthProblem): HealthProblem {
   const hint = outageHints[problem.code]
+  if (problem.hint === REMOVED_HINT) return { ...problem, hint: REMOVED_IN_OUTAGE_HINT }
   return hint === undefined || problem.hint === STARTING_HINT ? problem : { ...problem, hint }
 }
 

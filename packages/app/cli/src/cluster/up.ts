@@ -2,9 +2,11 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
+import { callAdmin } from '../call-admin.ts'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
+  clusterCommand,
   type ClusterFile,
   type ClusterNode,
   configPath,
@@ -103,6 +105,11 @@ async function alreadyRunning(
 ): Promise<number> {
   const { folder } = options
   refuseUnmetFlags(options, needCluster(folder))
+  const before = await localCluster(folder, needCluster(folder))
+  const running = before.nodes.flatMap(({ state, rpc }) => (state === 'up' ? rpc : []))
+  // An outage can hide ranges, so they are then checked only afterwards.
+  if (before.healthy) await refuseUnmetRanges(options, running)
+  const removed = await removedNodes(before, running)
   const { cluster, missing } = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     const { nodes, brokers = [], basePort } = cluster
@@ -113,27 +120,58 @@ async function alreadyRunning(
     if (missing.length > 0) writeCluster(folder, { ...cluster, mqttPort })
     return { cluster, missing }
   })
-  const paused = processesOf(cluster).filter(isPaused)
-  const stopped = processesOf(cluster).filter((one) => !isAlive(one))
+  const wanted = processesOf(cluster).filter(({ name }) => !removed.includes(name))
+  const nodes = cluster.nodes.filter((node) => wanted.includes(node))
+  const paused = wanted.filter(isPaused)
+  const stopped = wanted.filter((one) => !isAlive(one))
   const changes = Object.entries({ resuming: paused, starting: stopped, adding: missing }).flatMap(([verb, all]) =>
     all.length > 0 ? `${verb} ${all.map(({ name }) => name).join(', ')}` : [],
   )
   say(`a cluster is already running in ${folder}: ${changes.join('; ') || 'nothing was changed'}\n`)
+  for (const name of removed)
+    say(
+      `${name} is decommissioned or lost, so it stays down; to delete it: ${clusterCommand(folder, `remove ${name}`)}\n`,
+    )
   for (const one of paused) signal(one, 'SIGCONT')
-  const spawned = new Map<string, SpawnedNode>()
-  for (const { name } of cluster.nodes.filter((node) => stopped.includes(node))) {
-    const started = await withFolderLock(folder, () => spawnStopped(folder, name))
-    if (started.spawned) spawned.set(name, started.spawned)
-  }
-  const waiting = waitingFor(folder, cluster.nodes, spawned, interrupted)
+  const spawned = await spawnEach(
+    folder,
+    nodes.filter((node) => stopped.includes(node)),
+  )
+  const waiting = waitingFor(folder, nodes, spawned, interrupted)
   // A cluster that is only degraded may never become ready, and there is nothing to wait for if no node was touched.
-  const isChanged = cluster.nodes.some((node) => paused.includes(node) || stopped.includes(node))
-  if (isChanged || !(await localCluster(folder, cluster)).healthy) await untilReady({ ...waiting, say })
-  await refuseUnmetRanges(options, waiting.endpoints)
+  const isChanged = nodes.some((node) => paused.includes(node) || stopped.includes(node))
+  if (isChanged || !before.healthy) await untilReady({ ...waiting, say })
+  if (!before.healthy) await refuseUnmetRanges(options, waiting.endpoints)
   const brokers = [...(cluster.brokers ?? []), ...missing]
   if (brokers.length > 0) await untilBrokersReady(folder, await spawnBrokers(folder, brokers), waiting.check)
   say(`\n${localClusterTable(await localCluster(folder, needCluster(folder)))}`)
   return 0
+}
+
+/** The stopped or paused nodes that the cluster is removing. A node that a recovery declared lost must never run on its old data. */
+async function removedNodes({ nodes }: LocalCluster, running: readonly string[]): Promise<string[]> {
+  const removed: string[] = []
+  for (const { name, state } of running.length > 0 ? nodes : []) {
+    if (state !== 'stopped' && state !== 'paused') continue
+    const call = { path: '/node/progress', query: { node: name } } as const
+    const progress = await callAdmin({ endpoints: running.join() }, call).catch(() => undefined)
+    if (progress?.lifecycle.startsWith('decommission')) removed.push(name)
+  }
+  return removed
+}
+
+/** Tries every node, because the others may restore the quorum. @throws the error of the first one that could not start */
+async function spawnEach(folder: string, nodes: readonly ClusterNode[]): Promise<Map<string, SpawnedNode>> {
+  const spawned = new Map<string, SpawnedNode>()
+  const failures: unknown[] = []
+  for (const { name } of nodes) {
+    const started = await withFolderLock(folder, () => spawnStopped(folder, name)).catch((thrown: unknown) => {
+      failures.push(thrown)
+    })
+    if (started?.spawned) spawned.set(name, started.spawned)
+  }
+  if (failures.length > 0) throw failures[0]
+  return spawned
 }
 
 function waitingFor(
