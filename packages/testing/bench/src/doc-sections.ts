@@ -107,7 +107,7 @@ function overloadTable({ steps, verdicts }: OverloadResults): Table {
 
 export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points.filter(({ name }) => HEADLINES.has(name)))),
-  'failover-headline': () => markdown(failoverTable(read('failover'), false).slice(0, 3)),
+  'failover-headline': () => markdown(failoverTable(read('failover'), false)),
   failover: () => markdown(failoverTable(read('failover'))),
   hardware: () => markdown(hardwareTable()),
   rounds: () => rounds(read('latest')),
