@@ -139,3 +139,25 @@ test('a range whose writes time out keeps its share', () => {
   time.advance(60_000)
   expect(Math.min(...admitted)).toBeGreaterThan(35)
 })
+
+test('a range that has been without room for long does not starve the others afterwards', () => {
+  const time = new VirtualTime()
+  const queue = queueAt(40_000, time)
+  const [stuck, healthy] = [rangeWith(Infinity), rangeWith(0)]
+  let refused = 0
+  for (const [range, intervalMs] of [
+    [stuck, 40],
+    [healthy, 125],
+  ] as const) {
+    const proceed = (refusal: KvError | null) => void (refused += Number(range === healthy && refusal !== null))
+    const write = (): void => {
+      queue.add({ bytes: 2_000, range, timeoutMs: 3_000, proceed })
+      time.after(intervalMs, write)
+    }
+    write()
+  }
+  time.advance(60_000)
+  stuck.driver.unanswered.bytes = 0
+  time.advance(30_000)
+  expect(refused).toBe(0)
+})

@@ -53,6 +53,8 @@ interface Line {
   writes: (QueuedWrite & { readonly untilMs: number; round: number })[]
   /** The round of each range's newest write. */
   readonly rounds: Map<QueuedRange | undefined, number>
+  /** The highest round that has been admitted. A range without room stays at the head with an earlier one. */
+  admittedRound: number
   creditMs: number
 }
 
@@ -90,15 +92,16 @@ export class WriteQueue {
   add(write: QueuedWrite): boolean {
     const nowMs = this.#credit()
     const sizeClass = sizeClassOf(write.bytes)
-    const line = this.#lines.get(sizeClass) ?? { writes: [], rounds: new Map(), creditMs: 0 }
+    const line = this.#lines.get(sizeClass) ?? { writes: [], rounds: new Map(), admittedRound: 0, creditMs: 0 }
     const [head] = line.writes
     if (!head && hasRoom(write) && this.#costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
       this.#spareMs -= this.#costMs(write)
       return false
     }
-    const round = Math.max(head?.round ?? 0, (line.rounds.get(write.range) ?? 0) + 1)
+    const current = Math.max(head?.round ?? 0, line.admittedRound)
+    const round = Math.max(current, (line.rounds.get(write.range) ?? 0) + 1)
     // Every line may have one write. A flood of large writes would otherwise get the small ones refused.
-    if (head && this.#bytes + write.bytes > this.#bytesMax(write) * (round === head.round ? NO_BACKLOG_ROOM : 1)) {
+    if (head && this.#bytes + write.bytes > this.#bytesMax(write) * (round === current ? NO_BACKLOG_ROOM : 1)) {
       const refusal = hasRoom(write) ? this.pace.refusal : TOO_FAST
       if (refusal) write.proceed(refusal)
       return refusal !== null
@@ -160,8 +163,10 @@ export class WriteQueue {
         if (write.range?.isLeader !== false) {
           // A range without room must not hold up the others.
           if (fits) isPaid &&= this.#costMs(write) <= line.creditMs
-          if (fits && isPaid) line.creditMs -= this.#costMs(write)
-          else if (nowMs < write.untilMs) return true
+          if (fits && isPaid) {
+            line.creditMs -= this.#costMs(write)
+            line.admittedRound = Math.max(line.admittedRound, write.round)
+          } else if (nowMs < write.untilMs) return true
           else refusal = fits ? this.pace.refusal : TOO_FAST
         }
         if (refusal) returnedRounds.set(write.range, returned + 1)
