@@ -131,7 +131,7 @@ test.each([
 ])('a reset %s elects no other leader', async (_, delayMs, pausesMs) => {
   const c = await start(3)
   for (const node of c.nodes) c.degradeLinks(node, { delayMs })
-  await sleep(6_000)
+  await sleep(13_000)
   const leader = await c.leader()
   const { term } = leader.range.driver
   for (const pauseMs of pausesMs) {

@@ -16,12 +16,12 @@ const SLOW_AFTER_TIMEOUTS = 4
 type Listeners = Pick<PeerLinkOptions, 'onClock' | 'onSlowFrom'>
 
 export class LinkProbe {
-  /** Of the last probe that was answered in time; 0 before the first. */
-  roundTripMs = 0
   readonly #channel: RpcChannel
   readonly #timeoutMs: number
   readonly #slowAfterMs: number
   readonly #listeners: Listeners
+  /** Of the last two probes that were answered in time. */
+  #roundTripsMs: readonly number[] = []
   #host = ''
   #isEnabled = false
   #nextMs = Number.NEGATIVE_INFINITY
@@ -38,6 +38,11 @@ export class LinkProbe {
 
   get isSlow(): boolean {
     return performance.now() >= this.#slowFromMs
+  }
+
+  /** The usual round trip, which one slow probe does not raise; 0 before the first. */
+  get roundTripMs(): number {
+    return this.#roundTripsMs.length > 0 ? Math.min(...this.#roundTripsMs) : 0
   }
 
   connected({ hostId, answersProbes }: v1.HelloReply): void {
@@ -85,7 +90,7 @@ export class LinkProbe {
       if (reply && host === this.#host) {
         if (isTimely) {
           this.#setSlowFrom(Infinity)
-          this.roundTripMs = roundTripMs
+          this.#roundTripsMs = [...this.#roundTripsMs.slice(-1), roundTripMs]
         }
         this.#listeners.onClock?.(reply.nowMs, roundTripMs)
       }
