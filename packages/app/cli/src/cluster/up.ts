@@ -6,7 +6,6 @@ import { callAdmin } from '../call-admin.ts'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
-  clusterCommand,
   type ClusterFile,
   type ClusterNode,
   configPath,
@@ -128,10 +127,7 @@ async function alreadyRunning(
     all.length > 0 ? `${verb} ${all.map(({ name }) => name).join(', ')}` : [],
   )
   say(`a cluster is already running in ${folder}: ${changes.join('; ') || 'nothing was changed'}\n`)
-  for (const name of removed)
-    say(
-      `${name} is decommissioned or lost, so it stays down; to delete it: ${clusterCommand(folder, `remove ${name}`)}\n`,
-    )
+  for (const name of removed) say(`${name} is decommissioned or lost, so it stays down\n`)
   for (const one of paused) signal(one, 'SIGCONT')
   const spawned = await spawnEach(
     folder,
@@ -155,7 +151,8 @@ async function removedNodes({ nodes }: LocalCluster, running: readonly string[])
     if (state !== 'stopped' && state !== 'paused') continue
     const call = { path: '/node/progress', query: { node: name } } as const
     const progress = await callAdmin({ endpoints: running.join() }, call).catch(() => undefined)
-    if (progress?.lifecycle.startsWith('decommission')) removed.push(name)
+    // A node whose decommission has not finished may still be needed for a quorum.
+    if (progress?.lifecycle.startsWith('decommission') && progress.replicas === 0) removed.push(name)
   }
   return removed
 }
