@@ -83,6 +83,8 @@ export class Wheel {
 
   /** When this process last resumed from a long stall. Stalls are noticed only while an alarm is set. */
   get longStallEndMs(): number {
+    // After a stall, another timer may run before the wheel's.
+    this.#noteStall(this.#clock.monotonicMs())
     return this.#longStallEndMs
   }
 
@@ -146,10 +148,15 @@ export class Wheel {
     this.#nextTick = Infinity
   }
 
+  /** The next tick is 0 while alarms ring. */
+  #noteStall(nowMs: number): void {
+    if (this.#nextTick > 0 && nowMs - this.#nextTick * this.#tickMs > longStallMs) this.#longStallEndMs = nowMs
+  }
+
   #advance(): void {
     const nowMs = this.#clock.monotonicMs()
     const nowTick = Math.floor(nowMs / this.#tickMs)
-    if (nowMs - this.#nextTick * this.#tickMs > longStallMs) this.#longStallEndMs = nowMs
+    this.#noteStall(nowMs)
     this.#isInGrace = !this.#isInGrace && nowTick - this.#nextTick > pauseTicks
     if (this.#isInGrace) {
       this.#arm(nowTick + graceTicks, nowMs)

@@ -5,7 +5,7 @@ import { CallAlarm, Wheel } from '../src/wheel.ts'
 function handDriven(): {
   wheel: Wheel
   pass: (ms: number) => void
-  stand: (ms: number) => void
+  stand: (ms: number, isWheelFirst?: boolean) => void
   timers: () => number
   nowMs: () => number
 } {
@@ -36,9 +36,9 @@ function handDriven(): {
     nowMs = untilMs
   }
   /** Stalls the process. One timer then runs before any I/O is read, as in Node.js. */
-  const stand = (ms: number): void => {
+  const stand = (ms: number, isWheelFirst = true): void => {
     nowMs += ms
-    timers.splice(0, 1)[0]?.run()
+    if (isWheelFirst) timers.splice(0, 1)[0]?.run()
   }
   return { wheel, pass, stand, timers: () => timers.length, nowMs: () => nowMs }
 }
@@ -115,6 +115,13 @@ describe('the wheel', () => {
     wheel.cancel(answered)
     pass(50)
     expect(rung).toEqual(['unanswered'])
+  })
+
+  test('a stall is reported even if another timer runs before that of the wheel', () => {
+    const { wheel, stand, nowMs } = handDriven()
+    wheel.set(new CallAlarm(() => {}), 500)
+    stand(2_100, false)
+    expect(wheel.longStallEndMs).toBe(nowMs())
   })
 
   test('after a long pause everything due rings', () => {
