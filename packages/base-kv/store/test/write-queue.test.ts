@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { KvError, storeId } from '@base-kv/base/internal'
 import { initialConfig } from '@base-kv/raft/internal'
-import { VirtualTime } from '@base-kv/test-kit/internal'
+import { seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
 import { rangeLimit } from '../src/pacing/range-limit.ts'
 import { TOO_FAST, WriteQueue } from '../src/pacing/write-queue.ts'
 
@@ -160,4 +160,42 @@ test('a range that has been without room for long does not starve the others aft
   stuck.driver.unanswered.bytes = 0
   time.advance(30_000)
   expect(refused).toBe(0)
+})
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8])('no range is served twice while another with room waits, seed %i', (seed) => {
+  const [time, random] = [new VirtualTime(), seededRandom(seed)]
+  const queue = queueAt(20_000, time)
+  const ranges = [20, 50, 200, 1_000].map((intervalMs) => ({
+    ...rangeWith(0),
+    intervalMs,
+    waiting: 0,
+    overtakenBy: new Set<unknown>(),
+  }))
+  let [admitted, unfair] = [0, 0]
+  for (const range of ranges) {
+    const proceed = (refusal: KvError | null): void => {
+      if (--range.waiting === 0 || !refusal) range.overtakenBy.clear()
+      if (refusal) return
+      admitted++
+      for (const other of ranges) {
+        if (other === range || other.waiting === 0 || other.driver.unanswered.bytes > 0) continue
+        if (other.overtakenBy.has(range)) unfair++
+        other.overtakenBy.add(range)
+      }
+    }
+    const write = (): void => {
+      range.waiting += Number(queue.add({ bytes: 2_000, range, timeoutMs: 3_000, proceed }))
+      time.after(1 + random.below(2 * range.intervalMs), write)
+    }
+    write()
+  }
+  for (let left = 8; left > 0; left--) {
+    const stalled = ranges[random.below(ranges.length)]!
+    stalled.driver.unanswered.bytes = Infinity
+    stalled.overtakenBy.clear()
+    time.advance(10_000)
+    stalled.driver.unanswered.bytes = 0
+  }
+  expect(unfair).toBe(0)
+  expect(admitted).toBeGreaterThan(790)
 })

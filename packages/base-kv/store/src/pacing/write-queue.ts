@@ -48,14 +48,24 @@ export interface QueuedWrite {
   proceed(refusal: KvError | null): void
 }
 
+/** The writes of one range in a line, oldest first. */
+interface Backlog {
+  writes: (QueuedWrite & { readonly untilMs: number })[]
+  /** The line's count of admitted writes when it last admitted one of this range. The range with the lowest goes next. */
+  lastAdmission: number
+}
+
 interface Line {
-  /** Sorted by round. Each range has at most one write in a round. */
-  writes: (QueuedWrite & { readonly untilMs: number; round: number })[]
-  /** The round of each range's newest write. */
-  readonly rounds: Map<QueuedRange | undefined, number>
-  /** The highest round that has been admitted. A range without room stays at the head with an earlier one. */
-  admittedRound: number
+  /** An empty backlog stays, so that its range keeps its place. */
+  readonly backlogs: Map<QueuedRange | undefined, Backlog>
+  admissions: number
   creditMs: number
+}
+
+/** What one tick has decided so far. */
+interface Decisions {
+  readonly ended: [QueuedWrite, KvError | null][]
+  readonly admittedBytes: Map<QueuedRange | undefined, number>
 }
 
 /** Up to 256 bytes, up to 1 KiB, up to 4 KiB, and so on. */
@@ -64,6 +74,8 @@ const sizeClassOf = (bytes: number): number => Math.ceil(Math.log2(Math.max(1, b
 /** @param admittedBytes what its range has been given since it last counted its unanswered writes */
 const hasRoom = ({ bytes, range }: QueuedWrite, admittedBytes = 0): boolean =>
   bytes <= SMALL_BYTES || !range || range.driver.unanswered.bytes + admittedBytes < WINDOW_BYTES
+
+const hasWrites = ({ writes }: Backlog): boolean => writes.length > 0
 
 export class WriteQueue {
   /** It also applies to the writes that are waiting. */
@@ -92,23 +104,21 @@ export class WriteQueue {
   add(write: QueuedWrite): boolean {
     const nowMs = this.#credit()
     const sizeClass = sizeClassOf(write.bytes)
-    const line = this.#lines.get(sizeClass) ?? { writes: [], rounds: new Map(), admittedRound: 0, creditMs: 0 }
-    const [head] = line.writes
-    if (!head && hasRoom(write) && this.#costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
+    const isFirst = !this.#lines.has(sizeClass)
+    if (isFirst && hasRoom(write) && this.#costMs(write) <= this.#spareMs + OVERDRAFT_MS) {
       this.#spareMs -= this.#costMs(write)
       return false
     }
-    const current = Math.max(head?.round ?? 0, line.admittedRound)
-    const round = Math.max(current, (line.rounds.get(write.range) ?? 0) + 1)
+    const line: Line = this.#lines.get(sizeClass) ?? { backlogs: new Map(), admissions: 0, creditMs: 0 }
+    const backlog = line.backlogs.get(write.range) ?? { writes: [], lastAdmission: 0 }
     // Every line may have one write. A flood of large writes would otherwise get the small ones refused.
-    if (head && this.#bytes + write.bytes > this.#bytesMax(write) * (round === current ? NO_BACKLOG_ROOM : 1)) {
+    if (!isFirst && this.#bytes + write.bytes > this.#bytesMax(write) * (hasWrites(backlog) ? 1 : NO_BACKLOG_ROOM)) {
       const refusal = hasRoom(write) ? this.pace.refusal : TOO_FAST
       if (refusal) write.proceed(refusal)
       return refusal !== null
     }
-    const at = line.writes.findLastIndex((other) => other.round <= round) + 1
-    line.writes.splice(at, 0, { ...write, untilMs: nowMs + write.timeoutMs, round })
-    line.rounds.set(write.range, round)
+    backlog.writes.push({ ...write, untilMs: nowMs + write.timeoutMs })
+    line.backlogs.set(write.range, backlog)
     this.#lines.set(sizeClass, line)
     this.#bytes += write.bytes
     this.#cancelTick ??= this.#timers.after(TICK_MS, this.#tick)
@@ -118,9 +128,9 @@ export class WriteQueue {
   /** Refuses the writes that wait. */
   close(why: KvError): void {
     this.#cancelTick?.()
-    const writes = [...this.#lines.values()].flatMap((line) => line.writes)
+    const backlogs = [...this.#lines.values()].flatMap((line) => [...line.backlogs.values()])
     this.#lines.clear()
-    for (const write of writes) write.proceed(why)
+    for (const write of backlogs.flatMap(({ writes }) => writes)) write.proceed(why)
   }
 
   #bytesMax({ queueBytesMax = Infinity }: QueuedWrite): number {
@@ -144,46 +154,54 @@ export class WriteQueue {
   readonly #tick = (): void => {
     const nowMs = this.#credit()
     const shareMs = Math.max(0, this.#spareMs) / this.#lines.size
-    const ended: [QueuedWrite, KvError | null][] = []
-    /** The bytes that this tick admits to each range. */
-    const admitted = new Map<QueuedRange | undefined, number>()
+    const decisions: Decisions = { ended: [], admittedBytes: new Map() }
     for (const [sizeClass, line] of this.#lines) {
       this.#spareMs -= shareMs
       line.creditMs = Math.min(COST_MAX_MS, line.creditMs + shareMs)
-      let isPaid = true
-      // A refused write passes its round on. Otherwise a range whose writes time out would fall further and further back.
-      const returnedRounds = new Map<QueuedRange | undefined, number>()
-      line.writes = line.writes.filter((write) => {
-        const returned = returnedRounds.get(write.range) ?? 0
-        write.round -= returned
-        const admittedBytes = admitted.get(write.range) ?? 0
-        const fits = hasRoom(write, admittedBytes)
-        let refusal: KvError | null = null
-        // The gateway forwards a write whose range has another leader now.
-        if (write.range?.isLeader !== false) {
-          // A range without room must not hold up the others.
-          if (fits) isPaid &&= this.#costMs(write) <= line.creditMs
-          if (fits && isPaid) {
-            line.creditMs -= this.#costMs(write)
-            line.admittedRound = Math.max(line.admittedRound, write.round)
-          } else if (nowMs < write.untilMs) return true
-          else refusal = fits ? this.pace.refusal : TOO_FAST
-        }
-        if (refusal) returnedRounds.set(write.range, returned + 1)
-        else admitted.set(write.range, admittedBytes + write.bytes)
-        ended.push([write, refusal])
-        this.#bytes -= write.bytes
-        return false
-      })
-      for (const [range, count] of returnedRounds) line.rounds.set(range, (line.rounds.get(range) ?? count) - count)
-      if (returnedRounds.size > 0) line.writes.sort((one, other) => one.round - other.round)
-      if (line.writes.length > 0) continue
+      const backlogs = [...line.backlogs.values()].filter(hasWrites)
+      this.#admitPaid(line, backlogs, decisions)
+      for (const backlog of backlogs) this.#endOverdue(backlog, nowMs, decisions)
+      if (backlogs.some(hasWrites)) continue
       this.#spareMs += line.creditMs
       this.#lines.delete(sizeClass)
     }
     // The lines have had their share, so what they returned is unused.
     this.#spareMs = Math.min(BURST_MS, this.#spareMs)
     this.#cancelTick = this.#lines.size > 0 ? this.#timers.after(TICK_MS, this.#tick) : null
-    for (const [write, refusal] of ended) write.proceed(refusal)
+    for (const [write, refusal] of decisions.ended) write.proceed(refusal)
+  }
+
+  /** Spends the line's credit on one write of each range at a time. */
+  #admitPaid(line: Line, backlogs: readonly Backlog[], decisions: Decisions): void {
+    const rotation = backlogs.toSorted((one, other) => one.lastAdmission - other.lastAdmission)
+    for (const backlog of rotation) {
+      const [write] = backlog.writes
+      // A range without room must not hold up the others.
+      if (!write || write.range?.isLeader === false || !hasRoom(write, decisions.admittedBytes.get(write.range)))
+        continue
+      if (this.#costMs(write) > line.creditMs) return
+      line.creditMs -= this.#costMs(write)
+      backlog.lastAdmission = ++line.admissions
+      backlog.writes.shift()
+      this.#end(write, null, decisions)
+      rotation.push(backlog)
+    }
+  }
+
+  #endOverdue(backlog: Backlog, nowMs: number, decisions: Decisions): void {
+    backlog.writes = backlog.writes.filter((write) => {
+      // The gateway forwards a write whose range has another leader now.
+      const hasMoved = write.range?.isLeader === false
+      if (!hasMoved && nowMs < write.untilMs) return true
+      const refusal = hasRoom(write, decisions.admittedBytes.get(write.range)) ? this.pace.refusal : TOO_FAST
+      this.#end(write, hasMoved ? null : refusal, decisions)
+      return false
+    })
+  }
+
+  #end(write: QueuedWrite, refusal: KvError | null, { ended, admittedBytes }: Decisions): void {
+    if (!refusal) admittedBytes.set(write.range, (admittedBytes.get(write.range) ?? 0) + write.bytes)
+    ended.push([write, refusal])
+    this.#bytes -= write.bytes
   }
 }
