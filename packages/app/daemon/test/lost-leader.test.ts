@@ -86,6 +86,21 @@ test('a node without a replica waits for a living leader, and not for a paused v
   }
 })
 
+test('a node without a replica does not forward to a voter that froze as the leader died', async () => {
+  const c = await start(6)
+  const [leader, outsider] = [c.nodes[0]!, c.nodes[5]!]
+  await changeReplicas(c, c.nodes.slice(0, 5))
+  await lead(c, '', leader)
+  await sleep(10_000)
+  const put = () => outsider.admin.request('/kv/key', { method: 'PUT', body: 'value' })
+  await put()
+  const first = leader.range.driver.config.voters.find(({ store }) => store !== leader.store.id)
+  c.nodes.find(({ store }) => store.id === first?.store)!.pause()
+  leader.crash()
+  await sleep(20)
+  expect(await elapsedMs(c, async () => expect(await put()).toMatchObject({ status: 200 }))).toBeLessThan(TIMER_MS)
+})
+
 test('a leader keeps leading while one of its links is reset again and again', async () => {
   const c = await start(3)
   await sleep(1_000)

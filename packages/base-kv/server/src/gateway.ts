@@ -72,8 +72,8 @@ export interface OperationForwarder {
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply, wait?: ForwardedWait): boolean
   /** Stores of that service on other nodes that are reachable now. */
   reachable(service: string): readonly StoreId[]
-  /** Whether the store's connection has closed and could not be opened again. @internal */
-  isGone?(store: StoreId): boolean
+  /** Whether the process of `lost` seems to have ended, and `store` has answered since then. @internal */
+  hasOutlived?(store: StoreId, lost: StoreId): boolean
 }
 
 export interface GatewayOptions {
@@ -374,9 +374,9 @@ export class Gateway {
 
   /** A node without a replica learns of a new leader only by gossip. If the old one is gone, a voter knows sooner. */
   #voterInsteadOf(leader: StoreId, { store, key }: GatewayRequest): StoreId | undefined {
-    if (this.#stores.get(store)?.rangeOf(key) || !this.#forwarder.isGone?.(leader)) return undefined
-    const reachable = this.#forwarder.reachable(store)
-    return this.#directory.ranges(store, [key])[0]?.config.voters.find((voter) => reachable.includes(voter))
+    if (this.#stores.get(store)?.rangeOf(key)) return undefined
+    const voters = this.#directory.ranges(store, [key])[0]?.config.voters
+    return voters?.find((voter) => this.#forwarder.hasOutlived?.(voter, leader))
   }
 
   /** Looks up the leader in the landscape. Also used if the local replica knows none, as it may have been removed. */

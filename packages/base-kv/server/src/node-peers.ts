@@ -268,8 +268,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     return [...this.#byStore].flatMap(([store, peer]) => (peer.stores.get(service) === store ? store : []))
   }
 
-  isGone(store: StoreId): boolean {
-    return this.#closures.isLinkLost(store)
+  hasOutlived(store: StoreId, lost: StoreId): boolean {
+    // Every reply to a probe carries a clock sample.
+    const repliedMs = this.#byStore.get(store)?.status.clock?.atMs ?? -Infinity
+    return repliedMs > this.#closures.linkLostMs(lost)
   }
 
   slowLinks(service: string): readonly StoreId[] {
@@ -354,7 +356,10 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       onUp: (hello) => this.#up(peer, hello),
       onDown: (reason) => this.#down(peer, reason),
       onGone: () => {
-        for (const remote of peer.stores.values()) if (!this.#byStore.has(remote)) this.#closures.linkLost(remote)
+        for (const remote of peer.stores.values())
+          if (!this.#byStore.has(remote)) this.#closures.linkLost(remote, performance.now())
+        // The same failure may have frozen other peers, whose links still look fine.
+        void this.probeLinks()
       },
       // Reaching itself is normal, because all nodes may share one seed list.
       onRefused: (reason, reply) => {

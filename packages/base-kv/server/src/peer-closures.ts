@@ -22,7 +22,8 @@ export class PeerClosures {
   readonly #deps: PeerClosuresDeps
   /** The latest stream from each store. An earlier one may be from an earlier process, with other settings. */
   readonly #streams = new Map<StoreId, IncomingStream>()
-  readonly #lostLinks = new Set<StoreId>()
+  /** When each link was lost. */
+  readonly #lostLinks = new Map<StoreId, number>()
 
   constructor(deps: PeerClosuresDeps) {
     this.#deps = deps
@@ -38,7 +39,7 @@ export class PeerClosures {
     return () => {
       for (const stream of streams) {
         stream.isOpen = false
-        if (this.isLinkLost(stream.store)) this.#report(stream.store)
+        if (this.#lostLinks.has(stream.store)) this.#report(stream.store)
       }
     }
   }
@@ -48,13 +49,14 @@ export class PeerClosures {
   }
 
   /** The link has closed, and the store's process has not answered a new handshake. */
-  linkLost(store: StoreId): void {
-    this.#lostLinks.add(store)
+  linkLost(store: StoreId, nowMs: number): void {
+    this.#lostLinks.set(store, nowMs)
     this.#report(store)
   }
 
-  isLinkLost(store: StoreId): boolean {
-    return this.#lostLinks.has(store)
+  /** Infinity unless the link is lost. */
+  linkLostMs(store: StoreId): number {
+    return this.#lostLinks.get(store) ?? Infinity
   }
 
   #report(store: StoreId): void {
