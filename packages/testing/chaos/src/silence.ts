@@ -23,6 +23,7 @@ export interface Silence extends Period {
 
 export interface ClientRequest {
   readonly key: string
+  readonly kind: string
   readonly beginMs: number
   /** Null in a history if the outcome is unknown. Such a request is ignored, because it is also listed as failed. */
   readonly endMs: number | null
@@ -56,7 +57,8 @@ export function timesWithoutMajority(hindrances: readonly Hindrance[]): Period[]
 
 /**
  * The longest period in which requests for the keys of one letter waited or failed, and none succeeded. Time in which no client
- * asked for them ends such a period, because the keys may have been available then.
+ * asked for them ends such a period, because the keys may have been available then. Puts and gets are also measured alone,
+ * because a range can refuse one kind while it serves the others.
  * @param run the period in which clients sent requests
  */
 export function longestSilence(
@@ -67,7 +69,9 @@ export function longestSilence(
   const disjoint = union(excused)
   let longest: Silence | null = null
   for (const letter of new Set(requests.map(({ key }) => key.charAt(0)))) {
-    for (const { fromMs, toMs } of outagesOf(requests.filter(({ key }) => key.startsWith(letter)))) {
+    const all = requests.filter(({ key }) => key.startsWith(letter))
+    const groups = [all, ...['put', 'get'].map((one) => all.filter(({ kind }) => kind === one))]
+    for (const { fromMs, toMs } of groups.flatMap((group) => [...outagesOf(group)])) {
       const period = { fromMs: Math.max(fromMs, run.fromMs), toMs: Math.min(toMs, run.toMs) }
       const lastedMs = period.toMs - period.fromMs - sharedMs(period, disjoint)
       if (lastedMs > (longest?.lastedMs ?? 0)) longest = { letter, ...period, lastedMs }

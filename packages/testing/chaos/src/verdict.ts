@@ -70,7 +70,7 @@ export function summarize(findings: Findings): string[] {
       ? `safety: VIOLATED: ${broken[0]}`
       : `safety: ${loss}; ${operations} operations were ${property}${unchecked}`,
     unavailable.length > 0 ? `availability: VIOLATED: ${unavailable.join('; ')}` : `availability: ${availability}`,
-    ...starvationOf(findings).map((text) => `note: ${text}, so an outage in that time would not fail the run`),
+    ...starvationOf(findings).map((text) => `note: ${text}; a starved node does not count toward a healthy majority`),
   ]
 }
 

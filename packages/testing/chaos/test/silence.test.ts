@@ -22,6 +22,18 @@ test('requests that keep failing at once are an outage', () => {
   expect(lastedMs(...Array.from({ length: 30 }, (_, at) => failed('d/0', 500 * at, 500 * at + 1)))).toBe(14_501)
 })
 
+test.each([
+  ['put', 'get'],
+  ['put', 'delete'],
+  ['get', 'put'],
+])('an outage of every %s counts although every %s succeeds', (failing, working) => {
+  const requests = Array.from({ length: 30 }, (_, at) => [
+    { ...failed('d/0', 500 * at, 500 * at + 1), kind: failing },
+    { ...served('d/0', 500 * at + 2, 500 * at + 3), kind: working },
+  ])
+  expect(lastedMs(...requests.flat())).toBe(14_501)
+})
+
 test('excused periods do not count, and count once where they overlap', () => {
   const excused = [
     { fromMs: 500, toMs: 2_000 },

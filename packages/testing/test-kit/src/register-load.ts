@@ -40,7 +40,7 @@ export interface RegisterLoadOptions {
   /** After each operation of each client. */
   pause(): Promise<void>
   /** Called for each request that ends with an error, including those that the history leaves out. */
-  onFailure?(request: { readonly key: string; readonly beginMs: number; readonly endMs: number }): void
+  onFailure?(request: Pick<RegisterOperation, 'key' | 'kind' | 'beginMs' | 'endMs'>): void
 }
 
 /** The requests are valid, a healthy disk returns correct bytes, and a node that rejects a request knows why. */
@@ -85,7 +85,7 @@ export function startRegisterLoad(
         believed.set(key, valueAfter(done))
       } catch (thrown) {
         const { code, message, applied } = toKvError(thrown)
-        onFailure?.({ key, beginMs: operation.beginMs, endMs: clock.monotonicMs() })
+        onFailure?.({ key, kind: operation.kind, beginMs: operation.beginMs, endMs: clock.monotonicMs() })
         if (INEXCUSABLE.has(code) && flaws.length < ERRORS_MAX) {
           flaws.push(`${name} ${operation.kind} ${JSON.stringify(key)} is answered with ${code}: ${message}`)
         }
