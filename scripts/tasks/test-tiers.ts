@@ -23,6 +23,7 @@ export const slowUnitFiles: readonly string[] = [
     'fault-matrix',
     'feature-levels',
     'machines',
+    'outages',
     'planned-changes',
     'pre-split',
     'range-commands',
