@@ -35,13 +35,20 @@ test('cluster up starts the stopped nodes and resumes the paused ones', async ()
   expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
 })
 
-test('cluster up leaves a lost node down', async () => {
+test('cluster up leaves a lost node down until it is wiped, even if no survivor is running', async () => {
   await using cluster = await TestCluster.up({ nodes: 2 })
   await cluster.ok(['cluster', 'kill', 'n2'])
   await cluster.ok(['cluster', 'recover', '--lost', 'n2', '--accept-data-loss'])
-  const output = await cluster.ok(['cluster', 'up', '--detach'])
-  expect(output).toContain('nothing was changed')
-  expect(output).toContain('n2 is decommissioned or lost, so it stays down')
+  await cluster.ok(['node', 'decommission', 'n2'])
+  for (const fault of [null, 'pause', 'kill']) {
+    if (fault) await cluster.ok(['cluster', fault, 'n1'])
+    const output = await cluster.ok(['cluster', 'up', '--detach'])
+    expect(output).toMatch(/^n2 .* stopped /m)
+    expect(output).toContain('lost, so it stays down')
+    await cluster.ok(['put', 'key', 'value'])
+  }
+  await cluster.ok(['cluster', 'wipe', 'n2'])
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting n2')
 })
 
 test('start, resume and wipe do not pass over paused nodes', async () => {

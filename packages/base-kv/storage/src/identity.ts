@@ -1,7 +1,7 @@
 /** The identity file of a store directory. */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { KvError, storeId, type Clock } from '@base-kv/base/internal'
+import { KvError, storeId, type Clock, type StoreId } from '@base-kv/base/internal'
 import { newerFormat } from './byte-codec.ts'
 import { readIfThere, writeDurably } from './durable-file.ts'
 import type { LogEngineName, StoreIdentity } from './ports.ts'
@@ -42,6 +42,12 @@ export async function readIdentity(directory: string, cluster: string): Promise<
     )
   }
   return identity
+}
+
+/** @returns undefined for a new folder. @throws KvError Corrupt */
+export async function readStoreId(directory: string): Promise<StoreId | undefined> {
+  const text = await readIfThere(join(directory, FILE))
+  return text === undefined ? undefined : parseIdentity(join(directory, FILE), text).store
 }
 
 /** Also raises the format, which is the only field that makes an earlier release refuse the store. */

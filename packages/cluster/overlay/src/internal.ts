@@ -11,4 +11,4 @@ export { differs as differsForGossip, isReplicaDue, isStoreDue } from './statist
 export type { LandscapeView, LandscapeStore } from './landscape-builder.ts'
 export type { OverlayDeps, OverlayOptions } from './options.ts'
 export { Overlay } from './overlay.ts'
-export { initialProposals } from './overrides-file.ts'
+export { initialProposals, mergedOverrides } from './overrides-file.ts'

@@ -3,7 +3,7 @@
  * write. An unreadable file is logged and quarantined, and the overrides are recovered from other nodes.
  */
 import { hostId, type Log, type Timers } from '@base-kv/base/internal'
-import type { Register, Registers } from '@base-kv/crdt/internal'
+import { type Register, Registers } from '@base-kv/crdt/internal'
 import type { DurableFile } from './durable-file.ts'
 
 const VERSION = 1
@@ -26,6 +26,28 @@ export function initialProposals(values: Readonly<Record<string, string>>): stri
   return JSON.stringify({ version: VERSION, registers } satisfies Stored)
 }
 
+/** The values on which nodes with these files will agree. Like a node, it ignores a file that it cannot parse. */
+export function mergedOverrides(texts: readonly string[]): Map<string, Uint8Array> {
+  const merged = new Registers()
+  for (const text of texts) {
+    try {
+      for (const [key, register] of parseRegisters(text)) merged.join(key, register)
+    } catch {
+      // Its node reports that when it starts.
+    }
+  }
+  return new Map(Array.from(merged.entries, ([key, { value }]) => [key, value]))
+}
+
+function parseRegisters(text: string): (readonly [key: string, register: Register])[] {
+  const { version, registers } = JSON.parse(text) as Stored
+  if (version !== VERSION) throw new Error(`version ${version}`)
+  return registers.map(({ key, edit, stamp, host, value }) => [
+    key,
+    { edit, stamp: BigInt(stamp), host: hostId(host), value: new Uint8Array(Buffer.from(value, 'base64')) },
+  ])
+}
+
 export class OverridesFile {
   readonly #file: DurableFile
   readonly #timers: Timers
@@ -46,12 +68,7 @@ export class OverridesFile {
     const text = await this.#file.read()
     if (text === undefined) return []
     try {
-      const { version, registers } = JSON.parse(text) as Stored
-      if (version !== VERSION) throw new Error(`version ${version}`)
-      return registers.map(({ key, edit, stamp, host, value }) => [
-        key,
-        { edit, stamp: BigInt(stamp), host: hostId(host), value: new Uint8Array(Buffer.from(value, 'base64')) },
-      ])
+      return parseRegisters(text)
     } catch (thrown) {
       this.#log.error('cannot read the stored overrides; using those of the other nodes', {
         file: this.#file.path,

@@ -39,6 +39,8 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
     states: new Map(Array.from(spawned, ([name, { pid }]) => [name, `serves ${pid}`])),
     served: new Set(spawned.keys()),
   }
+  // A node that stays down has not exited, and must not get the advice to restart it.
+  for (const { name, pid } of readCluster(folder)?.nodes ?? []) if (pid === 0) reported.states.set(name, 'stopped 0')
   const rangeEvents = new RangeEvents()
   const report = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
   while (interrupted.exitCode === null) {

@@ -2,7 +2,6 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
-import { callAdmin } from '../call-admin.ts'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
@@ -24,6 +23,7 @@ import {
 import { type LocalCluster, localCluster, localClusterTable } from './cluster-status.ts'
 import { spawnStopped } from './control.ts'
 import { type Interruption, interruption, throwIfInterrupted } from './interruption.ts'
+import { lostNodes, showLostNode } from './lost-nodes.ts'
 import { writeNodeConfig } from './node-config-file.ts'
 import { requireAllAlive, startProgress } from './node-exit.ts'
 import {
@@ -60,7 +60,8 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   const { cluster } = started
   const spawned = new Map(started.spawned)
   const begun = performance.now()
-  const waiting = waitingFor(options.folder, cluster.nodes, spawned, interrupted)
+  const nodes = cluster.nodes.filter(({ name }) => spawned.has(name))
+  const waiting = waitingFor(options.folder, nodes, spawned, interrupted)
   const { endpoints, check } = waiting
   try {
     const view = await untilReady({ ...waiting, say })
@@ -87,7 +88,7 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
   say(`ready in ${seconds} s; data in ${showFolder(options.folder)}\n\n`)
   const local = await localCluster(options.folder, needCluster(options.folder))
   say(localClusterTable(local))
-  say(nextSteps(options.folder, cluster, local))
+  say(nextSteps(options.folder, { ...cluster, nodes }, local))
   if (options.detach) return 0
   say('\nCtrl-C stops every node. Events:\n')
   return supervise({ folder: options.folder, spawned, interrupted, say })
@@ -108,7 +109,6 @@ async function alreadyRunning(
   const running = before.nodes.flatMap(({ state, rpc }) => (state === 'up' ? rpc : []))
   // An outage can hide ranges, so they are then checked only afterwards.
   if (before.healthy) await refuseUnmetRanges(options, running)
-  const removed = await removedNodes(before, running)
   const { cluster, missing } = await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
     const { nodes, brokers = [], basePort } = cluster
@@ -119,7 +119,8 @@ async function alreadyRunning(
     if (missing.length > 0) writeCluster(folder, { ...cluster, mqttPort })
     return { cluster, missing }
   })
-  const wanted = processesOf(cluster).filter(({ name }) => !removed.includes(name))
+  const lost = await lostNodes(folder, cluster.nodes)
+  const wanted = processesOf(cluster).filter((one) => !lost.some((node) => node === one))
   const nodes = cluster.nodes.filter((node) => wanted.includes(node))
   const paused = wanted.filter(isPaused)
   const stopped = wanted.filter((one) => !isAlive(one))
@@ -127,7 +128,7 @@ async function alreadyRunning(
     all.length > 0 ? `${verb} ${all.map(({ name }) => name).join(', ')}` : [],
   )
   say(`a cluster is already running in ${folder}: ${changes.join('; ') || 'nothing was changed'}\n`)
-  for (const name of removed) say(`${name} is decommissioned or lost, so it stays down\n`)
+  for (const node of lost) say(showLostNode(folder, node))
   for (const one of paused) signal(one, 'SIGCONT')
   const spawned = await spawnEach(
     folder,
@@ -142,19 +143,6 @@ async function alreadyRunning(
   if (brokers.length > 0) await untilBrokersReady(folder, await spawnBrokers(folder, brokers), waiting.check)
   say(`\n${localClusterTable(await localCluster(folder, needCluster(folder)))}`)
   return 0
-}
-
-/** The stopped or paused nodes that the cluster is removing. A node that a recovery declared lost must never run on its old data. */
-async function removedNodes({ nodes }: LocalCluster, running: readonly string[]): Promise<string[]> {
-  const removed: string[] = []
-  for (const { name, state } of running.length > 0 ? nodes : []) {
-    if (state !== 'stopped' && state !== 'paused') continue
-    const call = { path: '/node/progress', query: { node: name } } as const
-    const progress = await callAdmin({ endpoints: running.join() }, call).catch(() => undefined)
-    // A node whose decommission has not finished may still be needed for a quorum.
-    if (progress?.lifecycle.startsWith('decommission') && progress.replicas === 0) removed.push(name)
-  }
-  return removed
 }
 
 /** Tries every node, because the others may restore the quorum. @throws the error of the first one that could not start */
@@ -203,7 +191,10 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
     })
   }
   const basePort = options.basePort ?? known?.basePort ?? DEFAULT_BASE_PORT
-  say(`starting ${count} ${count === 1 ? 'node' : 'nodes'} …\n`)
+  const lost = await lostNodes(folder, known?.nodes ?? [])
+  for (const node of lost) say(showLostNode(folder, node))
+  const starting = count - lost.length
+  say(`starting ${starting} ${starting === 1 ? 'node' : 'nodes'} …\n`)
   // Nodes keep their numbers after another is removed.
   const ports =
     known?.nodes.length === count
@@ -218,7 +209,7 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
     empty(folder, before)
   }
   const supervisor = options.detach ? null : identify(process.pid)
-  return startNodes({ folder, ports, basePort, brokers, mqttPort, supervisor })
+  return startNodes({ folder, ports, basePort, brokers, mqttPort, supervisor, except: lost.map(({ name }) => name) })
 }
 
 export interface StartNodesOptions {
@@ -227,6 +218,8 @@ export interface StartNodesOptions {
   readonly basePort: number
   /** Recorded as stopped, and not started. */
   readonly brokers?: readonly BrokerPorts[]
+  /** The names of nodes to which the same applies. @internal */
+  readonly except?: readonly string[]
   readonly mqttPort?: number | undefined
   readonly supervisor: ProcessIdentity | null
   /** A wrapper command for a node, such as one that enters a network namespace. */
@@ -245,7 +238,8 @@ export async function startNodes(options: StartNodesOptions): Promise<StartedNod
   mkdirSync(folder, { recursive: true })
   const seeds = ports.map((node) => node.rpc)
   for (const node of ports) writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
-  const spawned = new Map(ports.map(({ name }) => [name, spawnNode(folder, name, supervisor, through(name))]))
+  const wanted = ports.filter(({ name }) => !options.except?.includes(name))
+  const spawned = new Map(wanted.map(({ name }) => [name, spawnNode(folder, name, supervisor, through(name))]))
   const nodes = ports.map((node): ClusterNode => {
     const { pid = 0, startTicks = 0 } = spawned.get(node.name) ?? {}
     return { ...node, pid, startTicks }

@@ -27,6 +27,8 @@ export interface LifecycleRequest {
   readonly stores: readonly string[]
   /** The `node.machine` of a drained node, which gossip forgets while the node is stopped. */
   readonly machine?: string | undefined
+  /** A recovery has declared the stores lost, so they must not run again. Releases up to 0.4.0 do not record this. */
+  readonly lost?: true
 }
 
 /** The stores that a retired service had. They are no longer members. */
@@ -120,6 +122,10 @@ export function lifecycleWrites(
 export const lifecycleRequests = (registers: ReadonlyMap<string, Uint8Array>): Map<string, LifecycleRequest> =>
   new Map(lifecycleSlots(registers).flatMap(({ node, request }) => (request ? [[node, request]] : [])))
 
+/** The stores that a recovery has declared lost. */
+export const lostStores = (registers: ReadonlyMap<string, Uint8Array>): Set<string> =>
+  new Set([...lifecycleRequests(registers).values()].flatMap(({ lost, stores }) => (lost ? stores : [])))
+
 /** @param retirement null cancels it */
 export const retirementRegister = (service: string, retirement: Retirement | null): [string, Uint8Array] => [
   RETIREMENT_PREFIX + service,
@@ -157,10 +163,16 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
   const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
   return own.map(([key, value]) => {
-    const { kind, stores, node, machine } = value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
+    const { kind, stores, node, machine, lost } =
+      value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
     const request: LifecycleRequest | null =
       kind === 'drain' || kind === 'decommission'
-        ? { kind, stores: listOf(stores).filter(isText), ...(isText(machine) && { machine }) }
+        ? {
+            kind,
+            stores: listOf(stores).filter(isText),
+            ...(isText(machine) && { machine }),
+            ...(lost === true && { lost }),
+          }
         : null
     return { key, node: isText(node) ? node : key.slice(REGISTER_PREFIX.length), request }
   })

@@ -33,6 +33,7 @@ import {
   type LifecycleRequest,
   lifecycleRequests,
   lifecycleWrites,
+  lostStores,
   retirementRegister,
   retirements,
 } from './gossip-records.ts'
@@ -103,8 +104,9 @@ export class LifecycleControl implements Lifecycle {
     const action = `decommission ${node}`
     const { observation } = await this.#observeFor([node])
     const own = allMembers(observation).filter((member) => member.node === node)
-    // Already removed and forgotten.
-    if (own.length === 0) return
+    const lost = lostStores(this.#deps.overlay.choices())
+    // The node is already removed and forgotten, or a recovery has decommissioned it.
+    if (own.every(({ id }) => lost.has(id))) return
     this.#requireSupport(action, () => true)
     refuse(
       action,
@@ -208,7 +210,7 @@ export class LifecycleControl implements Lifecycle {
       const before = earlier.get(node)
       if (stores.length === 0) return []
       if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
-      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX) }]]
+      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), lost: true }]]
     })
     return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
