@@ -28,6 +28,8 @@ interface Watched {
   readonly leader: Machine
   /** The terms in which it has had a leader. */
   readonly terms: Set<number>
+  /** The highest term of any replica, which a split vote raises too. */
+  lastTerm: number
 }
 
 export const closeConnections: Episode = async (deps) => {
@@ -57,10 +59,11 @@ export const closeConnections: Episode = async (deps) => {
     refuse(isRefused)
     world.heap.after(REFUSED_MS, () => refuse(false))
     for (const link of links) wiring.resetLink(...link)
-    for (const { id, terms, leader } of await watch(ranges, WATCHED_MS, rig)) {
+    for (const { id, terms, lastTerm, leader } of await watch(ranges, WATCHED_MS, rig)) {
+      const elections = lastTerm - Math.min(...terms)
       const mayChange = isRefused && (scope === 'all' || (scope === 'node' && leader === node))
-      must('one election per reset', terms.size <= 2, report(`${scope} of ${node.number}: ${id}`))
-      must('a majority loses a leader', mayChange || terms.size === 1, report(`${scope} of ${node.number}: ${id}`))
+      must('one election per reset', elections <= 1, report(`${scope} of ${node.number}: ${id}`))
+      must('a majority loses a leader', mayChange || elections === 0, report(`${scope} of ${node.number}: ${id}`))
       if (scope === 'link' && leader === node) world.coverage.add('leaderKeptLeading')
     }
   }
@@ -91,11 +94,13 @@ function settledRanges(rig: Rig): Watched[] {
       const replica = intactMachine(rig, voter)?.up?.store?.range(id)
       return replica?.leader === leader.store && !replica.driver.snapshots.isPulling
     }
-    return config.voters.length >= 3 && config.voters.every(follows) ? [{ id, leader, terms: new Set([term]) }] : []
+    return config.voters.length >= 3 && config.voters.every(follows)
+      ? [{ id, leader, terms: new Set([term]), lastTerm: term }]
+      : []
   })
 }
 
-/** Records the terms that get a leader. @returns the ranges that nothing else has changed meanwhile */
+/** Records the terms. @returns the ranges that nothing else has changed meanwhile */
 async function watch(ranges: readonly Watched[], forMs: number, rig: Rig): Promise<Watched[]> {
   const undisturbed = new Set(ranges)
   await rig.wait(forMs, () => {
@@ -103,6 +108,7 @@ async function watch(ranges: readonly Watched[], forMs: number, rig: Rig): Promi
       for (const { up } of rig.machines) {
         // Reading `store` switches to the clock of that process, so each replica must be used before the next is read.
         const replica = up?.store?.range(range.id)
+        range.lastTerm = Math.max(range.lastTerm, replica?.driver.term ?? 0)
         if (!replica?.isLeader) continue
         range.terms.add(replica.driver.term)
         if (isChanging(replica)) undisturbed.delete(range)
