@@ -122,6 +122,18 @@ test('a full queue refuses the range that filled it, and still takes a write of 
   expect(refused[0]).toBe(busy)
 })
 
+test('a stalled range that fills the queue leaves room for a burst of another', () => {
+  const time = new VirtualTime()
+  const queue = queueAt(Infinity, time)
+  const [stalled, other] = [rangeWith(Infinity), rangeWith(0)]
+  const write = { bytes: MIB / 32, timeoutMs: 3_000 }
+  const ends: unknown[] = []
+  for (let left = 3_000; left > 0; left--) queue.add({ ...write, range: stalled, proceed() {} })
+  for (let left = 20; left > 0; left--) queue.add({ ...write, range: other, proceed: (end) => void ends.push(end) })
+  time.advance(10)
+  expect(ends).toEqual(Array(20).fill(null))
+})
+
 test('a range whose writes time out keeps its share', () => {
   const time = new VirtualTime()
   const queue = queueAt(4_000, time)

@@ -12,8 +12,10 @@ const BURST_MS = 50
 const OVERDRAFT_MS = 10
 /** However slow the store is, a write at the head of its line ends its wait before the caller's deadline. */
 const COST_MAX_MS = 1_000
-/** A range without a backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
-const NO_BACKLOG_ROOM = 1.5
+/** A range with a short backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
+const SHORT_BACKLOG_ROOM = 1.5
+/** A backlog is short while it takes about this share of the queue's size, or less. */
+const SHORT_BACKLOG_SHARE = 1 / 64
 
 /** Raft sends a follower no more at once. Further writes would wait in the range instead, in front of the small ones. */
 export const WINDOW_BYTES = limits.inflightAppendBytesMax
@@ -112,7 +114,7 @@ export class WriteQueue {
     const line: Line = this.#lines.get(sizeClass) ?? { backlogs: new Map(), admissions: 0, creditMs: 0 }
     const backlog = line.backlogs.get(write.range) ?? { writes: [], lastAdmission: 0 }
     // Every line may have one write. A flood of large writes would otherwise get the small ones refused.
-    if (!isFirst && this.#bytes + write.bytes > this.#bytesMax(write) * (hasWrites(backlog) ? 1 : NO_BACKLOG_ROOM)) {
+    if (!isFirst && this.#bytes + write.bytes > this.#bytesMax(write, backlog)) {
       const refusal = hasRoom(write) ? this.pace.refusal : TOO_FAST
       if (refusal) write.proceed(refusal)
       return refusal !== null
@@ -133,8 +135,9 @@ export class WriteQueue {
     for (const write of backlogs.flatMap(({ writes }) => writes)) write.proceed(why)
   }
 
-  #bytesMax({ queueBytesMax = Infinity }: QueuedWrite): number {
-    return Math.min(limits.pendingBytesMax, this.pace.bytesPerSecond < Infinity ? queueBytesMax : Infinity)
+  #bytesMax({ bytes, queueBytesMax = Infinity }: QueuedWrite, { writes }: Backlog): number {
+    const sizeBytes = Math.min(limits.pendingBytesMax, this.pace.bytesPerSecond < Infinity ? queueBytesMax : Infinity)
+    return writes.length * bytes <= SHORT_BACKLOG_SHARE * sizeBytes ? SHORT_BACKLOG_ROOM * sizeBytes : sizeBytes
   }
 
   #costMs({ bytes }: QueuedWrite): number {
