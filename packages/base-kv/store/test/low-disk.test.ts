@@ -5,6 +5,7 @@ import {
   converged,
   get,
   ids,
+  lead,
   propose,
   put,
   putAt,
@@ -113,4 +114,19 @@ test.each([
   expect(leader.range.isLeader).toBe(true)
   first.disk.repair()
   await converged(c)
+})
+
+test('a leader hands over each time that its disk becomes nearly full', async () => {
+  const c = await startStores(3)
+  const first = await c.leader()
+  for (let left = 2; left > 0; left--) {
+    await put(c, 'key', 'value')
+    await sleep(500)
+    first.disk.fill('low')
+    await sleep(3_000)
+    expect(first.range.isLeader).toBe(false)
+    first.disk.repair()
+    await sleep(3_000)
+    await lead(c, '', first)
+  }
 })

@@ -46,7 +46,8 @@ export class Membership {
   #listed: { readonly config: Config; readonly members: readonly Member[] } = { config: emptyConfig, members: [] }
   /** Set once the change in progress is to be cancelled. */
   #cancellation: KvError | null = null
-  #moveAwayMs = Number.NEGATIVE_INFINITY
+  /** The earliest time of the next transfer for each cause. */
+  readonly #moveAwayMs: Record<MoveAwayCause, number> = { space: -Infinity, compaction: -Infinity }
 
   constructor(context: ReplicaContext, parts: MembershipParts) {
     this.#context = context
@@ -143,11 +144,16 @@ export class Membership {
    * has the same problem may be late.
    */
   moveAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean = () => true): void {
-    if (nowMs < this.#moveAwayMs) return
+    if (nowMs < this.#moveAwayMs[cause]) return
     const { id, host, logger } = this.#context
     if (!this.handOver((member) => isEligible(member.store) && !host.voterLowOnSpace([member]))) return
-    this.#moveAwayMs = nowMs + MOVE_AWAY[cause].intervalMs
+    this.#moveAwayMs[cause] = nowMs + MOVE_AWAY[cause].intervalMs
     logger.warn(`transferring leadership: ${MOVE_AWAY[cause].reason}`, { range: id })
+  }
+
+  /** The cause has ended, so the rate limit of `moveAway` does not apply when it comes back. */
+  recoveredFrom(cause: MoveAwayCause): void {
+    this.#moveAwayMs[cause] = -Infinity
   }
 
   markGone(member: Member): void {
