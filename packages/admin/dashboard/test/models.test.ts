@@ -145,3 +145,13 @@ test('the headline counts the ranges of the selected service, and only names the
     'dist.worker: 3 of 3 ranges are unavailable. Other services have problems: kv.store.',
   )
 })
+
+test('the headline of a cluster that is forming does not suggest that data is missing', () => {
+  const health = {
+    services: [{ name: 'kv.store', ranges: 0, unservedSpans: 1, unavailableRanges: 0 }],
+    problems: [
+      { code: 'NotBootstrapped', severity: 'critical', service: 'kv.store', message: 'bootstrap is incomplete' },
+    ],
+  } as unknown as ClusterHealth
+  expect(headline(health, 'kv.store')).toBe('kv.store: bootstrap is incomplete.')
+})

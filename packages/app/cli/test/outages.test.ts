@@ -61,6 +61,7 @@ test('a cluster that is forming gets no recovery advice', async () => {
   const { stdout } = await run(c, 'status -o table')
   expect(stdout).toContain('bootstrap.expect')
   expect(stdout).not.toContain('recover')
+  expect((await run(c, 'put a b --timeout 2s')).stderr).toContain('no reachable node has a range for this key')
   await c.named('n3').start()
   for (let round = 0; round < 300; round++) {
     for (const node of c.nodes)

@@ -342,11 +342,7 @@ export class Gateway {
       return
     }
     if (hops >= HOPS_MAX) {
-      reply(
-        new KvError('TryLater', 'the request was forwarded to a node that is not the leader', {
-          hint: 'retry; if this persists, look in `base-kv status` for a range without a quorum',
-        }),
-      )
+      reply(this.#likelyRange(request) ? notLeader() : noRange())
       return
     }
     this.#forward(target, request, hops, untilMs, reply)
@@ -514,6 +510,16 @@ const isFollowerRead = (range: Range, { write, consistency, kind }: GatewayReque
 const noLeader = () =>
   new KvError('TryLater', 'the range of this key has no leader that is reachable', {
     hint: 'a majority of its replicas must be up; see `base-kv status`',
+  })
+
+const notLeader = (): KvError =>
+  new KvError('TryLater', 'the request was forwarded to a node that is not the leader', {
+    hint: 'retry; if this persists, look in `base-kv status` for a range without a quorum',
+  })
+
+const noRange = (): KvError =>
+  new KvError('TryLater', 'no reachable node has a range for this key', {
+    hint: 'retry; if this persists, see `base-kv status`',
   })
 
 function answerQuery(

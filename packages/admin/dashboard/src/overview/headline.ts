@@ -13,8 +13,9 @@ export function headline({ services, problems, summary }: ClusterHealth, service
   if (!own) return summary.replace(/^(?:healthy|degraded|unavailable): /, '')
   const share = (count: number, state: string) =>
     count > 0 ? [`${number(count)} of ${plural(own.ranges, 'range')} ${count === 1 ? 'is' : 'are'} ${state}`] : []
+  const isForming = problems.some((problem) => problem.service === service && problem.code === 'NotBootstrapped')
   const faults = [
-    ...(own.unservedSpans > 0 ? ['some keys have no reachable replica'] : []),
+    ...(own.unservedSpans > 0 && !isForming ? ['some keys have no reachable replica'] : []),
     ...share(own.unavailableRanges, 'unavailable'),
     ...(own.unavailableRanges < own.ranges ? share(own.underReplicatedRanges, 'under-replicated') : []),
   ]
