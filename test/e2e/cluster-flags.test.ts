@@ -1,5 +1,6 @@
 /** The `cluster` commands fail when they cannot do what was asked, and then lose nothing. */
 import { expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit/internal'
 import { TestCluster } from '../harness/cluster.ts'
 
 async function expectRefusal(cluster: TestCluster, line: string, code: number, text: string) {
@@ -42,13 +43,28 @@ test('cluster up leaves a lost node down until it is wiped, even if no survivor 
   await cluster.ok(['node', 'decommission', 'n2'])
   for (const fault of [null, 'pause', 'kill']) {
     if (fault) await cluster.ok(['cluster', fault, 'n1'])
+    if (fault) await expectRefusal(cluster, 'start n2', 78, 'declared lost')
     const output = await cluster.ok(['cluster', 'up', '--detach'])
     expect(output).toMatch(/^n2 .* stopped /m)
     expect(output).toContain('lost, so it stays down')
     await cluster.ok(['put', 'key', 'value'])
   }
+  expect(await cluster.ok(['cluster', 'status', '--output', 'table'])).toContain('cluster wipe n2')
   await cluster.ok(['cluster', 'wipe', 'n2'])
   expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting n2')
+})
+
+test('cluster up starts a lost node that holds the only replica of some keys', async () => {
+  await using cluster = await TestCluster.up({ nodes: 2 })
+  await cluster.ok(['balancer', 'disable', 'replica-count', '--service', 'kv.store'])
+  await cluster.ok(['range', 'replicas', '--voters', 'n2'])
+  await until('n1 has deleted its replica', async () => (await cluster.range()).replicas.length === 1)
+  await cluster.ok(['put', 'key', 'kept'])
+  await cluster.ok(['cluster', 'kill', 'n2'])
+  const recover = ['cluster', 'recover', '--lost', 'n2', '--accept-data-loss', '--output', 'table']
+  expect(await cluster.run(recover)).toMatchObject({ code: 69, stdout: expect.stringContaining('Keep the data of n2') })
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting n2')
+  expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
 })
 
 test('start, resume and wipe do not pass over paused nodes', async () => {

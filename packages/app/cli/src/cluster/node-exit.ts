@@ -53,9 +53,13 @@ export function requireAllAlive(folder: string, spawned: ReadonlyMap<string, Spa
     if (child.exitCode === null && child.signalCode === null) continue
     const exit = readExit(folder, name) ?? { code: child.exitCode, signal: child.signalCode, at: '' }
     const code = exit.code === 78 ? 'BadConfig' : exit.code === 74 ? 'StorageFailed' : 'InternalError'
-    throw new KvError(code, `${name} did not start (${showExit(exit)}): ${lastLogLine(folder, name)}`, {
-      hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
-    })
+    throw new KvError(
+      code,
+      `${name} did not start (${showExit(exit)}): ${lastLogLine(folder, name) || 'it logged nothing'}`,
+      {
+        hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
+      },
+    )
   }
 }
 

@@ -92,6 +92,10 @@ function showReport(report: RecoveryReport, format: Format): string {
   ]
   if (dryRun && unrecoverable.length > 0) lines.push(`To serve them again, ${lostKeysHint(report)}.`)
   if (dryRun) lines.push('Dry run: nothing was changed.')
+  else if (gone.length > 0 && unrecoverable.length > 0)
+    lines.push(
+      `Keep the data of ${gone.join(', ')} until those keys are back or given up. Start such a node only while the survivors are running.`,
+    )
   else if (gone.length > 0)
     lines.push(`Never start ${gone.join(', ')} on the old data again; use empty data directories.`)
   if (!dryRun && running.length > 0)
