@@ -107,7 +107,6 @@ export class RangeDriver {
       if ((merge.underWay || context.isChanging) && leadership.hibernating) context.wake()
       if (context.state?.confirmed) membership.repair(now)
       if (storage.space.low) membership.moveAway(now, 'space')
-      else membership.recoveredFrom('space')
     }
     merge.step()
     this.check.step()

@@ -27,12 +27,11 @@ interface MembershipParts {
   readonly lag: ReplicaLag
 }
 
-/** Why a leader transfers its leadership by itself, and how often it may do so. */
-const MOVE_AWAY = {
-  space: { reason: 'the disk is nearly full', intervalMs: 60_000 },
-  compaction: { reason: 'the compaction backlog is large', intervalMs: 5_000 },
-} as const
+/** Why a leader transfers its leadership by itself. */
+const MOVE_AWAY = { space: 'the disk is nearly full', compaction: 'the compaction backlog is large' } as const
 export type MoveAwayCause = keyof typeof MOVE_AWAY
+/** How often it may do so. If it leads again sooner with the same problem, writes can fail for the rest of this time. */
+const MOVE_AWAY_INTERVAL_MS = 5_000
 /** How long a new member may take to confirm its feature level. */
 const ADMISSION_TIMEOUT_MS = 5_000
 
@@ -46,8 +45,7 @@ export class Membership {
   #listed: { readonly config: Config; readonly members: readonly Member[] } = { config: emptyConfig, members: [] }
   /** Set once the change in progress is to be cancelled. */
   #cancellation: KvError | null = null
-  /** The earliest time of the next transfer for each cause. */
-  readonly #moveAwayMs: Record<MoveAwayCause, number> = { space: -Infinity, compaction: -Infinity }
+  #moveAwayMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, parts: MembershipParts) {
     this.#context = context
@@ -144,16 +142,11 @@ export class Membership {
    * has the same problem may be late.
    */
   moveAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean = () => true): void {
-    if (nowMs < this.#moveAwayMs[cause]) return
+    if (nowMs < this.#moveAwayMs) return
     const { id, host, logger } = this.#context
     if (!this.handOver((member) => isEligible(member.store) && !host.voterLowOnSpace([member]))) return
-    this.#moveAwayMs[cause] = nowMs + MOVE_AWAY[cause].intervalMs
-    logger.warn(`transferring leadership: ${MOVE_AWAY[cause].reason}`, { range: id })
-  }
-
-  /** The cause has ended, so the rate limit of `moveAway` does not apply when it comes back. */
-  recoveredFrom(cause: MoveAwayCause): void {
-    this.#moveAwayMs[cause] = -Infinity
+    this.#moveAwayMs = nowMs + MOVE_AWAY_INTERVAL_MS
+    logger.warn(`transferring leadership: ${MOVE_AWAY[cause]}`, { range: id })
   }
 
   markGone(member: Member): void {
