@@ -134,6 +134,16 @@ test('a stalled range that fills the queue leaves room for a burst of another', 
   expect(ends).toEqual(Array(20).fill(null))
 })
 
+test('many ranges that fill the queue leave room for a write of another', () => {
+  const queue = queueAt(1_000, new VirtualTime())
+  const busy = Array.from({ length: 128 }, () => rangeWith(0))
+  const other = rangeWith(0)
+  const refused = new Set<unknown>()
+  for (const range of [...Array<typeof busy>(10).fill(busy).flat(), other])
+    queue.add({ bytes: MIB / 8, range, timeoutMs: 3_000, proceed: () => void refused.add(range) })
+  expect([refused.size, refused.has(other)]).toEqual([128, false])
+})
+
 test('a range whose writes time out keeps its share', () => {
   const time = new VirtualTime()
   const queue = queueAt(4_000, time)

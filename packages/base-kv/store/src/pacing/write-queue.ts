@@ -12,8 +12,10 @@ const BURST_MS = 50
 const OVERDRAFT_MS = 10
 /** However slow the store is, a write at the head of its line ends its wait before the caller's deadline. */
 const COST_MAX_MS = 1_000
-/** A range with a short backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
-const SHORT_BACKLOG_ROOM = 1.5
+/** A range without a backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
+const NO_BACKLOG_ROOM = 1.5
+/** The same for a range with a short backlog. It is less, because all backlogs are short if many ranges flood the queue. */
+const SHORT_BACKLOG_ROOM = 1.25
 /** A backlog is short while it takes about this share of the queue's size, or less. */
 const SHORT_BACKLOG_SHARE = 1 / 64
 
@@ -137,6 +139,7 @@ export class WriteQueue {
 
   #bytesMax({ bytes, queueBytesMax = Infinity }: QueuedWrite, { writes }: Backlog): number {
     const sizeBytes = Math.min(limits.pendingBytesMax, this.pace.bytesPerSecond < Infinity ? queueBytesMax : Infinity)
+    if (writes.length === 0) return NO_BACKLOG_ROOM * sizeBytes
     return writes.length * bytes <= SHORT_BACKLOG_SHARE * sizeBytes ? SHORT_BACKLOG_ROOM * sizeBytes : sizeBytes
   }
 
