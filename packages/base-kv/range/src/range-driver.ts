@@ -196,6 +196,12 @@ export class RangeDriver {
     return this.#context.proposals
   }
 
+  /** Whether the store is a voter, or has been removed only by an entry that may not commit. @internal */
+  mayBeVoter(store: StoreId): boolean {
+    const configs = [this.config, this.#context.state?.config ?? this.config]
+    return configs.some(({ voters, nextVoters }) => [...voters, ...nextVoters].some((one) => one.store === store))
+  }
+
   /** The latest configuration in the log. */
   get config(): Config {
     return this.#context.raft.config

@@ -115,6 +115,25 @@ describe('a follower that missed a split', () => {
     await until('the old copy is deleted', () => late.machine.data.size <= leader.machine.data.size)
   })
 
+  test('keeps the keys while its removal from the right half is not committed', async () => {
+    const { c, leader, other, late, left, right } = await missSplit()
+    await lead(c, 'z', leader)
+    const { range } = await c.leaderOf('z')
+    const isLogged = () => range.members.length === 2
+    c.filter = (delivery) =>
+      onlySnapshotsOf(late, left)(delivery) &&
+      !(isLogged() && isAbout(delivery, right) && delivery.message.type === MessageType.append)
+    await late.start()
+    await until('it asks about the keys', () => late.logged('keeping an outdated replica'))
+    const removed = setVoters(c, 'z', [leader, other])
+    await until('the removal is logged', isLogged)
+    await sleep(1_500)
+    expect(await copyAt(late, 'z')).toBe('1')
+    c.filter = () => true
+    await removed
+    await until('it discards the keys', () => late.rangeAt('z') === undefined)
+  })
+
   test('restores the quorum of both halves', async () => {
     const { c, other, late } = await missSplit()
     other.crash()

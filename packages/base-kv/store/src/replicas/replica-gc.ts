@@ -182,8 +182,7 @@ export class ReplicaGc {
     owner.read('linearizable', (error) => {
       if (error || !owner.boundary || !contains(owner.boundary, start)) return
       if (member.store === this.#context.id) return this.#destroyAbsorbed(id, member.replica)
-      const { voters, nextVoters } = owner.describe().config
-      const isVoter = [...voters, ...nextVoters].includes(member.store)
+      const isVoter = owner.driver.mayBeVoter(member.store)
       const body = encodeOwner({ id: owner.id, isVoter, end: owner.boundary.end })
       const notice = { range: id, fromReplica: owner.self.replica, toReplica: member.replica, owner: body }
       this.#context.send(member.store, 'absorbedNotice', notice)
