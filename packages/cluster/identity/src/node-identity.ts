@@ -72,8 +72,8 @@ export class NodeIdentity {
   #writing: Promise<void> = Promise.resolve()
   #eviction: Eviction | null = null
   #isClosed = false
-  /** The host last admitted for each store. */
-  readonly #holders = new Map<string, string>()
+  /** The process last admitted for each store. */
+  readonly #holders = new Map<string, Pick<Hello, 'hostId' | 'address' | 'lineage'>>()
   /** Hosts whose Raft messages are rejected. */
   readonly #blocked = new Map<string, true>()
   /** By host: the check of the previous address of a store that appears at a new one. */
@@ -173,7 +173,7 @@ export class NodeIdentity {
       this.#record(peer)
     } else {
       remember(this.#blocked, host, true)
-      if (admission.kind !== 'pending') this.#reportConflict(peer, admission.reason)
+      if (admission.kind !== 'pending' && !this.#hasRestarted(peer)) this.#reportConflict(peer, admission.reason)
     }
     this.#deps.onChange()
     return admission
@@ -262,6 +262,13 @@ export class NodeIdentity {
     return { kind: 'pending', reason: `checking that node ${moved.node} no longer runs at ${moved.address}` }
   }
 
+  /** Whether a later run at the same address has been admitted. The handshake was then merely delayed, as by a paused receiver. */
+  #hasRestarted({ hostId, address, stores, lineage }: Hello): boolean {
+    const holder = this.#holders.get(stores?.[0]?.id ?? '')
+    if (!holder || holder.address !== address || holder.hostId === hostId) return false
+    return holder.lineage?.runs?.includes(lineage?.runs?.at(-1) ?? '') ?? false
+  }
+
   /** A copy of a running node has a valid lineage. Only the original's presence distinguishes it from a move. */
   async #checkMove(peer: Hello, { id, address }: MemberStore): Promise<void> {
     const host = peer.hostId ?? ''
@@ -303,10 +310,10 @@ export class NodeIdentity {
     const members = new Map(this.members.map((member) => [member.id, member]))
     for (const { id, name: service } of peer.stores ?? []) {
       if (!id || !service || !parseStoreId(id)) continue
-      const [known, holder] = [members.get(id), this.#holders.get(id)]
+      const [known, holder] = [members.get(id), this.#holders.get(id)?.hostId]
       // The previous process may only be partitioned or paused.
       if (holder && holder !== host && known?.address !== address) remember(this.#blocked, holder, true)
-      remember(this.#holders, id, host)
+      remember(this.#holders, id, { hostId: host, address, lineage: peer.lineage ?? null })
       const epoch = epochAt(peer, service) || (known?.epoch ?? '')
       remember(members, id, { id, service, node, address, epoch, lastRun: lineage && latestRun(lineage) })
       if (epoch !== '' && this.#deps.stores.has(service)) this.#state.epochs[service] ??= epoch

@@ -83,6 +83,17 @@ describe('copies', () => {
     expect(await peer.meet(await start(n2))).toBe('admitted')
   })
 
+  test('a late handshake of the process before a restart is refused, but is no conflict', async () => {
+    const [peer, n2] = [await start(disk('n1')), disk('n2')]
+    const before = await start(n2)
+    const copy = { ...n2 }
+    await peer.meet(await start(n2))
+    expect(await peer.meet(before)).toBe('copy')
+    expect(peer.identity.conflicts()).toEqual([])
+    await peer.meet(await start(copy))
+    expect(peer.identity.conflicts()).toHaveLength(1)
+  })
+
   test('a copy that finds its original running never starts again', async () => {
     const n2 = disk('n2')
     await start(n2)
