@@ -53,12 +53,16 @@ export class KeyProbe {
       () => this.#client.get(`${letter}/absent`, options()),
       () => this.#client.put(probeKey(letter), new Uint8Array(VALUE_BYTES), options()),
     ])
+    let code: string | undefined
     for (;;) {
+      // The last attempt may have too little time to learn the cause.
+      const isShort = endMs - world.heap.now < RETRY_MS
       try {
         for (const request of requests) await request()
         return null
       } catch (thrown) {
-        if (world.heap.now + RETRY_MS >= endMs) return toKvError(thrown).code
+        if (code === undefined || !isShort) code = toKvError(thrown).code
+        if (world.heap.now + RETRY_MS >= endMs) return code
         await sleep(guest.timers, RETRY_MS)
       }
     }
