@@ -1,7 +1,7 @@
 /** The `cluster` commands fail when they cannot do what was asked, and then lose nothing. */
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
-import { TestCluster } from '../harness/cluster.ts'
+import { allStores, TestCluster } from '../harness/cluster.ts'
 
 async function expectRefusal(cluster: TestCluster, line: string, code: number, text: string) {
   expect(await cluster.run(['cluster', ...line.split(' ')])).toMatchObject({
@@ -54,8 +54,8 @@ test('cluster up leaves a lost node down until it is wiped, even if no survivor 
   expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting n2')
 })
 
-test('cluster up starts a lost node that holds the only replica of some keys', async () => {
-  await using cluster = await TestCluster.up({ nodes: 2 })
+test('a lost node that holds the only replica of some keys starts, but not without the survivor', async () => {
+  await using cluster = await TestCluster.up({ nodes: 2, env: allStores })
   await cluster.ok(['balancer', 'disable', 'replica-count', '--service', 'kv.store'])
   await cluster.ok(['range', 'replicas', '--voters', 'n2'])
   await until('n1 has deleted its replica', async () => (await cluster.range()).replicas.length === 1)
@@ -63,7 +63,11 @@ test('cluster up starts a lost node that holds the only replica of some keys', a
   await cluster.ok(['cluster', 'kill', 'n2'])
   const recover = ['cluster', 'recover', '--lost', 'n2', '--accept-data-loss', '--output', 'table']
   expect(await cluster.run(recover)).toMatchObject({ code: 69, stdout: expect.stringContaining('Keep the data of n2') })
-  expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting n2')
+  const { stdout } = await cluster.run(['cluster', 'status', '--output', 'table'])
+  expect(stdout).toMatch(/may hold keys that were not recovered.*cluster start n2/)
+  await cluster.ok(['cluster', 'down'])
+  await expectRefusal(cluster, 'start n2', 78, 'declared lost')
+  expect(await cluster.ok(['cluster', 'up', '--detach'])).toContain('starting 2 nodes')
   expect(await cluster.ok(['get', 'key'])).toBe('kept\n')
 })
 

@@ -22,7 +22,7 @@ import {
   withFolderLock,
   writeCluster,
 } from './cluster-folder.ts'
-import { requireSurvivor } from './lost-nodes.ts'
+import { requireSurvivors } from './lost-nodes.ts'
 import { namedNode } from './named-node.ts'
 import { requireAllAlive, noteExit, readExit, showExit, startProgress } from './node-exit.ts'
 import { writeNodeConfig } from './node-config-file.ts'
@@ -115,7 +115,7 @@ export async function resume(folder: string, target: string, say: Say): Promise<
     say(`${node.name} is not paused: nothing was changed\n`)
     return
   }
-  await requireSurvivor(folder, needCluster(folder).nodes, node.name)
+  await requireSurvivors(folder, needCluster(folder).nodes, node.name)
   signal(node, 'SIGCONT')
   say(`resumed ${node.name}\n`)
 }
@@ -130,7 +130,7 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     })
   }
   if (isBrokerName(name)) return startBroker(folder, findBroker(needCluster(folder), name), say)
-  await requireSurvivor(folder, needCluster(folder).nodes, name)
+  await requireSurvivors(folder, needCluster(folder).nodes, name)
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)

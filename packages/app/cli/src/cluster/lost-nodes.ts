@@ -5,38 +5,44 @@ import { KvError } from '@base-kv/base/internal'
 import { clusterCommand, type ClusterNode, dataPath } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
+export interface LostNode extends ClusterNode {
+  /** It may hold keys that the recovery could not find elsewhere. */
+  readonly isNeeded: boolean
+}
+
 const isRunning = (node: ClusterNode): boolean => isAlive(node) && !isPaused(node)
 
-/** A node that has been wiped is no longer lost. */
-async function allLostNodes(folder: string, nodes: readonly ClusterNode[]): Promise<ClusterNode[]> {
+/** Those that are stopped or paused. A node that has been wiped is no longer lost. */
+export async function lostNodes(folder: string, nodes: readonly ClusterNode[]): Promise<LostNode[]> {
   const dataOf = ({ name }: ClusterNode): string => dataPath(folder, name)
+  const down = nodes.filter((node) => !isRunning(node))
   const reads = nodes.map((node) => readFile(join(dataOf(node), 'proposals.json'), 'utf8').catch(() => []))
   const overrides = (await Promise.all(reads)).flat()
   // Most local clusters have no overrides, and loading the daemon's modules would delay their start.
-  if (overrides.length === 0) return []
+  if (down.length === 0 || overrides.length === 0) return []
   const { withLostStores } = await import('@base-kv/daemon/internal')
-  const lost = await withLostStores(nodes.map(dataOf), overrides)
-  return nodes.filter((node) => lost.has(dataOf(node)))
-}
-
-/** The lost nodes that are stopped or paused. */
-export async function lostNodes(folder: string, nodes: readonly ClusterNode[]): Promise<ClusterNode[]> {
-  return nodes.every(isRunning) ? [] : (await allLostNodes(folder, nodes)).filter((node) => !isRunning(node))
-}
-
-/** A lost node may run only beside a survivor, which fences its replicas. @throws KvError BadConfig */
-export async function requireSurvivor(folder: string, nodes: readonly ClusterNode[], name: string): Promise<void> {
-  const lost = await allLostNodes(folder, nodes)
-  if (!lost.some((node) => node.name === name && !isRunning(node))) return
-  if (nodes.some((node) => isRunning(node) && !lost.includes(node))) return
-  throw new KvError(
-    'BadConfig',
-    `${name} was declared lost, and could serve its old data while the survivors are down`,
-    {
-      hint: `start the survivors with \`${clusterCommand(folder, 'up')}\``,
-    },
+  const lost = await withLostStores(down.map(dataOf), overrides)
+  return down.flatMap((node) =>
+    lost.has(dataOf(node)) ? { ...node, isNeeded: lost.get(dataOf(node)) === 'some' } : [],
   )
 }
 
-export const showLostNode = (folder: string, { name }: ClusterNode): string =>
-  `${name} was declared lost, so it stays down until you delete its old data: ${clusterCommand(folder, `wipe ${name}`)}\n`
+/** A lost node may run only beside the survivors, each of which fences the ranges that it recovered. @throws KvError BadConfig */
+export async function requireSurvivors(folder: string, nodes: readonly ClusterNode[], name: string): Promise<void> {
+  const down = nodes.flatMap((node) => (isRunning(node) ? [] : node.name))
+  if (down.length < 2) return
+  const lost = (await lostNodes(folder, nodes)).map((node) => node.name)
+  const missing = down.filter((one) => !lost.includes(one)).join(', ')
+  if (!lost.includes(name) || missing === '') return
+  throw new KvError('BadConfig', `${name} was declared lost, and could serve its old data without ${missing}`, {
+    hint: `start or resume ${missing} first`,
+  })
+}
+
+export function showLostNode(folder: string, node: LostNode): string {
+  const { name, isNeeded } = node
+  const command = (verb: string): string => clusterCommand(folder, `${verb} ${name}`)
+  return isNeeded
+    ? `${name} was declared lost, but may hold keys that were not recovered; once the survivors are up, run: ${command(isPaused(node) ? 'resume' : 'start')}\n`
+    : `${name} was declared lost, so it stays down until you delete its old data: ${command('wipe')}\n`
+}

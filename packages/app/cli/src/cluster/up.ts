@@ -120,7 +120,7 @@ async function alreadyRunning(
     return { cluster, missing }
   })
   const lost = await lostNodes(folder, cluster.nodes)
-  const wanted = processesOf(cluster).filter((one) => !lost.some((node) => node === one))
+  const wanted = processesOf(cluster).filter((one) => !lost.some((node) => node.name === one.name))
   const nodes = cluster.nodes.filter((node) => wanted.includes(node))
   const paused = wanted.filter(isPaused)
   const stopped = wanted.filter((one) => !isAlive(one))
@@ -191,7 +191,8 @@ async function startAll(options: UpOptions, say: (text: string) => void): Promis
     })
   }
   const basePort = options.basePort ?? known?.basePort ?? DEFAULT_BASE_PORT
-  const lost = await lostNodes(folder, known?.nodes ?? [])
+  // The cluster cannot become ready without a node that it needs, and here the survivors start together with that node.
+  const lost = (await lostNodes(folder, known?.nodes ?? [])).filter(({ isNeeded }) => !isNeeded)
   for (const node of lost) say(showLostNode(folder, node))
   const starting = count - lost.length
   say(`starting ${starting} ${starting === 1 ? 'node' : 'nodes'} …\n`)

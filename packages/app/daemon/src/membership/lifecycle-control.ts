@@ -198,7 +198,7 @@ export class LifecycleControl implements Lifecycle {
 
   /**
    * Without this, ranges that kept their quorum would wait for the lost stores. Those of an incomplete service stay
-   * members, because its keys can only come back with them. Their node is therefore not marked as lost.
+   * members, because its keys can only come back with them.
    */
   #decommissionLost({ lost, incomplete = [] }: RecoveryReport): Map<string, Uint8Array> {
     const { overlay, roster } = this.#deps
@@ -207,11 +207,10 @@ export class LifecycleControl implements Lifecycle {
     const earlier = lifecycleRequests(overlay.choices())
     const requests = lost.flatMap(({ node, stores: all }): [string, LifecycleRequest][] => {
       const stores = all.filter((id) => !needed.has(id))
-      const mark = stores.length === all.length && ({ lost: true } as const)
       const before = earlier.get(node)
       if (stores.length === 0) return []
       if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
-      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), ...mark }]]
+      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), lost: true }]]
     })
     return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
