@@ -77,7 +77,8 @@ export class Wiring {
   reset(from: number, to: number): void {
     const name = this.#world.machines[from]?.process?.host
     const caller = name === undefined ? undefined : this.#callers.get(name)
-    caller?.enter(() => this.#exchange.giveUp(caller.name, addressOf(to)))
+    // Promise callbacks run as the process that an event entered last, so each reset needs an event of its own.
+    this.#world.heap.after(0, () => caller?.enter(() => this.#exchange.giveUp(caller.name, addressOf(to))))
   }
 
   /** Resets the connections between two machines, whichever opened them. */
