@@ -5,11 +5,14 @@ import { MergeMessageKind, RangeCommand } from '@base-kv/range/internal'
 import {
   changeReplicas,
   converged,
+  get,
+  ids,
   lead,
   mergeAt,
   put,
   sleep,
   splitAt,
+  startEmptyStores,
   startKeys,
   startStores,
   type StoreCluster,
@@ -159,4 +162,21 @@ describe('two of three stores are lost during a split', () => {
     await until('the entry was sent to the survivor', () => hasSplit)
     await continuesAlone(c, survivor, 'left first')
   })
+})
+
+test('a survivor that missed the end of the bootstrap is recovered if it holds a later range', async () => {
+  const c = await startEmptyStores(3, { mayDiverge: true })
+  const [first, second, survivor] = c.nodes as [StoreNode, StoreNode, StoreNode]
+  c.filter = (delivery) => !carries(delivery, RangeCommand.confirmEpoch)
+  await first.store.bootstrap(ids(c.nodes))
+  const stale = await until('it has the first range', () => survivor.rangeAt('a'))
+  c.filter = starve(survivor, stale.id)
+  await put(c, 'z', 'kept')
+  const right = await splitAt(c, 'm')
+  await until('it has the right half', () => survivor.rangeAt('z')?.id === right)
+  expect(stale.confirmed).toBe(false)
+  for (const node of [first, second]) node.crash()
+  await recoverAll(survivor, 'left first')
+  await put(c, 'a', 'new')
+  expect([await get(c, 'a'), await get(c, 'z')]).toEqual(['new', 'kept'])
 })

@@ -70,7 +70,9 @@ export function planRecovery(
   }
   const state = decodeState(data.state)
   const { ver, confirmed } = state
-  if (!confirmed && !confirms(log, data.applied.index, lastIndex)) {
+  // Only a confirmed range splits, so a later range proves that this replica merely missed the confirmation.
+  const hasSplit = neighbours.some((other) => other.ver.high > ver.high)
+  if (!confirmed && !hasSplit && !confirms(log, data.applied.index, lastIndex)) {
     return new KvError('BadRequest', `range ${shortRangeId(range)} never completed bootstrap`, {
       hint: 'wipe the nodes and bootstrap again',
     })
