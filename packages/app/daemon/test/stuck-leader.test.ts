@@ -10,6 +10,7 @@ import {
   noBalancers,
   type NodeCluster,
   sleep,
+  splitAt,
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
@@ -177,4 +178,35 @@ test('a slow snapshot that is arriving continues after its sender has stopped le
     () => receiver.storage.data.range(id).get('user', Buffer.from('d')) !== undefined,
     35_000,
   )
+})
+
+test('a hung leader does not wait for a hung voter before it gives way', async () => {
+  const c = await startNodes(5, { settings: noBalancers })
+  const [leader, hung, hidden] = c.nodes as [ClusterNode, ClusterNode, ClusterNode]
+  await changeReplicas(c, c.nodes)
+  await lead(c, '', leader)
+  // The leader cannot see that the others are a faster quorum.
+  c.partition(leader, hidden)
+  using _own = leader.disk.hang()
+  using _other = hung.disk.hang()
+  const beganMs = c.clock.monotonicMs()
+  await c.client.put('key', 'value', { timeoutMs: 30_000 })
+  expect(c.clock.monotonicMs() - beganMs).toBeLessThan(9_000)
+})
+
+test('the leader of a frozen range gives way if it cannot reach the leader that decides the merge', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  const [first, second] = c.nodes as [ClusterNode, ClusterNode]
+  await splitAt(c, 'm')
+  await lead(c, 'a', first)
+  await lead(c, 'z', second)
+  await sleep(200)
+  const [left, right] = [first.rangeAt('a')!, second.rangeAt('z')!]
+  const { lastIndex } = right.describe()
+  first.run(() => left.admin.merge({ right: right.id, ver: right.ver, end: null }, left.ver)).catch(() => {})
+  while (right.describe().lastIndex === lastIndex) await sleep(0.1)
+  c.partition(first, second)
+  await sleep(8_000)
+  expect([right.isLeader, right.isFrozen]).toEqual([true, true])
+  await c.client.put('z', 'value', { timeoutMs: 6_000 })
 })

@@ -63,7 +63,11 @@ const isOnDisk = ({ stalledMs, options }: Core): boolean => stalledMs >= options
 /** An entry may wait for a sync in flight before its own, on the slowest disk that it needs. */
 function allowedMs(core: Core, { peers }: LeaderState): number {
   let syncMs = core.lastSyncMs
-  for (const peer of peers.values()) if (peer.voter && isActive(core, peer)) syncMs = Math.max(syncMs, peer.syncMs ?? 0)
+  for (const peer of peers.values()) {
+    // Waiting for a voter whose disk hangs cannot help while the leader's own does too.
+    const isInVain = isHung(core, peer.syncMs ?? 0) && isHung(core, core.stalledMs)
+    if (peer.voter && isActive(core, peer) && !isInVain) syncMs = Math.max(syncMs, peer.syncMs ?? 0)
+  }
   const timeouts = isOnDisk(core) ? STUCK_ON_DISK_AFTER : STUCK_AFTER
   return core.stretched(timeouts * core.options.electionTimeoutMs) + timeForSyncsMs(core, 3, syncMs)
 }

@@ -97,7 +97,7 @@ export class RangeDriver {
     const { counters } = context.host
     if (mayCampaign && raft.isElectionDue(now)) counters.electionTimeouts = (counters.electionTimeouts ?? 0) + 1
     this.#parts.stall.tick(now)
-    raft.tick(now, mayCampaign, this.hasCommands)
+    raft.tick(now, mayCampaign, this.hasCommands || merge.isOutcomeOverdue(now))
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)
     this.snapshots.expire(now)

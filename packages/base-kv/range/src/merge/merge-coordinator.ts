@@ -78,6 +78,14 @@ export class MergeCoordinator {
     return this.#waiter !== null || this.#freeze?.isProposed === true || this.#context.state?.merge != null
   }
 
+  /** Whether this mergee's leader should have heard the outcome by now. It may be cut off from the merger's leader. */
+  isOutcomeOverdue(nowMs: number): boolean {
+    const merge = this.#context.state?.merge
+    return (
+      merge?.role === 'mergee' && this.#drive?.task === merge.task && nowMs - this.#drive.sinceMs >= FREEZE_TIMEOUT_MS
+    )
+  }
+
   /** Resolves with the version of the merged range. @throws KvError */
   begin({ right, ver: rightVer, end }: MergeTarget, ver: RangeVersion): Promise<RangeVersion> {
     const now = this.#context.state
