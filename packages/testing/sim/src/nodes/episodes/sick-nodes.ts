@@ -155,6 +155,13 @@ async function watch(scene: Scene, load: SteadyLoad, deps: EpisodeDeps): Promise
     return `${sick}; ${letter}: ${showResults(requests)}${replicasText(rig.world, rig.stage.ownership)}`
   }
   const readable = letters.filter((letter) => hasSoundLeader(rig, scene, letter))
+  const rangesBefore = new Set(rig.stage.ownership.living.map(({ id }) => id))
+  // The leader of a new right half serves no read before it has committed an entry.
+  const couldRead = (letter: string): boolean => {
+    const range = rangeOfLetter(rig, letter)
+    if (range && !rangesBefore.has(range.id)) return couldWrite(rig, scene, letter)
+    return haveQuorum(rig, letter, ({ up }) => up !== null)
+  }
   const serves = (letter: string): boolean =>
     load.requests(letter, 'put', heap.now - SERVING_FOR_MS).every((put) => isPrompt(put, heap.now))
   const waiting = new Set(letters)
@@ -168,7 +175,7 @@ async function watch(scene: Scene, load: SteadyLoad, deps: EpisodeDeps): Promise
       must('sick nodes harm no others', !isHarmed, report(letter, load.requests(letter, 'put', beganMs)))
     }
   }
-  for (const letter of readable.filter((one) => haveQuorum(rig, one, ({ up }) => up !== null))) {
+  for (const letter of readable.filter(couldRead)) {
     const gets = load.requests(letter, 'get', beganMs)
     if (load.requests(letter, 'put', beganMs).some(({ failure }) => failure)) coverage.add('readWithoutCommits')
     must('a leader keeps serving reads', !gets.some(({ failure }) => failure), report(letter, gets))
