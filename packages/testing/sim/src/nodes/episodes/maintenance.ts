@@ -14,6 +14,7 @@ import { LETTERS, type Rig } from '../rig.ts'
 import type { Episode, EpisodeDeps } from './episode.ts'
 import { addFaults } from './lasting-faults.ts'
 import { configsOf, rangeOfLetter } from './range-members.ts'
+import { OUTAGE_AFTER_MS } from './sick-nodes.ts'
 
 /** Includes an election while all disks are slow. */
 const WRITABLE_WITHIN_MS = 40_000
@@ -31,7 +32,11 @@ export const checkStatus: Episode = async (deps) => {
   if (health?.status !== 'degraded') return
   // A fault can be too recent to show, so `status` is asked again if a range then fails.
   const failures = await deps.probe.failures(WRITABLE_WITHIN_MS)
-  const later = failures.size > 0 && (await deps.tools.status())
+  if (failures.size === 0) return
+  // A range without work is not unavailable, so the requests must go on.
+  using _load = deps.load([...failures.keys()])
+  await deps.rig.wait(OUTAGE_AFTER_MS)
+  const later = await deps.tools.status()
   if (!later || later.status === 'unavailable') return
   // A range that refuses writes for lack of space is degraded by definition, and still takes reads and deletes.
   const isFull = (letter: string): boolean =>

@@ -25,7 +25,7 @@ const MISSED_WRITES = 12
 /** A range serves if all its puts of this period were prompt. */
 const SERVING_FOR_MS = 4_000
 /** After this long without a successful put, `status` must report an outage. */
-const OUTAGE_AFTER_MS = 8_000
+export const OUTAGE_AFTER_MS = 8_000
 /** A range that cannot serve is watched for this long, which lets a stuck leader give way. */
 const WATCHED_MS = 16_000
 const HANG_NOTICED_MS = 7_000
