@@ -210,3 +210,23 @@ test('the leader of a frozen range gives way if it cannot reach the leader that 
   expect([right.isLeader, right.isFrozen]).toEqual([true, true])
   await c.client.put('z', 'value', { timeoutMs: 6_000 })
 })
+
+test('the leader of a frozen range waits for a merge on slow disks', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  const [first, second] = c.nodes as [ClusterNode, ClusterNode]
+  await splitAt(c, 'm')
+  await lead(c, 'a', first)
+  await lead(c, 'z', second)
+  await sleep(200)
+  for (const node of c.nodes) node.disk.slow(400)
+  const [left, right] = [first.rangeAt('a')!, second.rangeAt('z')!]
+  const { lastIndex } = right.describe()
+  first.run(() => left.admin.merge({ right: right.id, ver: right.ver, end: null }, left.ver)).catch(() => {})
+  while (right.describe().lastIndex === lastIndex) await sleep(1)
+  c.partition(first, second)
+  await until('it is frozen', () => right.isFrozen)
+  // Both waits of 5 s are extended, by seven syncs in all.
+  await sleep(10_000 + 7 * 400)
+  expect(c.nodes[2]!.rangeAt('z')!.leader).toBe(second.store.id)
+  await c.client.put('z', 'value', { timeoutMs: 20_000 })
+})

@@ -24,6 +24,7 @@ import { placeFromBytes } from '../change/range-change.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
 import type { ReplicaContext } from '../replica-context.ts'
+import { usualSyncMs } from '../sync-time.ts'
 
 /** The right neighbour, as the caller sees it. */
 export interface MergeTarget {
@@ -38,6 +39,8 @@ export interface MergeTarget {
  * outcome.
  */
 const FREEZE_TIMEOUT_MS = 5_000
+/** The merger may need an election before it can log the outcome. */
+const SYNCS_PER_OUTCOME = 4
 /** Interval between retransmissions. */
 const RESEND_MS = 100
 
@@ -80,10 +83,9 @@ export class MergeCoordinator {
 
   /** Whether this mergee's leader should have heard the outcome by now. It may be cut off from the merger's leader. */
   isOutcomeOverdue(nowMs: number): boolean {
-    const merge = this.#context.state?.merge
-    return (
-      merge?.role === 'mergee' && this.#drive?.task === merge.task && nowMs - this.#drive.sinceMs >= FREEZE_TIMEOUT_MS
-    )
+    const { state, storage } = this.#context
+    if (state?.merge?.role !== 'mergee' || this.#drive?.task !== state.merge.task) return false
+    return nowMs - this.#drive.sinceMs >= FREEZE_TIMEOUT_MS + SYNCS_PER_OUTCOME * usualSyncMs(storage)
   }
 
   /** Resolves with the version of the merged range. @throws KvError */
