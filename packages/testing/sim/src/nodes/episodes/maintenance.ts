@@ -34,7 +34,7 @@ export const checkStatus: Episode = async (deps) => {
   const failures = await deps.probe.failures(WRITABLE_WITHIN_MS)
   if (failures.size === 0) return
   // A range without work is not unavailable, so the requests must go on.
-  using _load = deps.load([...failures.keys()])
+  using load = deps.load([...failures.keys()])
   await deps.rig.wait(OUTAGE_AFTER_MS)
   const later = await deps.tools.status()
   if (!later || later.status === 'unavailable') return
@@ -42,6 +42,11 @@ export const checkStatus: Episode = async (deps) => {
   const isFull = (letter: string): boolean =>
     later.problems.some(({ code, range }) => code === 'LowDisk' && range === rangeOfLetter(deps.rig, letter)?.id)
   const unreported = new Map([...failures].filter(([letter, code]) => code !== 'NoSpace' || !isFull(letter)))
+  // A range may have recovered since the probe.
+  const hasServed = (letter: string, kind: 'put' | 'get'): boolean =>
+    load.requests(letter, kind, 0).some(({ failure, endedMs }) => !failure && endedMs < Infinity)
+  for (const letter of failures.keys())
+    if (hasServed(letter, 'put') && hasServed(letter, 'get')) unreported.delete(letter)
   mustBeEmpty('status', later.summary, unreported, deps.rig)
 }
 
