@@ -63,6 +63,10 @@ describe('repair', () => {
     expect(new RepairWatch().step(replaying, pending(C.store), 0, ALIVE_MS)).toBeNull()
   })
 
+  test('ends if the new replica has become the leader', () => {
+    expect(evaluate(new RepairWatch(), {}, pending(A.store))).toEqual(['forget', A.store, true])
+  })
+
   test('does nothing about a former replica', () => {
     const watch = new RepairWatch()
     watch.markGone(C)

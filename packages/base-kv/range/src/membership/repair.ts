@@ -71,9 +71,9 @@ export class RepairWatch {
     if (this.isGone(present)) {
       return this.#quorumWithout(present, status, aliveMs) ? { kind: 'remove', repair: pending } : null
     }
-    // Wait until the new replica has acknowledged entries.
+    // Wait until the new replica has acknowledged entries. It may be the leader by now, which has no progress of its own.
     const peer = status.progress.find(({ member }) => member.store === store)
-    if (!peer || peer.state !== 'replicate' || peer.match === 0) return null
+    if (!same(present, status.self) && (peer?.state !== 'replicate' || peer.match === 0)) return null
     return { kind: has(config.voters, present) === voter ? 'forget' : 'add', repair: pending }
   }
 
