@@ -155,7 +155,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'isOptional: false',
       },
     ],
-    seed: 42,
+    seed: 95,
   },
   {
     id: 'leader-gives-way-in-vain',
@@ -192,7 +192,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'stalled: false',
       },
     ],
-    seed: 102,
+    seed: 6,
   },
   {
     id: 'can-stop-ignores-moves',
@@ -213,7 +213,7 @@ export const nodesMutants: readonly Mutant[] = [
     bug: 'followers wait for the election timeout although the connections of their leader have closed',
     among: 'nodes',
     edits: [{ package: 'server', file: 'peer-closures.ts', find: 'if (stream.holdsNoLeases)', replace: 'if (false)' }],
-    seed: 1,
+    seed: 3,
   },
   {
     id: 'one-follower-deposes',
@@ -227,6 +227,6 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'true',
       },
     ],
-    seed: 1,
+    seed: 61,
   },
 ]
