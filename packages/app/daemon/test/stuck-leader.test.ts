@@ -194,39 +194,35 @@ test('a hung leader does not wait for a hung voter before it gives way', async (
   expect(c.clock.monotonicMs() - beganMs).toBeLessThan(9_000)
 })
 
-test('the leader of a frozen range gives way if it cannot reach the leader that decides the merge', async () => {
+/** n1 leads the left range of a merge, and n2 the right one. Their link breaks as soon as n2 has logged the freeze. */
+async function partitionDuringMerge(syncMs = 0) {
   const c = await startNodes(3, { settings: noBalancers })
   const [first, second] = c.nodes as [ClusterNode, ClusterNode]
   await splitAt(c, 'm')
   await lead(c, 'a', first)
   await lead(c, 'z', second)
   await sleep(200)
+  for (const node of c.nodes) node.disk.slow(syncMs)
   const [left, right] = [first.rangeAt('a')!, second.rangeAt('z')!]
   const { lastIndex } = right.describe()
   first.run(() => left.admin.merge({ right: right.id, ver: right.ver, end: null }, left.ver)).catch(() => {})
   while (right.describe().lastIndex === lastIndex) await sleep(0.1)
   c.partition(first, second)
+  await until('the right range is frozen', () => right.isFrozen)
+  return { c, right }
+}
+
+test('the leader of a frozen range gives way if it cannot reach the leader that decides the merge', async () => {
+  const { c, right } = await partitionDuringMerge()
   await sleep(8_000)
   expect([right.isLeader, right.isFrozen]).toEqual([true, true])
   await c.client.put('z', 'value', { timeoutMs: 6_000 })
 })
 
 test('the leader of a frozen range waits for a merge on slow disks', async () => {
-  const c = await startNodes(3, { settings: noBalancers })
-  const [first, second] = c.nodes as [ClusterNode, ClusterNode]
-  await splitAt(c, 'm')
-  await lead(c, 'a', first)
-  await lead(c, 'z', second)
-  await sleep(200)
-  for (const node of c.nodes) node.disk.slow(400)
-  const [left, right] = [first.rangeAt('a')!, second.rangeAt('z')!]
-  const { lastIndex } = right.describe()
-  first.run(() => left.admin.merge({ right: right.id, ver: right.ver, end: null }, left.ver)).catch(() => {})
-  while (right.describe().lastIndex === lastIndex) await sleep(1)
-  c.partition(first, second)
-  await until('it is frozen', () => right.isFrozen)
+  const { c, right } = await partitionDuringMerge(400)
   // Both waits of 5 s are extended, by seven syncs in all.
   await sleep(10_000 + 7 * 400)
-  expect(c.nodes[2]!.rangeAt('z')!.leader).toBe(second.store.id)
+  expect(c.named('n3').rangeAt('z')!.leader).toBe(right.self.store)
   await c.client.put('z', 'value', { timeoutMs: 20_000 })
 })
