@@ -29,16 +29,22 @@ export const slowerNode: Episode = async (deps) => {
   const victim = rig.machines.find(({ store }) => store === learners[0]?.store) ?? prng.pick(rig.machines)
   const votesIn = (letter: string): boolean =>
     configsFor(letter).some((config) => configVoters(config).some(({ store }) => store === victim.store))
-  const unaffected = scene.letters.filter((letter) => !votesIn(letter))
+  // A balancer can make the node a voter, and remove it again, while the load runs.
+  const affected = new Set(scene.letters.filter(votesIn))
+  const watchVoters = (forMs: number, isDone?: () => boolean): Promise<void> =>
+    rig.wait(forMs, () => {
+      for (const letter of scene.letters) if (!affected.has(letter) && votesIn(letter)) affected.add(letter)
+      return isDone?.() ?? false
+    })
   world.trace.add('slower', victim.number)
   victim.writeLimit = LIMIT
   const load = deps.load(scene.letters, limits.valueBytesMax)
-  await rig.wait(LOADED_MS)
+  await watchVoters(LOADED_MS)
   load[Symbol.dispose]()
-  await rig.wait(REQUEST_TIMEOUT_MS, () => load.isIdle)
+  await watchVoters(REQUEST_TIMEOUT_MS, () => load.isIdle)
   for (const letter of scene.letters) {
     const puts = load.requests(letter, 'put', 0)
-    const mayWait = !unaffected.includes(letter) || votesIn(letter)
+    const mayWait = affected.has(letter)
     const isUnharmed = puts.every((put) => (mayWait ? put.failure === null : isPrompt(put, world.heap.now)))
     must('a slower node harms no others', isUnharmed, () => `${victim.number}; ${letter}: ${showResults(puts)}`)
   }
