@@ -2,6 +2,7 @@
  * Makes some nodes of a healed cluster sick, a majority too, and compares what a steady load gets with what the cluster could
  * give and with what `status` says. A probe that retries would hide a range that serves only now and then.
  */
+import type { RangeId } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import { must } from '../../checkers/violation.ts'
 import type { Machine } from '../../stores/machine.ts'
@@ -194,7 +195,7 @@ function couldWrite(rig: Rig, { sick, areLinksSlow }: Scene, letter: string): bo
   const healthy = rig.machines.filter((machine) => !sick.has(machine)).flatMap((machine) => replicaAt(machine) ?? [])
   const logStart = Math.max(...healthy.map(({ snapshotIndex }) => snapshotIndex), 1)
   const canAppend = (machine: Machine): boolean =>
-    (replicaAt(machine)?.lastIndex ?? 0) >= logStart && (machine.up?.storage?.data.flushedApplied(range.id) ?? 0) > 1
+    (replicaAt(machine)?.lastIndex ?? 0) >= logStart && hasOnDisk(machine, range.id)
   const acknowledges = (machine: Machine): boolean =>
     !sick.has(machine) || (sick.get(machine) === 'dataHang' && canAppend(machine))
   const hasHealthyVoter = rig.machines.some(
@@ -202,6 +203,10 @@ function couldWrite(rig: Rig, { sick, areLinksSlow }: Scene, letter: string): bo
   )
   return range.state.state === 'Normal' && hasHealthyVoter && haveQuorum(rig, letter, acknowledges)
 }
+
+/** The right half of a split begins at index 1, before it is flushed. */
+const hasOnDisk = ({ up }: Machine, range: RangeId): boolean =>
+  up?.storage?.data.has(range) === true && up.storage.data.flushedApplied(range) > 1
 
 /** Whether the range has a healthy leader that serves reads, and a running quorum to confirm them. */
 function hasSoundLeader(rig: Rig, { sick, areLinksSlow }: Scene, letter: string): boolean {
@@ -211,7 +216,11 @@ function hasSoundLeader(rig: Rig, { sick, areLinksSlow }: Scene, letter: string)
   const replica = leader.up?.store?.range(range.id)
   const hasCommitted = leader.up?.storage?.data.range(range.id).record.applied.term === replica?.driver.term
   // A voter whose log hangs cannot store a new term, and must not answer in it before.
-  const confirms = (machine: Machine): boolean => machine.up !== null && sick.get(machine) !== 'logHang'
+  // One whose data hangs answers nothing for a new right half, which it cannot flush.
+  const confirms = (machine: Machine): boolean =>
+    machine.up !== null &&
+    sick.get(machine) !== 'logHang' &&
+    (sick.get(machine) !== 'dataHang' || hasOnDisk(machine, range.id))
   return hasCommitted && !replica?.admin.transferring && haveQuorum(rig, letter, confirms)
 }
 
