@@ -226,3 +226,19 @@ test('the leader of a frozen range waits for a merge on slow disks', async () =>
   expect(c.named('n3').rangeAt('z')!.leader).toBe(right.self.store)
   await c.client.put('z', 'value', { timeoutMs: 20_000 })
 })
+
+test('a split waits while the quorum needs a voter whose flush hangs', async () => {
+  const c = await startNodes(3, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
+  const leader = await c.leader()
+  const [hung, down] = c.others(leader) as [ClusterNode, ClusterNode]
+  {
+    using _ = hung.disk.hold('data')
+    down.crash()
+    await loadFor(8, c, leader)
+    await expect(leader.run(() => leader.range.admin.split(Buffer.from('m')))).rejects.toThrow(/has a stalled disk/)
+    await c.client.put('right', 'value')
+    await sleep(30_000)
+  }
+  await splitAt(c, 'm')
+  await c.client.put('right', 'again')
+})

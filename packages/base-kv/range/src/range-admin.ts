@@ -1,6 +1,6 @@
 /** Administrative operations on a range, called on its leader by operators and balancers. */
 import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
-import type { RangeVersion, ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { type RangeVersion, type ReplicaDescriptor, storeLabel } from '@base-kv/landscape/internal'
 import { commitReshapes, type LoggedReshapes } from './change/logged-reshapes.ts'
 import { takesBack } from './change/recovery-plan.ts'
 import { alignSplit, encodeSplit } from './change/split.ts'
@@ -60,6 +60,7 @@ export class RangeAdmin {
     const state = this.#changeableState()
     const command = alignSplit(id, state, { ver: ver ?? state.ver, key }, machine.service)
     if (command instanceof KvError) throw command
+    this.#refuseStalledQuorum(state)
     return rangeIdFromBytes(await this.#replicate(RangeCommand.split, encodeSplit(command)))
   }
 
@@ -127,6 +128,17 @@ export class RangeAdmin {
     if (isChanging || this.#parts.merge.underWay) throw refuse.changeInProgress()
     assert(state, 'a confirmed range has a state')
     return state
+  }
+
+  /** @throws KvError TryLater if the right half of a split would have no quorum */
+  #refuseStalledQuorum({ config }: ReplicatedState): void {
+    const { host } = this.#context
+    const stalled = host.stalledVoter?.(config.voters)
+    if (!stalled) return
+    // The voter reports its recovery in reply to heartbeats.
+    this.#context.wake()
+    const message = `${storeLabel(stalled, host.nodeOf(stalled))} has a stalled disk, and a new range would have no quorum without it`
+    throw new KvError('TryLater', message, { hint: 'repair the disk or start the missing nodes; see `base-kv status`' })
   }
 
   #replicate(kind: number, body: Uint8Array): Promise<Uint8Array> {

@@ -88,6 +88,10 @@ export class RangeHost implements RangeDeps {
     this.#parts.replicas.markCorrupt(range, reason)
   }
 
+  stalledVoter(voters: readonly Member[]): StoreId | null {
+    return this.#parts.splits.stalledVoter(voters)
+  }
+
   roomForHalf(left: Range, right: RangeId): boolean {
     return this.#parts.splits.roomFor(left, right)
   }

@@ -2,8 +2,10 @@
  * The store's part in a split: opens the right half in the cycle that applies the split, and removes replicas that
  * newer ranges have superseded. See docs/internals/split.md.
  */
-import { compareKeys, compareStarts, covers, type RangeId } from '@base-kv/base/internal'
-import type { Range } from '@base-kv/range/internal'
+import { compareKeys, compareStarts, covers, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { impairmentLimits } from '@base-kv/landscape/internal'
+import type { Member } from '@base-kv/raft/internal'
+import { currentSyncMs, type Range } from '@base-kv/range/internal'
 import type { FoundRange } from '@base-kv/storage/internal'
 import type { ReplicaRegistry } from '../replicas/replica-registry.ts'
 import type { StoreContext } from '../store-context.ts'
@@ -15,6 +17,16 @@ export class SplitHandler {
   constructor(context: StoreContext, replicas: ReplicaRegistry) {
     this.#context = context
     this.#replicas = replicas
+  }
+
+  /** A voter whose flushes hang helps to commit a split, but then acknowledges nothing for the right half. */
+  stalledVoter(voters: readonly Member[]): StoreId | null {
+    const { id, peers, storage, deps } = this.#context
+    const syncMsOf = (store: StoreId): number =>
+      store === id ? currentSyncMs(storage, deps.clock.monotonicMs()) : peers.of(store).syncMs
+    const running = [id, ...this.#context.reachable()].filter((store) => voters.some((one) => one.store === store))
+    const stalled = running.filter((store) => syncMsOf(store) >= impairmentLimits.stalledMs)
+    return 2 * (running.length - stalled.length) > voters.length ? null : (stalled[0] ?? null)
   }
 
   /**
