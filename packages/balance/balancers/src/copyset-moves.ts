@@ -4,6 +4,7 @@ import type { RouteEntry } from '@base-kv/landscape/internal'
 import type { Evidence } from '@base-kv/runtime/internal'
 import type { Copyset } from './copyset-layout.ts'
 import { copysetModes, type Copysets } from './copysets.ts'
+import type { Purpose } from './criteria.ts'
 import { leastOf } from './least.ts'
 import type { Relocation, Weighing } from './placement.ts'
 import { CHANGE_MAX_MS, MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
@@ -190,12 +191,7 @@ const relocationOf = ({ range: { config } }: RouteEntry, voters: Copyset): Reloc
 const countGain = ({ placement }: ReplicaPlan, { from, to }: Relocation): number =>
   placement.votersOn(from) - placement.votersOn(to) - to.length
 
-const isAllowed = (
-  plan: ReplicaPlan,
-  entry: RouteEntry,
-  relocation: Relocation,
-  purpose: Weighing | 'count' | 'copyset',
-): boolean =>
+const isAllowed = (plan: ReplicaPlan, entry: RouteEntry, relocation: Relocation, purpose: Purpose): boolean =>
   relocation.from.length === relocation.to.length &&
   plan.placement.allows(plan.giver(entry, plan.pinned(entry)), relocation, purpose)
 

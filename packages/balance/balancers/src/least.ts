@@ -1,3 +1,5 @@
+import type { StoreId } from '@base-kv/base/internal'
+
 /** The item with the smallest key; keys compare element by element. Of equal keys, `compare` decides, or else the order. */
 export function leastOf<T>(
   from: readonly T[],
@@ -13,6 +15,12 @@ export function leastOf<T>(
 }
 
 export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+
+/** Of stores with equal keys, the one with the lowest ID. */
+export const leastStore = (
+  stores: readonly StoreId[],
+  keyOf: (store: StoreId) => readonly number[],
+): StoreId | undefined => leastOf(stores, keyOf, compareText)
 
 function compareLists(a: readonly number[], b: readonly number[]): number {
   for (const [i, value] of a.entries()) {

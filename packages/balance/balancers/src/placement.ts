@@ -1,6 +1,6 @@
 /**
- * The replicas, load and bytes of each store while a plan grows, and the choice of stores by machine and zone,
- * disk space, health, copyset, load, bytes and count. Planned moves count as executed.
+ * The replicas, load and bytes of each store while a plan grows, and the choice of stores by the priorities in criteria.ts.
+ * Planned moves count as executed.
  */
 import { compareEnds, compareKeys, compareStarts, formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
@@ -24,6 +24,7 @@ import {
   type View,
 } from '@base-kv/runtime/internal'
 import { Copysets } from './copysets.ts'
+import { bestStore, firstVeto, type Purpose } from './criteria.ts'
 import { Distribution, type Quantity } from './distribution.ts'
 import {
   capacityProblem,
@@ -34,9 +35,9 @@ import {
   replacementProblem,
 } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
-import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
+import { isFluctuating } from './fluctuation.ts'
 import { Headroom } from './headroom.ts'
-import { compareText, leastOf } from './least.ts'
+import { compareText, leastOf, leastStore } from './least.ts'
 import { COPY_POLICY } from './load-gate.ts'
 import { futureMembers, type Members, type MoveTargets } from './move-targets.ts'
 import { OutageWaits } from './outage-wait.ts'
@@ -88,7 +89,7 @@ export interface Giver {
 export class Placement {
   readonly load: Distribution
   /** The load over the last day, which lower priorities must not unbalance either. */
-  readonly #pastLoad: Distribution
+  readonly pastLoad: Distribution
   readonly bytes: Distribution
   readonly domains: FailureDomains
   readonly headroom: Headroom
@@ -96,12 +97,13 @@ export class Placement {
   readonly copysets: Copysets | null
   /** The stores that must give up their replicas. */
   readonly evacuating = new Map<StoreId, Problem>()
+  /** The stores that take no replica for the sake of balance. */
+  readonly problems = new Map<StoreId, Problem>()
+  readonly stores: readonly StoreId[]
   readonly #view: View
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   readonly #targets: MoveTargets
   readonly #loadQuantity: Quantity
-  /** The stores that may take a replica for the sake of balance. */
-  readonly #healthy: ReadonlySet<StoreId>
   /** The stores that count in the even share. */
   readonly #steady: ReadonlySet<StoreId>
   readonly #roomy: readonly StoreId[]
@@ -124,13 +126,14 @@ export class Placement {
     this.#targets = targets
     this.outageWaits = new OutageWaits(view)
     this.#steady = new Set(where((store) => isSteady(store, view)))
-    this.#healthy = new Set(where((store) => !rebalanceProblem(store, view)))
+    this.stores = [...this.#stores.keys()]
     this.#roomy = where((store) => !replacementProblem(store, view))
     this.#roomyInNeed = where((store) => !capacityProblem(store, view))
     const bytes = new Map<StoreId, number>()
     for (const store of landscape.stores) {
-      const problem = evacuationProblem(store, view)
-      if (problem) this.evacuating.set(store.id, problem)
+      const [problem, evacuation] = [rebalanceProblem(store, view), evacuationProblem(store, view)]
+      if (problem) this.problems.set(store.id, problem)
+      if (evacuation) this.evacuating.set(store.id, evacuation)
       if (!this.#steady.has(store.id)) continue
       bytes.set(store.id, view.nodes?.get(store.host)?.bytes ?? 0)
     }
@@ -158,15 +161,15 @@ export class Placement {
     const floor = knowsHeadroom && this.bytes.hasUnequalShares ? LOAD_FLOOR_BESIDE_DISKS : 0
     this.#loadQuantity = { ...LOAD, floor: Math.max(LOAD.floor, floor * Math.min(1, ...stores.map(coreShareOf))) }
     this.load = this.measureLoad(COPY_POLICY.scale)
-    this.#pastLoad = this.measureLoad(COPY_POLICY.pastScale)
-    const emptiest = least([...this.#steady], (id) => [headroom.fill(id)])
+    this.pastLoad = this.measureLoad(COPY_POLICY.pastScale)
+    const emptiest = leastStore([...this.#steady], (id) => [headroom.fill(id)])
     const isTight = (id: StoreId): boolean => headroom.hasSpace(id, 0) && !headroom.allows(emptiest ?? id, id, 0)
     this.copysets = Copysets.of(view, {
       ranges,
       domains: this.domains,
-      canTake: (id) => this.#healthy.has(id) && headroom.hasSpace(id, largestBytes) && !isTight(id),
+      canTake: (id) => !this.problems.has(id) && headroom.hasSpace(id, largestBytes) && !isTight(id),
       hasUnequalShares:
-        [this.bytes, this.load, this.#pastLoad].some((one) => one.hasUnequalShares) || [...this.#steady].some(isTight),
+        [this.bytes, this.load, this.pastLoad].some((one) => one.hasUnequalShares) || [...this.#steady].some(isTight),
       hasOldNode,
       outageWaits: this.outageWaits,
     })
@@ -229,7 +232,7 @@ export class Placement {
     ] as const) {
       for (const store of [...voters, ...learners]) {
         this.load.add(store, sign * load)
-        this.#pastLoad.add(store, sign * pastLoad)
+        this.pastLoad.add(store, sign * pastLoad)
         this.bytes.add(store, sign * bytes)
         this.headroom.add(store, sign * bytes)
       }
@@ -262,36 +265,19 @@ export class Placement {
     members: Members,
     avoided: readonly StoreId[],
   ): StoreId | undefined {
-    const { voters, learners } = members
-    const { bytes } = this.weightsOf(range)
-    const free = stores.filter((id) => !voters.includes(id) && this.hasRoom(range, id, members))
-    const isOnSet = (id: StoreId): boolean => this.copysets?.contains([...voters, id]) === true
-    return least(free, (id) => [
-      avoided.indexOf(id),
-      this.domains.overlap(id, voters),
-      this.headroom.isCrowded(id, bytes) ? this.headroom.fill(id, bytes) : 0,
-      this.#healthy.has(id) ? 0 : 1,
-      learners.includes(id) ? 0 : 1,
-      this.copysets?.isWorthCopies && isOnSet(id) ? 0 : 1,
-      this.load.side(id),
-      this.bytes.side(id),
-      this.bytes.hasUnequalShares ? 0 : this.#votersOf(id),
-      this.bytes.of(id),
-      isOnSet(id) ? 0 : 1,
-      this.#learnersOf(id),
-      this.#view.nodes?.get((this.#stores.get(id) as StoreDescriptor).host)?.voters ?? 0,
-    ])
+    const free = stores.filter((id) => !members.voters.includes(id) && this.hasRoom(range, id, members))
+    return bestStore(this, free, { ...members, range, avoided })
   }
 
   /** The voter to remove. The leader goes only for a clear reason. */
   voterToDrop(voters: readonly StoreId[], leader: StoreId): StoreId | undefined {
-    return least(voters, (id) => {
+    return leastStore(voters, (id) => {
       const isLeader = id === leader ? 1 : 0
       return [
         -this.domains.overlap(id, voters),
         this.evacuating.has(id) ? 0 : 1,
         this.copysets?.isWithin(voters.filter((other) => other !== id)) ? 0 : 1,
-        isLeader - this.#votersOf(id),
+        isLeader - this.votersOf(id),
         isLeader,
       ]
     })
@@ -299,11 +285,11 @@ export class Placement {
 
   forLearner(taken: readonly StoreId[]): StoreId | undefined {
     const free = this.#roomy.filter((id) => !taken.includes(id) && this.headroom.hasSpace(id, 0))
-    return least(free, (id) => [this.#learnersOf(id), this.#votersOf(id)])
+    return leastStore(free, (id) => [this.learnersOf(id), this.votersOf(id)])
   }
 
   learnerToDrop(learners: readonly StoreId[]): StoreId | undefined {
-    return least(learners, (id) => [-this.#learnersOf(id), -this.#votersOf(id)])
+    return leastStore(learners, (id) => [-this.learnersOf(id), -this.votersOf(id)])
   }
 
   /** Whether live stores report every part of the key space. */
@@ -322,13 +308,13 @@ export class Placement {
   needs(kind: 'apart' | 'evener' | 'evenerInZone'): boolean {
     if (kind !== 'evener') return this.domains.isShared
     const share = this.#currentShare()
-    return [...this.#steady].some((id) => hasMore(this.#votersOf(id), share))
+    return [...this.#steady].some((id) => hasMore(this.votersOf(id), share))
   }
 
   /** Moves a voter out of a machine or zone that has more of them than another. */
   apart({ range, voters, stay, avoided }: Giver): Swap | undefined {
     const shared = voters.filter((id) => !stay.includes(id) && this.domains.overlap(id, voters) > 0)
-    const from = least(shared, (id) => [-this.domains.overlap(id, voters), -this.#votersOf(id)])
+    const from = leastStore(shared, (id) => [-this.domains.overlap(id, voters), -this.votersOf(id)])
     if (from === undefined) return undefined
     const rest = voters.filter((id) => id !== from)
     const to = this.forVoter(range, { voters: rest, learners: [] }, avoided)
@@ -347,111 +333,54 @@ export class Placement {
   relief(giver: Giver, from: StoreId): StoreId | undefined {
     const { bytes } = this.weightsOf(giver.range)
     const stores = this.#roomy.filter(
-      (to) => this.headroom.relieves(from, to, bytes) && this.veto(giver, from, to, 'load') === null,
+      (to) => this.headroom.relieves(from, to, bytes) && this.veto(giver, from, to, 'diskSpace') === null,
     )
-    return least(stores, (id) => [this.headroom.fill(id, bytes)])
+    return leastStore(stores, (id) => [this.headroom.fill(id, bytes)])
   }
 
   /** The higher priority that forbids moving a voter for the sake of `purpose`; null if none does. */
-  veto({ range, voters, avoided }: Giver, from: StoreId, to: StoreId, purpose: Weighing | 'count'): string | null {
-    if (voters.includes(to)) return 'it already has a voter'
-    if (avoided.includes(to)) return 'it recently failed to take this range'
-    if (this.domains.change(voters, from, to) > 0) {
-      const rest = voters.filter((id) => id !== from)
-      return `its ${this.domains.sharesMachine(to, rest) ? 'machine' : 'zone'} already has a voter`
-    }
-    if (!this.#healthy.has(to))
-      return rebalanceProblem(this.#stores.get(to) as StoreDescriptor, this.#view)?.reason ?? null
-    const { load, pastLoad, bytes } = this.weightsOf(range)
-    if (!this.headroom.allows(from, to, bytes)) return 'it has too little disk space'
-    if (purpose !== 'load' && !this.load.allows(from, to, load)) return 'the load would become unbalanced'
-    if (purpose !== 'load' && !this.#pastLoad.allows(from, to, pastLoad))
-      return "the last day's load would become unbalanced"
-    if (purpose === 'count' && !this.bytes.allows(from, to, bytes)) return 'the data would become unbalanced'
-    if (purpose === 'count' && this.#staysForNow(range, [from], [to])) return FLUCTUATING
-    return null
+  veto(giver: Giver, from: StoreId, to: StoreId, purpose: Purpose): string | null {
+    if (giver.voters.includes(to)) return 'it already has a voter'
+    const voters = giver.voters.map((id) => (id === from ? to : id))
+    return firstVeto(this, giver, { voters, from: [from], to: [to] }, purpose)
   }
 
   /** Like `veto`, for a move to a usable copyset. */
-  allows(
-    { range, voters, stay, avoided }: Giver,
-    { from, to, voters: next }: Relocation,
-    purpose: Weighing | 'count' | 'copyset',
-  ): boolean {
-    const { load, pastLoad, bytes } = this.weightsOf(range)
-    if (from.some((id) => stay.includes(id) || !this.#steady.has(id))) return false
-    const fits = (id: StoreId): boolean => from.some((source) => this.headroom.allows(source, id, bytes))
-    if (to.some((id) => avoided.includes(id) || !fits(id))) return false
-    if (this.domains.totalOverlap(next) > this.domains.totalOverlap(voters)) return false
-    if (purpose === 'copyset' || purpose === 'load') return true
-    if (!this.load.allowsAll(from, to, load) || !this.#pastLoad.allowsAll(from, to, pastLoad)) return false
-    return purpose === 'bytes' || (this.bytes.allowsAll(from, to, bytes) && !this.#staysForNow(range, from, to))
+  allows(giver: Giver, move: Relocation, purpose: Purpose): boolean {
+    const mayLeave = move.from.every((id) => !giver.stay.includes(id) && this.#steady.has(id))
+    return mayLeave && firstVeto(this, giver, move, purpose) === null
   }
 
-  #staysForNow(range: RangeId, from: readonly StoreId[], to: readonly StoreId[]): boolean {
-    const [more, fewer] = [this.votersOn(from) / from.length, this.votersOn(to) / to.length]
-    return isNearlyEven(more, fewer) && isFluctuating(this.#usageOf(range))
+  isFluctuating(range: RangeId): boolean {
+    return isFluctuating(this.#usageOf(range))
   }
 
   /** How many voters these stores have together. */
   votersOn(stores: readonly StoreId[]): number {
     let sum = 0
-    for (const id of stores) sum += this.#votersOf(id)
+    for (const id of stores) sum += this.votersOf(id)
     return sum
   }
 
   /** How many voters the stores below their share lack together. */
   missingVoters(): number {
     const { fewest } = this.#currentShare()
-    return [...this.#steady].reduce((sum, id) => sum + Math.max(0, fewest - this.#votersOf(id)), 0)
+    return [...this.#steady].reduce((sum, id) => sum + Math.max(0, fewest - this.votersOf(id)), 0)
   }
 
   /** 1 if a store has more voters than its share, -1 if fewer, otherwise 0. */
   countSide(store: StoreId): number {
-    const [count, share] = [this.#votersOf(store), this.#currentShare()]
+    const [count, share] = [this.votersOf(store), this.#currentShare()]
     return hasMore(count, share) ? 1 : hasLess(count, share) ? -1 : 0
-  }
-
-  /** The highest-priority way in which a range's voters are unbalanced, and the store that would help most. Stores that may take the replica come first. */
-  imbalance(giver: Giver): (Swap & { readonly purpose: Weighing | 'count' }) | undefined {
-    const { range, voters } = giver
-    const free = [...this.#stores.keys()].filter((id) => !voters.includes(id))
-    const allowed = (from: StoreId, stores: readonly StoreId[], purpose: Weighing | 'count'): StoreId[] =>
-      stores.filter((id) => this.veto(giver, from, id, purpose) === null)
-    for (const from of this.domains.isShared ? voters : []) {
-      const better = free.filter((id) => this.domains.change(voters, from, id) < 0)
-      const to = allowed(from, better, 'load')[0] ?? better[0]
-      if (to)
-        return { from, to, purpose: 'load', why: this.domains.evidence(voters, voters.with(voters.indexOf(from), to)) }
-    }
-    const crowded = voters.find((id) => this.headroom.isCrowded(id))
-    const emptiest = crowded && (this.relief(giver, crowded) ?? least(free, (id) => [this.headroom.fill(id)]))
-    if (crowded && emptiest && !this.headroom.isCrowded(emptiest))
-      return { from: crowded, to: emptiest, purpose: 'load', why: this.headroom.evidence(crowded, this.#name(crowded)) }
-    for (const purpose of weighings) {
-      const distribution = this[purpose]
-      const weight = this.weightsOf(range)[purpose]
-      const from = distribution.matters(weight) && voters.find((id) => distribution.side(id) > 0)
-      if (!from) continue
-      const useful = allowed(from, free, purpose).filter((id) => distribution.gain(from, id, weight) > 0)
-      const to = least(useful.length > 0 ? useful : free, (id) => [distribution.of(id)])
-      if (to) return { from, to, purpose, why: distribution.evidence(from, this.#name(from)) }
-    }
-    const from = least(voters, (id) => [-this.#votersOf(id)])
-    if (!from) return undefined
-    const emptier = free.filter((id) => this.#votersOf(from) - this.#votersOf(id) > 1)
-    const useful = allowed(from, emptier, 'count')
-    const to = least(useful.length > 0 ? useful : emptier, (id) => [this.#votersOf(id)])
-    return to && { from, to, purpose: 'count', why: this.countEvidence(from, to) }
   }
 
   /** Moves a voter from a store above its share to one below it, so that no move is wasted. */
   evener(giver: Giver): Swap | undefined {
     const { voters, stay, avoided } = giver
     const share = this.#currentShare()
-    const full = voters.filter((id) => !stay.includes(id) && hasMore(this.#votersOf(id), share) && this.#steady.has(id))
+    const full = voters.filter((id) => !stay.includes(id) && hasMore(this.votersOf(id), share) && this.#steady.has(id))
     if (full.length === 0) return undefined
-    const empty = this.#freeFor(voters, avoided).filter((id) => hasLess(this.#votersOf(id), share))
+    const empty = this.#freeFor(voters, avoided).filter((id) => hasLess(this.votersOf(id), share))
     return this.#swap(giver, full, empty, () => true)
   }
 
@@ -459,7 +388,7 @@ export class Placement {
   evenerInZone(giver: Giver): Swap | undefined {
     const { voters, stay, avoided } = giver
     const hasEmptier = (id: StoreId) =>
-      this.#roomy.some((other) => this.domains.areNear(id, other) && this.#votersOf(id) - this.#votersOf(other) > 1)
+      this.#roomy.some((other) => this.domains.areNear(id, other) && this.votersOf(id) - this.votersOf(other) > 1)
     const from = voters.filter((id) => !stay.includes(id) && this.#steady.has(id) && hasEmptier(id))
     if (from.length === 0) return undefined
     const free = this.#freeFor(voters, avoided)
@@ -467,7 +396,7 @@ export class Placement {
       giver,
       from,
       free,
-      (a, b) => this.domains.areNear(a, b) && this.#votersOf(a) - this.#votersOf(b) > 1,
+      (a, b) => this.domains.areNear(a, b) && this.votersOf(a) - this.votersOf(b) > 1,
     )
   }
 
@@ -475,7 +404,7 @@ export class Placement {
     const from = this.learnerToDrop(learners)
     const to = this.forLearner([...voters, ...learners])
     if (from === undefined || to === undefined) return undefined
-    const [a, b] = [this.#learnersOf(from), this.#learnersOf(to)]
+    const [a, b] = [this.learnersOf(from), this.learnersOf(to)]
     const weights = this.weightsOf(id)
     if (a - b <= 1 || !weighings.every((by) => this[by].allows(from, to, weights[by]))) return undefined
     return {
@@ -485,7 +414,7 @@ export class Placement {
         rule: 'learnerCount',
         measured: a,
         limit: b + 1,
-        reason: `${this.#name(from)} has ${a} learners and ${this.#name(to)} has ${b}`,
+        reason: `${this.nameOf(from)} has ${a} learners and ${this.nameOf(to)} has ${b}`,
       },
     }
   }
@@ -513,7 +442,7 @@ export class Placement {
     )
     const best = leastOf(
       pairs,
-      ({ a, b, zones }) => [zones, this.#votersOf(b) - this.#votersOf(a)],
+      ({ a, b, zones }) => [zones, this.votersOf(b) - this.votersOf(a)],
       (x, y) => compareText(x.a, y.a) || compareText(x.b, y.b),
     )
     if (best === undefined) return undefined
@@ -522,16 +451,16 @@ export class Placement {
   }
 
   countEvidence(from: StoreId, to: StoreId): Evidence {
-    const [measured, fewer] = [this.#votersOf(from), this.#votersOf(to)]
+    const [measured, fewer] = [this.votersOf(from), this.votersOf(to)]
     return {
       rule: 'voterCount',
       measured,
       limit: fewer + 1,
-      reason: `${this.#name(from)} has ${countText(measured, 'voter')} and ${this.#name(to)} has ${fewer}`,
+      reason: `${this.nameOf(from)} has ${countText(measured, 'voter')} and ${this.nameOf(to)} has ${fewer}`,
     }
   }
 
-  #name(store: StoreId): string {
+  nameOf(store: StoreId): string {
     return this.#stores.get(store)?.node ?? `store ${store}`
   }
 
@@ -541,16 +470,21 @@ export class Placement {
     for (const id of learners) add(this.#learners, id, change)
   }
 
-  #votersOf(store: StoreId): number {
+  votersOf(store: StoreId): number {
     return this.#voters.get(store) ?? 0
   }
 
-  #learnersOf(store: StoreId): number {
+  learnersOf(store: StoreId): number {
     return this.#learners.get(store) ?? 0
   }
 
+  /** The voters that other services have on the store's node. */
+  otherVotersOf(store: StoreId): number {
+    return this.#view.nodes?.get((this.#stores.get(store) as StoreDescriptor).host)?.voters ?? 0
+  }
+
   #currentShare(): Share {
-    return (this.#share ??= shareOf([...this.#steady].map((id) => this.#votersOf(id))))
+    return (this.#share ??= shareOf([...this.#steady].map((id) => this.votersOf(id))))
   }
 }
 
@@ -596,6 +530,3 @@ function add(counts: Map<StoreId, number>, store: StoreId, change: number): void
   const count = counts.get(store)
   if (count !== undefined) counts.set(store, count + change)
 }
-
-const least = (stores: readonly StoreId[], keyOf: (store: StoreId) => readonly number[]): StoreId | undefined =>
-  leastOf(stores, keyOf, compareText)

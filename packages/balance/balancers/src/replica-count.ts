@@ -1,5 +1,5 @@
 /**
- * Places replicas by quorum, machine, zone, disk space, health, copyset, load, bytes and count, in that order of priority.
+ * Places replicas by the priorities in criteria.ts.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
 import type { RouteEntry } from '@base-kv/landscape/internal'

@@ -5,7 +5,7 @@
  * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import { MACHINE_ATTRIBUTE, type RouteEntry, type StoreDescriptor } from '@base-kv/landscape/internal'
+import { MACHINE_ATTRIBUTE, type RouteEntry } from '@base-kv/landscape/internal'
 import { type Finding, rangeUsage } from '@base-kv/runtime/internal'
 import {
   evenCountsOnCopysets,
@@ -14,6 +14,7 @@ import {
   isGathering,
   spreadOnCopysets,
 } from './copyset-moves.ts'
+import { firstImbalance } from './criteria.ts'
 import { isSteady, rebalanceProblem } from './eligible.ts'
 import { heldBack } from './load-gate.ts'
 import { type Swap, type Weighing, weighings } from './placement.ts'
@@ -155,12 +156,12 @@ function spreadLearners(plan: ReplicaPlan): void {
 /** Records, for each healthy range without a move, whether it is balanced and what holds it in place if not. */
 export function explainBalance(plan: ReplicaPlan): void {
   const { placement, findings } = plan
-  const unmeasured = { load: unmeasuredStores(plan, 'load'), bytes: unmeasuredStores(plan, 'bytes'), count: new Set() }
+  const unmeasured = unmeasuredStores(plan, 'bytes')
   for (const entry of plan.movable()) {
     const { id, config } = entry.range
     if (plan.heldBack.has(id)) continue
     const giver = plan.giver(entry, [])
-    const imbalance = placement.imbalance(giver)
+    const imbalance = firstImbalance(placement, giver)
     if (imbalance === undefined) {
       findings.add(id, placed(plan, entry))
       continue
@@ -170,20 +171,19 @@ export function explainBalance(plan: ReplicaPlan): void {
       findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}`, ...(waitMs && { waitMs }) })
     const veto = placement.veto(giver, from, to, purpose)
     const weights = placement.weightsOf(id)
-    // An imbalance of machines, zones or disks is reported with the purpose `load`, but its move needs no gain.
-    const isWeighed = purpose !== 'count' && why.rule === placement[purpose].quantity.rule
+    const isWeighed = purpose === 'load' || purpose === 'bytes'
     const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
-    const gate = isWeighed && purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
+    const gate = purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
     const source = plan.live.get(from)
     const unsteady =
       purpose === 'count' && source && !isSteady(source, plan.view) ? rebalanceProblem(source, plan.view) : null
     if (plan.uncertainty !== null) add('waiting', plan.uncertainty)
     else if (veto !== null) {
-      const problem = rebalanceProblem(plan.live.get(to) as StoreDescriptor, plan.view)
+      const problem = placement.problems.get(to)
       const waitMs = problem?.reason === veto ? problem.waitMs : undefined
       add(waitMs ? 'waiting' : 'blocked', `${findings.name(to)} cannot take the replica: ${veto}`, waitMs)
     } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
-    else if (unmeasured[purpose].has(from) || unmeasured[purpose].has(to))
+    else if (purpose === 'bytes' && (unmeasured.has(from) || unmeasured.has(to)))
       add('waiting', 'some ranges are still being measured')
     else if (unsteady)
       add('waiting', `${findings.name(from)} keeps its replicas for now: ${unsteady.reason}`, unsteady.waitMs)
