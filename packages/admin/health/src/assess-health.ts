@@ -2,6 +2,7 @@
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { type JudgedRange, judgeRange } from './availability.ts'
+import { copiesIn } from './copy-progress.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
@@ -150,7 +151,8 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
     services,
     nodes,
   }
-  return { status, summary: summarize({ status, ...health }), ...health }
+  const copies = surveys.flatMap(copiesIn)
+  return { status, summary: summarize({ status, ...health }), ...health, ...(copies.length > 0 && { copies }) }
 }
 
 /** How many voters each range should have: the configured number, as far as there are stores for them. */

@@ -68,6 +68,20 @@ export interface NodeHealth {
   readonly stores: readonly { readonly id: string; readonly service: string }[]
 }
 
+/** A replica that has been receiving its range's data for at least a second. */
+export interface CopyProgress {
+  readonly service: string
+  readonly range: string
+  /** The receiver. */
+  readonly node: string
+  readonly copiedBytes: number
+  /** The estimated size of the range; null if it is unknown. */
+  readonly totalBytes: number | null
+  readonly bytesPerSecond: number
+  /** At that rate; null if the size is unknown or nothing arrives. */
+  readonly leftMs: number | null
+}
+
 export interface ClusterHealth {
   readonly status: 'healthy' | 'degraded' | 'unavailable'
   readonly summary: string
@@ -79,6 +93,8 @@ export interface ClusterHealth {
   readonly problems: readonly HealthProblem[]
   readonly services: readonly ServiceHealth[]
   readonly nodes: readonly NodeHealth[]
+  /** Absent if there are none. */
+  readonly copies?: readonly CopyProgress[]
 }
 
 /** A store that belongs to the cluster, reachable or not. */

@@ -39,6 +39,16 @@ const node = record({
   stores: listOf(record({ id: text('Store ID'), service: text('Service name') })),
 })
 
+const copy = record({
+  service: text('Service name'),
+  range: text('Range ID'),
+  node: text('Name of the node that receives the replica'),
+  copiedBytes: integer('Key and value bytes that have arrived'),
+  totalBytes: orNull(integer('Estimated size of the range; null if it is unknown')),
+  bytesPerSecond: integer('Recent rate of the copy'),
+  leftMs: orNull(integer('Time left at that rate; null if the size is unknown or nothing arrives')),
+})
+
 export const clusterHealthSchema = named(
   'ClusterHealth',
   record({
@@ -52,5 +62,6 @@ export const clusterHealthSchema = named(
     problems: listOf(named('HealthProblem', problem)),
     services: listOf(named('ServiceHealth', service)),
     nodes: listOf(named('NodeHealth', node)),
+    copies: Type.Optional(listOf(named('CopyProgress', copy))),
   }),
 )

@@ -284,6 +284,24 @@ export const schema: readonly SettingSpec[] = [
     tradeOff: 'If set too low, the disk can fill up, which stops the process.',
   },
   {
+    key: 'storage.copyBytesPerSecond',
+    type: { kind: 'bytes', min: MIB, max: 128 * MIB },
+    default: 8 * MIB,
+    about:
+      'Rate at which each store of a busy node sends and receives replicas that move for balance or for a decommission. ' +
+      'Backups and consistency checks share it. An idle node copies at up to 128 MiB/s.',
+    tradeOff: 'A higher rate fills a new node sooner, but slows requests meanwhile.',
+  },
+  {
+    key: 'storage.repairBytesPerSecond',
+    type: { kind: 'bytes', min: MIB, max: 128 * MIB },
+    default: 40 * MIB,
+    about:
+      'Rate at which each store of a busy node sends and receives the replicas of ranges that lack a working voter. ' +
+      'If `storage.copyBytesPerSecond` is higher, that rate applies.',
+    tradeOff: 'A higher rate restores fault tolerance sooner, but slows requests meanwhile.',
+  },
+  {
     key: 'storage.ballastBytes',
     type: { kind: 'bytes', min: 0, max: GIB },
     default: 64 * MIB,

@@ -104,8 +104,11 @@ export interface RangeStatistics {
   readonly walSize?: number
   /** The number of keys: exact if small, otherwise estimated from the size and the first keys. */
   readonly keys?: number
-  /** 1 while `dataSize` is only the storage engine's estimate, because the range has not been scanned yet. */
+  /** 1 while `dataSize` is only a rough estimate, because the range has not been scanned yet. */
   readonly sizeEstimated?: number
+  /** While the replica receives a snapshot: the key and value bytes that have arrived, and their recent rate. */
+  readonly copiedBytes?: number
+  readonly copyBytesPerSecond?: number
   /** Mean load over a time scale. Only gossiped; read it with `loadHistoryOf`. */
   readonly [mean: `${'reads' | 'writes'}.${number}s`]: number
 }

@@ -120,7 +120,7 @@ export class Range extends RangeAliases {
       status,
       ...this.#parts.lag.measure(status),
       stalled: this.#parts.stall.isStalled(this.#context.nowMs()),
-      target: this.#parts.membership.target,
+      target: this.#context.target,
       state,
       applied,
       flushed: data && storage.data.has(this.id) ? storage.data.flushedApplied(this.id) : applied,

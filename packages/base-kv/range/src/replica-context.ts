@@ -14,6 +14,7 @@ import type { CompactionOptions } from './log/compaction.ts'
 import type { ReplicatedState } from './range-state.ts'
 import { hasReserve } from './disk-reserve.ts'
 import * as refuse from './refusals.ts'
+import type { ReplicaTarget } from './membership/replica-change.ts'
 import type { ReplicaHost, CycleTime } from './replica-host.ts'
 import { type Done, Proposals } from './write/proposals.ts'
 
@@ -47,6 +48,8 @@ export class ReplicaContext {
   closed: KvError | null = null
   /** Whether this leader is running a split, upgrade or membership change. At most one runs at a time. */
   isChanging = false
+  /** Of the membership change in progress. The descriptor publishes it, so that the balancers know where the range is going. */
+  target: ReplicaTarget | undefined
   /** Number of backups and read snapshots that are pausing proposals. Commands queue up meanwhile. */
   proposalHolds = 0
 

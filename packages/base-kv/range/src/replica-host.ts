@@ -108,6 +108,6 @@ export interface BackgroundReading {
   /** Returns false if too many scans are running. Otherwise the caller must call `end`. */
   begin(): boolean
   end(): void
-  /** Resolves when `bytes` more bytes may be read. */
-  pace(bytes: number): Promise<void>
+  /** Resolves when `bytes` more bytes may be read. An urgent copy may read faster. */
+  pace(bytes: number, isUrgent?: boolean): Promise<void>
 }

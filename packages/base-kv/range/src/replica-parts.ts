@@ -25,6 +25,6 @@ export function createParts(context: ReplicaContext) {
   const cycle = new ReadyCycle(context, { leadership, reads, applier, snapshotIn: snapshots.incoming })
   const merge = new MergeCoordinator(context)
   const lag = new ReplicaLag(context)
-  const membership = new Membership(context, { merge, reads, waiters, lag })
+  const membership = new Membership(context, { merge, reads, waiters, lag, snapshots })
   return { leadership, waiters, reads, check, snapshots, cycle, merge, lag, stall, membership }
 }

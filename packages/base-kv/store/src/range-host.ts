@@ -123,9 +123,10 @@ export class RangeHost implements RangeDeps {
   pullSnapshot(range: RangeId, { store, replica }: Member, request: SnapshotRequest): SnapshotStream {
     const { deps, snapshotPace } = this.#context
     const wire = { range: wireRange(range), store: wireStore(store), replica, ...requestToWire(request) }
-    return snapshotFromChunks(deps.transport.pullSnapshot(store, wire), (bytes) => {
+    return snapshotFromChunks(deps.transport.pullSnapshot(store, wire), (bytes, isUrgent) => {
       const { pacer } = this.#parts
-      return pacer.isActive ? snapshotPace.take(bytes).then(() => pacer.admitSnapshot(bytes)) : snapshotPace.take(bytes)
+      const paced = snapshotPace.take(bytes, isUrgent)
+      return pacer.isActive ? paced.then(() => pacer.admitSnapshot(bytes)) : paced
     })
   }
 

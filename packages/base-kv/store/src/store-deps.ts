@@ -4,7 +4,7 @@ import type { v1 } from '@base-kv/protocol/internal'
 import type { Coprocessor, RangeOptions } from '@base-kv/range/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { PeerStatuses } from './health/peer-status.ts'
-import type { SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
+import type { CopyRates, SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 
 export interface StoreOptions {
   /** Service name, such as kv.store. */
@@ -19,6 +19,8 @@ export interface StoreOptions {
   readonly range: RangeOptions
   /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
+  /** @internal */
+  readonly copyRates?: CopyRates
   /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
 }

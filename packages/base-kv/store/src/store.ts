@@ -31,7 +31,7 @@ import { recoverAlone } from './change/recover-replica.ts'
 import { RangeSizes } from './describe/range-sizes.ts'
 import { SyncProbe } from './health/sync-probe.ts'
 import { LogRetention } from './replicas/log-retention.ts'
-import { requestFromWire, snapshotToChunks } from './snapshot/snapshot-wire.ts'
+import { type ChunkPace, requestFromWire, snapshotToChunks } from './snapshot/snapshot-wire.ts'
 import { makeRoomForView } from './snapshot/read-views.ts'
 import type { HeldEpoch, StoreDeps, StoreOptions } from './store-deps.ts'
 import type { WritePacer } from './pacing/write-pacer.ts'
@@ -157,7 +157,11 @@ export class Store {
       return {
         ...range.describe(),
         ...this.#sizes.middleOf(range.id),
-        statistics: { ...this.#sizes.of(range.id), walSize: log.bytes(range.id) },
+        statistics: {
+          ...this.#sizes.of(range.id),
+          ...range.driver.snapshots.incoming.statistics(),
+          walSize: log.bytes(range.id),
+        },
         hlc,
       }
     })
@@ -354,9 +358,10 @@ export class Store {
       throw new KvError('NotFound', `range ${shortRangeId(id)} has no such replica here`)
     }
     const asked = requestFromWire(request)
-    if (!asked.resume || !range.driver.snapshots.outgoing.has(asked.resume.view))
-      makeRoomForView(this.#context.ranges.values())
-    return snapshotToChunks(range.driver.snapshots.send(asked), (bytes) => this.#context.snapshotPace.take(bytes))
+    const { snapshots } = range.driver
+    if (!asked.resume || !snapshots.outgoing.has(asked.resume.view)) makeRoomForView(this.#context.ranges.values())
+    const pace: ChunkPace = (bytes, isUrgent) => this.#context.snapshotPace.take(bytes, isUrgent)
+    return snapshotToChunks(snapshots.send(asked), pace, () => snapshots.isUrgent)
   }
 
   /** The connection to `store` broke; messages in flight are lost. */

@@ -45,9 +45,11 @@ export function differs(a: unknown, b: unknown): boolean {
 
 export function isReplicaDue(before: ReplicaStatistics, now: ReplicaStatistics, last: Publication): boolean {
   if (last.ageMs < PUBLISH_PAUSE_MS) return false
+  const [a, b] = [(before.statistics ?? {}) as Numbers, (now.statistics ?? {}) as Numbers]
+  // A store receives only a few copies at a time.
+  if (a.copiedBytes !== b.copiedBytes) return true
   if (isOld(last)) return differs(before, now)
   const health = ({ progress }: ReplicaStatistics) => progress?.map(({ state, silentMs }) => [state, silentMs])
-  const [a, b] = [(before.statistics ?? {}) as Numbers, (now.statistics ?? {}) as Numbers]
   const hintOf = ({ hints }: ReplicaStatistics, type: Hint['type']): Hint =>
     hints?.find((one) => one.type === type) ?? {}
   return (

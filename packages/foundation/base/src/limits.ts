@@ -94,7 +94,7 @@ const current = {
   peerQueueBytesMax: 64 * MIB,
   /** One snapshot chunk. */
   snapshotChunkBytes: 256 * KIB,
-  /** Read views open at one store, and how long one may live if its range is small (`rangeReadTimeMaxMs`). */
+  /** Read views open at one store, and how long one may make no progress if its range is small (`rangeReadTimeMaxMs`). */
   readViewsMax: 4,
   readViewAgeMaxMs: 10 * 60_000,
   /**

@@ -2122,6 +2122,9 @@ export namespace basekv {
             /** SnapshotChunk crc. */
             crc: number;
 
+            /** SnapshotChunk urgent. */
+            urgent: boolean;
+
             /** SnapshotChunk last. */
             last: boolean;
 
@@ -2175,6 +2178,9 @@ export namespace basekv {
 
                 /** SnapshotChunk crc */
                 crc?: (number|null);
+
+                /** SnapshotChunk urgent */
+                urgent?: (boolean|null);
 
                 /** SnapshotChunk last */
                 last?: (boolean|null);

@@ -3404,6 +3404,7 @@ export const basekv = $root.basekv = (() => {
             SnapshotChunk.prototype.pairs = $util.newBuffer([]);
             SnapshotChunk.prototype.space = 0;
             SnapshotChunk.prototype.crc = 0;
+            SnapshotChunk.prototype.urgent = false;
             SnapshotChunk.prototype.last = false;
             SnapshotChunk.prototype.itemsTotal = 0;
 
@@ -3434,6 +3435,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(80).bool(message.resumed);
                 if (message.provenance != null && $Object.hasOwnProperty.call(message, "provenance") && message.provenance.length)
                     writer.uint32(90).bytes(message.provenance);
+                if (message.urgent != null && $Object.hasOwnProperty.call(message, "urgent") && message.urgent !== false)
+                    writer.uint32(96).bool(message.urgent);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3534,6 +3537,15 @@ export const basekv = $root.basekv = (() => {
                                 message.crc = value;
                             else
                                 delete message.crc;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.urgent = value;
+                            else
+                                delete message.urgent;
                             continue;
                         }
                     case 5: {

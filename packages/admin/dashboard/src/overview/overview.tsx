@@ -4,6 +4,7 @@ import { useCluster } from '../cluster.ts'
 import { Loaded } from '../components/basics.tsx'
 import type { Route } from '../route.ts'
 import { Brokers } from './brokers.tsx'
+import { Copies } from './copies.tsx'
 import { Health, UnknownHealth } from './health.tsx'
 import { Nodes } from './nodes.tsx'
 import { Timeline } from './timeline.tsx'
@@ -21,7 +22,14 @@ export function Overview({ params }: Pick<Route, 'params'>) {
       ) : isStale || health.error ? (
         <UnknownHealth error={health.error} />
       ) : (
-        <Loaded polled={health}>{(data) => <Health health={data} />}</Loaded>
+        <Loaded polled={health}>
+          {(data) => (
+            <>
+              <Health health={data} />
+              <Copies health={data} />
+            </>
+          )}
+        </Loaded>
       )}
       <TrafficCharts />
       <Nodes health={health.data} />

@@ -1,13 +1,15 @@
+import { formatSize, shortRangeId } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import { asTyped } from '../program-name.ts'
 import { wrapSentence } from './fit-columns.ts'
 import type { Screen } from './print.ts'
+import { showTime } from './show-units.ts'
 
 /** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
 
-/** The summary, the problems with one hint for each kind, and the nodes that are out of service. */
-export function showHealth({ summary, problems, nodes }: ClusterHealth, screen: Screen | null): string {
+/** The summary, the problems with one hint for each kind, the nodes that are out of service, and the copies in progress. */
+export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHealth, screen: Screen | null): string {
   const labelled = (label: string, text: string): string =>
     label + (screen ? wrapSentence(text, screen.columns - label.length).join(`\n${' '.repeat(label.length)}`) : text)
   const lines = [labelled('', summary)]
@@ -26,6 +28,13 @@ export function showHealth({ summary, problems, nodes }: ClusterHealth, screen: 
     if (lifecycle !== 'active')
       lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)`))
   }
+  for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {
+    const amount = formatSize(copiedBytes) + (totalBytes === null ? '' : ` of ${formatSize(totalBytes)}`)
+    const left = leftMs === null ? '' : `, about ${showTime(Math.max(1_000, leftMs))} left`
+    const progress = `${amount} at ${formatSize(bytesPerSecond)}/s${left}`
+    lines.push(labelled('  info: ', `${service}: copying range ${shortRangeId(range)} to ${node}: ${progress}`))
+  }
+  if (copies.length > SHOWN_MAX) lines.push('  … and more copies; see -o json')
   return `${lines.join('\n')}\n`
 }
 

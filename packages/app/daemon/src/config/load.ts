@@ -107,6 +107,8 @@ function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineS
       replicaCheckMs: get('storage.replicaCheckMs'),
       flushBytes: get<number | null>('storage.flushBytes') ?? Math.min(shares.flushBytes, limits.flushBytesSoft),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
+      copyBytesPerSecond: get('storage.copyBytesPerSecond'),
+      repairBytesPerSecond: get('storage.repairBytesPerSecond'),
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),
       scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),

@@ -46,6 +46,8 @@ export interface NodeConfig {
     readonly replicaCheckMs: number
     readonly flushBytes: number
     readonly diskFreeBytesMin: number
+    readonly copyBytesPerSecond?: number
+    readonly repairBytesPerSecond?: number
     readonly ballastBytes: number
     readonly logEngine?: 'leveldb' | 'journal'
     readonly scrubBytesPerSecond?: number

@@ -110,6 +110,7 @@ function storeOptions({ config, host, address, plan, supportedLevel }: NodeConte
     address,
     attributes: config[serviceOf(name).section].attributes,
     tickMs: raft.tickMs,
+    copyRates: config.storage,
     supportedLevel,
     range: {
       raft: {

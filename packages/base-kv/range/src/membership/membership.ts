@@ -19,12 +19,14 @@ import type { ReplicaLag } from '../replica-lag.ts'
 import type { CycleWaiters } from '../cycle/cycle-waiters.ts'
 import type { MergeCoordinator } from '../merge/merge-coordinator.ts'
 import type { ReadPath } from '../read/read-path.ts'
+import type { ReplicaSnapshots } from '../snapshot/replica-snapshots.ts'
 
 interface MembershipParts {
   readonly merge: MergeCoordinator
   readonly reads: ReadPath
   readonly waiters: CycleWaiters
   readonly lag: ReplicaLag
+  readonly snapshots: ReplicaSnapshots
 }
 
 /** Why a leader transfers its leadership by itself. */
@@ -36,8 +38,6 @@ const MOVE_AWAY_INTERVAL_MS = 5_000
 const ADMISSION_TIMEOUT_MS = 5_000
 
 export class Membership {
-  /** Of the change in progress. The descriptor publishes it, so that the balancers know where the range is going. */
-  target: ReplicaTarget | undefined
   readonly #context: ReplicaContext
   readonly #parts: MembershipParts
   readonly #repairs = new RepairWatch()
@@ -65,7 +65,7 @@ export class Membership {
   cancelMoveTo(store: StoreId): void {
     const { id, raft, host, logger } = this.#context
     const isVoter = configVoters(raft.config).some((voter) => voter.store === store)
-    if (this.#cancellation || isVoter || !this.target?.voters.includes(store)) return
+    if (this.#cancellation || isVoter || !this.#context.target?.voters.includes(store)) return
     logger.info('cancelling a move to a node that is leaving', { range: id, store })
     const message = `the move was cancelled, because ${storeLabel(store, host.nodeOf(store))} was drained or decommissioned`
     // Clients would repeat the move after TryLater.
@@ -198,6 +198,7 @@ export class Membership {
       await changeReplicas(
         {
           dataBytes: this.#context.dataBytes,
+          sendProgress: () => this.#parts.snapshots.outgoing.progress,
           status: () => this.#context.status(),
           changeMembers: (next) => {
             if (this.#parts.merge.underWay) return { ok: false, reason: 'changeUnderWay' }
@@ -223,7 +224,7 @@ export class Membership {
 
   #publish({ voters, learners }: ReplicaTarget): Disposable {
     const set = (target: ReplicaTarget | undefined): void => {
-      this.target = target
+      this.#context.target = target
       this.#cancellation = null
       if (!this.#context.closed) this.#context.descriptorChanged()
     }

@@ -8,6 +8,7 @@
 import { KvError, rangeReadTimeMaxMs, type StoreId } from '@base-kv/base/internal'
 import { storeLabel } from '@base-kv/landscape/internal'
 import type { ChangeResult, Member, RaftStatus } from '@base-kv/raft/internal'
+import type { SendProgress } from '../snapshot/snapshots-out.ts'
 
 export interface ReplicaTarget {
   readonly voters: readonly StoreId[]
@@ -16,8 +17,10 @@ export interface ReplicaTarget {
 
 /** What the task needs of the range. */
 export interface ReplicaChangeHost {
-  /** The size of the range, which sets the time limit. */
+  /** The size of the range, which sets how long the change may make no progress. */
   readonly dataBytes?: number
+  /** Of the snapshots that this replica sends. @internal */
+  sendProgress?(): SendProgress
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
   /** @deprecated Not called: Raft hands over once the leader's removal is committed. */
@@ -49,6 +52,8 @@ const PROMOTE_LAG_MAX = 1_000
  * slow snapshot, and a restart takes less time than this.
  */
 const SILENT_MAX_MS = 15_000
+/** Beyond this many snapshots for each voter, the copies keep starting again, and no longer count as progress. */
+const SNAPSHOTS_PER_VOTER_MAX = 3
 
 export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
   const all = [...target.voters, ...target.learners]
@@ -69,7 +74,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   const bad = checkReplicaTarget(target)
   if (bad) throw bad
   const timeoutMs = rangeReadTimeMaxMs(host.dataBytes ?? 0)
-  const deadlineMs = host.nowMs() + timeoutMs
+  const isOverdue = progressDeadline(host, timeoutMs, SNAPSHOTS_PER_VOTER_MAX * target.voters.length)
   const timedOut = `timed out after ${Math.round(timeoutMs / 60_000)} minutes`
   const label = ({ store }: Member): string => storeLabel(store, host.nodeOf?.(store))
   const wait = async (done: (status: RaftStatus) => boolean, what: string): Promise<void> => {
@@ -77,7 +82,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       const status = host.status()
       if (status.role !== 'leader') throw leaderMoved()
       if (done(status)) return
-      if (host.nowMs() > deadlineMs) {
+      if (isOverdue()) {
         throw new KvError('TryLater', `${timedOut} waiting until ${what}`, {
           hint: 'find the lagging node with `base-kv range list`',
         })
@@ -124,7 +129,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
       if (result.reason === 'changeUnderWay') {
         throw new KvError('TryLater', 'another change to this range is in progress', { hint: 'wait for it to finish' })
       }
-      if (host.nowMs() > deadlineMs) throw new KvError('TryLater', `${timedOut} waiting until ${what}`)
+      if (isOverdue()) throw new KvError('TryLater', `${timedOut} waiting until ${what}`)
       await host.nextTurn()
     }
   }
@@ -146,6 +151,17 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   const promoted = target.voters.filter((store) => !storesOf(before.config.voters).includes(store))
   await waitForData(promoted, 'learners fetch the data')
   if (!sameTarget(host.status(), target)) await change(target, 'the new configuration is committed')
+}
+
+/** @returns a function that tells whether the change has made no progress for `timeoutMs` */
+function progressDeadline(host: ReplicaChangeHost, timeoutMs: number, snapshotsMax: number): () => boolean {
+  const begunMax = (host.sendProgress?.().begun ?? 0) + snapshotsMax
+  let progressMs = host.nowMs()
+  return () => {
+    const progress = host.sendProgress?.()
+    if (progress && progress.begun <= begunMax) progressMs = Math.max(progressMs, progress.atMs)
+    return host.nowMs() > progressMs + timeoutMs
+  }
 }
 
 const hasCaughtUp = (status: RaftStatus, store: StoreId): boolean =>

@@ -13,18 +13,26 @@ import { SnapshotIn, type SnapshotInHost } from './snapshot-in.ts'
 import type { LoadedSnapshot, SnapshotPart, SnapshotRequest, SnapshotStream } from './snapshot-transfer.ts'
 import { SnapshotsOut } from './snapshots-out.ts'
 
+/** A copy becomes urgent when the writes since its start fill this share of the log that may be kept for it. */
+const URGENT_LOG_SHARE = 0.5
+
 export class ReplicaSnapshots {
   readonly incoming: SnapshotIn
   readonly outgoing: SnapshotsOut
   readonly #context: ReplicaContext
   readonly #reads: ReadPath
+  #wasShortOfVoters = false
 
   constructor(context: ReplicaContext, { applier, reads }: { readonly applier: Applier; readonly reads: ReadPath }) {
     this.#context = context
     this.#reads = reads
     this.incoming = new SnapshotIn(context.id, new SnapshotInstaller(context, applier))
     const { host, reading } = context.host
-    this.outgoing = new SnapshotsOut({ host, nowMs: () => context.nowMs(), pace: (bytes) => reading.pace(bytes) })
+    this.outgoing = new SnapshotsOut({
+      host,
+      nowMs: () => context.nowMs(),
+      pace: (bytes) => reading.pace(bytes, this.isUrgent),
+    })
   }
 
   /** Streams the state applied when the stream is first read, or resumes an earlier stream. @throws KvError */
@@ -56,6 +64,21 @@ export class ReplicaSnapshots {
         failed: (thrown) => this.#reads.failed(thrown),
       }
     })
+  }
+
+  /** Whether the outgoing snapshots get the rate of repair: the range lacks a working voter, or its writes outrun the copy. @internal */
+  get isUrgent(): boolean {
+    const { id, closed, isLeader, storage, dataBytes } = this.#context
+    if (closed) return false
+    // A former leader finishes its snapshots, but no longer knows the state of the voters.
+    if (isLeader) this.#wasShortOfVoters = this.#isShortOfVoters()
+    return this.#wasShortOfVoters || storage.log.bytes(id) > URGENT_LOG_SHARE * logBytesMaxOf(dataBytes)
+  }
+
+  #isShortOfVoters(): boolean {
+    const { config, progress } = this.#context.status()
+    if ((this.#context.target?.voters.length ?? 0) > config.voters.length) return true
+    return progress.some((peer) => peer.voter && (peer.state !== 'replicate' || peer.silentMs > this.#context.aliveMs))
   }
 
   /** Whether a snapshot is being received or installed. */

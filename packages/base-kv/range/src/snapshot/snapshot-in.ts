@@ -17,11 +17,13 @@ import {
   sameBytes,
   type StoreId,
 } from '@base-kv/base/internal'
+import type { RangeStatistics } from '@base-kv/landscape/internal'
 import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
 import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage/internal'
 import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
+import { PullProgress } from './pull-progress.ts'
 import type {
   LoadedSnapshot,
   SnapshotHead,
@@ -91,6 +93,8 @@ export class SnapshotIn {
   #postponed: { readonly index: LogIndex; readonly boundary: Boundary } | null = null
   /** The sender of the latest pull, and when it last made progress. Null once a snapshot is installed. */
   #sender: { readonly store: StoreId; readonly progressMs: number } | null = null
+  /** Of the snapshot that is being loaded, or that can be resumed. */
+  #progress: PullProgress | null = null
   /** Nothing may be applied while this is set. */
   installing = false
 
@@ -101,6 +105,11 @@ export class SnapshotIn {
 
   get underWay(): boolean {
     return this.#pull !== null
+  }
+
+  /** Empty unless a snapshot has been arriving for a while. @internal */
+  statistics(): RangeStatistics {
+    return (this.#pull && this.#progress?.statistics(this.#host.nowMs())) ?? {}
   }
 
   begin(from: Member, offered: SnapshotMeta): void {
@@ -174,6 +183,7 @@ export class SnapshotIn {
     } finally {
       this.installing = false
       this.#pull = null
+      if (!this.#interrupted) this.#progress = null
       this.#host.ended()
     }
   }
@@ -227,16 +237,17 @@ export class SnapshotIn {
   ): Promise<void> {
     const begun = load.position
     const writes: Promise<void>[] = []
-    let bytes = 0
+    const progress = (this.#progress = (begun && this.#progress) ?? new PullProgress(this.#host.nowMs()))
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
         pull.hasData = true
         this.#progressed(from)
-        if (!this.#isLarge) for (const [key, value] of part.pairs) bytes += key.length + value.length
+        for (const [key, value] of part.pairs) progress.bytes += key.length + value.length
         const { space } = this.#host.storage
         // A snapshot that frees space afterwards may use the disk's reserve, until that is critical.
-        this.#isLarge ||= bytes > LOW_DISK_BYTES_MAX && (!freesSpace || space.critical === true || !hasReserve(space))
+        this.#isLarge ||=
+          progress.bytes > LOW_DISK_BYTES_MAX && (!freesSpace || space.critical === true || !hasReserve(space))
         if (this.#isLarge && space.low) throw new KvError('NoSpace', 'the disk of this store is nearly full')
         if (writes.length === WRITES_MAX) await writes.shift()
         const write = load.add(part.space, part.pairs).then(() => killPoint('snapshot.load'))

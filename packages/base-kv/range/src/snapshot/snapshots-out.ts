@@ -1,14 +1,14 @@
 /**
- * Outgoing snapshots. Each holds a read view and blocks log compaction past its index, so their number and age are
+ * Outgoing snapshots. Each holds a read view and blocks log compaction past its index, so their number is
  * limited.
  *
  * A view outlives an interrupted reader, so that a pull can resume. It is closed when it is fully read, when a read
- * fails, when it is too old, or when it is idle and another view or log compaction needs it released.
+ * fails, when it makes no progress, or when it is idle and another view or log compaction needs it released.
  */
-import { type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
-import type { Pace, Provenance, RangeView } from '@base-kv/storage/internal'
+import { compareKeys, type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
+import type { KeySpace, Pace, Provenance, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
-import { sendSnapshot, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
+import { sendSnapshot, type SnapshotPairs, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
 
 type Parts = AsyncGenerator<SnapshotPart>
 
@@ -25,7 +25,7 @@ export interface SnapshotSource {
   readonly state: ReplicatedState
   /** Absent means unknown. */
   readonly provenance?: Provenance | undefined
-  /** The size of the range, which sets the time limit. */
+  /** The size of the range, which sets how long the view may make no progress. */
   readonly bytes?: number
   /** Verifies the files under the view. @throws KvError Corrupt, StorageFailed, or whatever `pace` throws */
   checkFiles(pace: Pace): Promise<void>
@@ -56,10 +56,20 @@ interface Open extends SnapshotSource {
   readonly id: string
   /** Why the view's files must not be copied, if anything. */
   readonly doubt: Promise<KvError | null>
-  readonly sinceMs: number
+  /** When a part was last read, or a table verified. */
+  progressMs: number
+  /** The furthest key that has been sent, by key space. */
+  readonly sent: Map<KeySpace, Uint8Array>
   /** Null while the view is idle. */
   reader: Reader | null
   idleSinceMs: number
+}
+
+export interface SendProgress {
+  /** How many snapshots have started from their beginning. */
+  readonly begun: number
+  /** When any of them last made progress. */
+  readonly atMs: number
 }
 
 export class SnapshotsOut {
@@ -68,6 +78,7 @@ export class SnapshotsOut {
   /** Recently completed snapshots. */
   #sent: { readonly index: LogIndex; readonly atMs: number }[] = []
   #newest = 0
+  #progressMs = Number.NEGATIVE_INFINITY
 
   constructor(host: SnapshotsOutHost) {
     this.#host = host
@@ -75,6 +86,11 @@ export class SnapshotsOut {
 
   get count(): number {
     return this.#open.size
+  }
+
+  /** @internal */
+  get progress(): SendProgress {
+    return { begun: this.#newest, atMs: this.#progressMs }
   }
 
   /** Lowest index of an open view. The log after it must be kept. */
@@ -107,7 +123,11 @@ export class SnapshotsOut {
   async *#read(open: Open, reader: Reader): Parts {
     open.reader = reader
     try {
-      yield* reader.parts
+      for await (const part of reader.parts) {
+        // A receiver that keeps resuming at the same position makes no progress.
+        if ('pairs' in part && advances(open, part)) this.#progressed(open)
+        yield part
+      }
       const doubt = await open.doubt
       // An aborted stream must not look complete.
       if (reader.failure) throw reader.failure
@@ -125,15 +145,15 @@ export class SnapshotsOut {
     }
   }
 
-  /** Releases views that are too old, or have waited for a reader for `idleMsMax`. */
+  /** Releases views that have made no progress for long, or have waited for a reader for `idleMsMax`. */
   expire(idleMsMax: number): void {
     const nowMs = this.#host.nowMs()
     for (const open of this.#open.values()) {
       const isIdle = open.reader === null && nowMs - open.idleSinceMs >= idleMsMax
-      if (!isIdle && nowMs - open.sinceMs < rangeReadTimeMaxMs(open.bytes ?? 0)) continue
+      if (!isIdle && nowMs - open.progressMs < rangeReadTimeMaxMs(open.bytes ?? 0)) continue
       void this.#abort(
         open,
-        new KvError('TryLater', 'the snapshot took too long', { hint: 'the transfer will restart' }),
+        new KvError('TryLater', 'the snapshot made no progress', { hint: 'the transfer will restart' }),
       )
     }
   }
@@ -149,6 +169,10 @@ export class SnapshotsOut {
     await Promise.all([...this.#open.values()].map((open) => this.#abort(open, new KvError('TryLater', why))))
   }
 
+  #progressed(open: Open): void {
+    this.#progressMs = open.progressMs = this.#host.nowMs()
+  }
+
   #beingInstalled() {
     if (this.#sent.length === 0) return this.#sent
     const sinceMs = this.#host.nowMs() - INSTALL_GRACE_MS
@@ -162,7 +186,8 @@ export class SnapshotsOut {
       ...source,
       id,
       doubt: this.#verify(id, source),
-      sinceMs: nowMs,
+      progressMs: nowMs,
+      sent: new Map(),
       reader: null,
       idleSinceMs: nowMs,
     }
@@ -175,7 +200,9 @@ export class SnapshotsOut {
     try {
       await source.checkFiles(async (bytes) => {
         await this.#host.pace(bytes * CHECK_COST)
-        if (!this.#open.has(id)) throw new KvError('TryLater', 'the snapshot is no longer needed')
+        const open = this.#open.get(id)
+        if (!open) throw new KvError('TryLater', 'the snapshot is no longer needed')
+        this.#progressed(open)
       })
       return null
     } catch (thrown) {
@@ -208,6 +235,14 @@ export class SnapshotsOut {
   async #close(open: Open): Promise<void> {
     if (this.#open.delete(open.id)) await open.view.close()
   }
+}
+
+/** Records how far the part reaches. @returns whether it has keys that were not sent before */
+function advances({ sent }: Open, { space, pairs }: SnapshotPairs): boolean {
+  const [last, before] = [pairs.at(-1)?.[0], sent.get(space)]
+  if (!last || (before && compareKeys(last, before) <= 0)) return false
+  sent.set(space, last)
+  return true
 }
 
 /** Fails the reader's next read. A page being read is finished first. */

@@ -58,8 +58,8 @@ export class ReplicaChecks implements BackgroundReading {
     this.#readers--
   }
 
-  pace(bytes: number): Promise<void> {
-    return this.#context.snapshotPace.take(bytes)
+  pace(bytes: number, isUrgent = false): Promise<void> {
+    return this.#context.snapshotPace.take(bytes, isUrgent)
   }
 
   // ---- reports -------------------------------------------------------------------------------------------------------------

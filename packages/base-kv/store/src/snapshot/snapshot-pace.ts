@@ -3,8 +3,10 @@
  *
  * Throughput never exceeds `bytesPerSecondMax`. Snapshots also get only a share of the event loop's time, charged at
  * `costMsPerMib`. That includes work on other threads, which delays the loop on a machine with few cores. The share
- * falls with the foreground load: 74% at 8% load, and `loopShareMin` from about 12%, since a loaded loop that waits for
+ * falls with the foreground load: 74% at 8% load, and the floor from about 12%, since a loaded loop that waits for
  * cores and disks uses no more than that.
+ *
+ * Urgent snapshots have a budget of their own with a higher floor, so that repair never queues after moves for balance.
  *
  * Foreground load cannot be measured during a transfer, because a chunk's cost varies severalfold with the machine and
  * the size of the pairs. So snapshots pause briefly every `passMs` while the loop's CPU time is sampled. A sample can
@@ -32,7 +34,7 @@ const SHARE_CHANGE_MIN = 0.1
 export interface SnapshotPaceOptions {
   /** Default 128 MiB. */
   readonly bytesPerSecondMax: number
-  /** Share of the loop's time, 0 to 1. Default 0.2. */
+  /** Share of the loop's time, 0 to 1, unless `CopyRates` set the floor. Default 0.2. */
   readonly loopShareMin: number
   /** CPU time per MiB on all threads. 20 ms was measured on each side; the rest of the default allows for the disk. */
   readonly costMsPerMib: number
@@ -40,6 +42,12 @@ export interface SnapshotPaceOptions {
   readonly passMs: number
   /** The interval after a measurement that changed the share. */
   readonly passMsAfterNews: number
+}
+
+/** The bytes per second that copies keep on a busy node. */
+export interface CopyRates {
+  readonly copyBytesPerSecond?: number
+  readonly repairBytesPerSecond?: number
 }
 
 export const defaultSnapshotPace: SnapshotPaceOptions = {
@@ -60,33 +68,41 @@ export interface SnapshotPaceDeps {
 export class SnapshotPace {
   readonly #options: SnapshotPaceOptions
   readonly #deps: SnapshotPaceDeps
+  /** The least shares. They may exceed 1, because much of the cost is on other threads. */
+  readonly #floors: { readonly usual: number; readonly urgent: number }
   /** When the chunks admitted so far are paid for. */
-  #freeAtMs = 0
-  #share: number
+  readonly #freeAtMs = { usual: 0, urgent: 0 }
+  /** What the foreground load leaves, from 0 to 1. */
+  #share = 0
   #measureAtMs = 0
   #bytesSinceMeasured = 0
   /** The measurement in progress. */
   #measuring: Promise<void> | null = null
 
-  constructor(options: SnapshotPaceOptions, deps: SnapshotPaceDeps) {
+  constructor(options: SnapshotPaceOptions, deps: SnapshotPaceDeps, rates: CopyRates = {}) {
+    const shareFor = (bytesPerSecond = 0): number => ((bytesPerSecond / MIB) * options.costMsPerMib) / 1_000
+    const usual = shareFor(rates.copyBytesPerSecond) || options.loopShareMin
+    this.#floors = { usual, urgent: Math.max(usual, shareFor(rates.repairBytesPerSecond)) }
     this.#options = options
     this.#deps = deps
-    this.#share = options.loopShareMin
   }
 
   /** Resolves when a chunk of this size may proceed. */
-  async take(bytes: number): Promise<void> {
+  async take(bytes: number, isUrgent = false): Promise<void> {
     const { clock } = this.#deps
     if (this.#bytesSinceMeasured >= SMALL_BYTES && clock.monotonicMs() >= this.#measureAtMs)
       this.#measuring ??= this.#measure()
     if (this.#measuring) await this.#measuring
     this.#bytesSinceMeasured += bytes
     const nowMs = clock.monotonicMs()
-    const waitMs = this.#freeAtMs - nowMs
+    const budget = isUrgent ? 'urgent' : 'usual'
+    const waitMs = this.#freeAtMs[budget] - nowMs
     const { bytesPerSecondMax, costMsPerMib } = this.#options
+    const share = Math.max(this.#share, this.#floors[budget])
     // Without foreground load, only the byte rate applies.
-    const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / this.#share : 0
-    this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - CREDIT_MS) + Math.max((1_000 * bytes) / bytesPerSecondMax, costMs)
+    const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / share : 0
+    this.#freeAtMs[budget] =
+      nowMs + Math.max(waitMs, -CREDIT_MS) + Math.max((1_000 * bytes) / bytesPerSecondMax, costMs)
     if (waitMs > 0) await sleep(this.#deps.timers, waitMs)
   }
 
@@ -100,9 +116,10 @@ export class SnapshotPace {
       shares.push((after.usedMs - before.usedMs) / (after.atMs - before.atMs))
     }
     const foreground = shares.toSorted((a, b) => a - b)[SAMPLES >> 1] ?? 1
-    const { loopShareMin, passMs, passMsAfterNews } = this.#options
-    const share = Math.min(1, Math.max(loopShareMin, 1 - BACKOFF_SLOPE * (foreground - BASELINE_SHARE)))
-    const hasChanged = Math.abs(share - this.#share) > SHARE_CHANGE_MIN
+    const { passMs, passMsAfterNews } = this.#options
+    const floor = this.#floors.usual
+    const share = Math.min(1, Math.max(0, 1 - BACKOFF_SLOPE * (foreground - BASELINE_SHARE)))
+    const hasChanged = Math.abs(Math.max(share, floor) - Math.max(this.#share, floor)) > SHARE_CHANGE_MIN
     this.#share = share
     this.#bytesSinceMeasured = 0
     this.#measureAtMs = this.#deps.clock.monotonicMs() + (hasChanged ? passMsAfterNews : passMs)

@@ -23,10 +23,13 @@ export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotReques
   return { indexMin, resume: { view: request.resumeView, position: { space, key: request.resumeKey } } }
 }
 
+export type ChunkPace = (bytes: number, isUrgent?: boolean) => Promise<void>
+
 /** Awaits `pace` before sending each chunk. */
 export async function* snapshotToChunks(
   stream: AsyncIterable<SnapshotPart>,
-  pace: (bytes: number) => Promise<void>,
+  pace: ChunkPace,
+  isUrgent: () => boolean = () => false,
 ): AsyncGenerator<v1.SnapshotChunk.$Properties> {
   let total = 0
   for await (const part of stream) {
@@ -36,8 +39,9 @@ export async function* snapshotToChunks(
     }
     total += part.pairs.length
     const pairs = packPairs(part.pairs)
-    await pace(pairs.length)
-    yield { pairs, crc: crc32(pairs), space: SPACES.indexOf(part.space) }
+    const urgent = isUrgent()
+    await pace(pairs.length, urgent)
+    yield { pairs, crc: crc32(pairs), space: SPACES.indexOf(part.space), ...(urgent && { urgent }) }
   }
   yield { last: true, itemsTotal: total }
 }
@@ -48,11 +52,11 @@ export async function* snapshotToChunks(
  */
 export async function* snapshotFromChunks(
   chunks: AsyncIterable<v1.SnapshotChunk>,
-  pace: (bytes: number) => Promise<void>,
+  pace: ChunkPace,
 ): AsyncGenerator<SnapshotPart> {
   const decoder = new ChunkDecoder()
   for await (const chunk of chunks) {
-    if (!chunk.snapshot && !chunk.last) await pace(chunk.pairs.length)
+    if (!chunk.snapshot && !chunk.last) await pace(chunk.pairs.length, chunk.urgent)
     const part = decoder.decode(chunk)
     if (part === null) return
     yield part
