@@ -56,7 +56,9 @@ const criteria: readonly Criterion[] = [
     },
     veto(placement, { range }, { from, to }) {
       const { bytes } = placement.weightsOf(range)
-      const full = to.find((id) => !from.some((source) => placement.headroom.allows(source, id, bytes)))
+      const full =
+        placement.lackingSpace(range, to) ??
+        to.find((id) => !from.some((source) => placement.headroom.allows(source, id, bytes)))
       return full === undefined ? null : (placement.problems.get(full)?.reason ?? 'it has too little disk space')
     },
     imbalance: crowdedDisk,

@@ -13,15 +13,14 @@ import {
   supportedLevelOf,
   voterImpairment,
 } from '@base-kv/landscape/internal'
-import { durationText, type Finding, type View } from '@base-kv/runtime/internal'
+import { durationText, type Finding, FREE_SHARE_TO_TAKE, type View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000
 /** A store whose sync takes this long gives up its leaders, and after `HUNG_MS` its replicas. */
 const STALLED_MS = impairmentLimits.stalledMs
 const HUNG_MS = impairmentLimits.hungMs
-/** Below the first share of free disk space a store takes no replicas; below the second it gives them up. */
-const FREE_SHARE_TO_TAKE = 0.1
+/** Below this share of free disk space, a store gives up its replicas. */
 const FREE_SHARE_TO_KEEP = 0.05
 /** A node is slow if its delay exceeds this floor, and this multiple of the other nodes' median. */
 const SLOW_DELAY_MS = 50
@@ -199,10 +198,3 @@ export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
     flapping(store, view) ??
     evacuationProblem(store, view)
   )
-
-/** The bytes that a store can take and still be well clear of giving replicas up again. */
-export function spareBytes({ statistics }: StoreDescriptor): number {
-  const total = statistics['disk.total']
-  if (total === 0) return Number.POSITIVE_INFINITY
-  return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
-}

@@ -16,7 +16,9 @@ import {
 import {
   countText,
   type Evidence,
+  Headroom,
   type LoadMeasure,
+  newMembers,
   nodeWorkOf,
   rangeUsage,
   type RangeUsage,
@@ -36,7 +38,6 @@ import {
 } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
 import { isFluctuating } from './fluctuation.ts'
-import { Headroom } from './headroom.ts'
 import { compareText, leastOf, leastStore } from './least.ts'
 import { COPY_POLICY } from './load-gate.ts'
 import { futureMembers, type Members, type MoveTargets } from './move-targets.ts'
@@ -206,16 +207,23 @@ export class Placement {
     return this.#targets.get(range.id) ?? futureMembers(range)
   }
 
-  /** Free space does not show the moves in progress yet. */
+  /** Free space does not show what the moves in progress will release. */
   #headroomOf(bytesPerStore: number): Headroom {
-    const headroom = new Headroom(this.#view.landscape.stores, bytesPerStore)
-    for (const { id, config } of this.#targets.size > 0 ? this.#ranges : []) {
-      const { bytes } = this.weightsOf(id)
-      const { voters } = this.#targets.get(id) ?? config
-      for (const store of config.voters) headroom.add(store, -bytes)
-      for (const store of voters) headroom.add(store, bytes)
-    }
+    const headroom = new Headroom(this.#view, bytesPerStore)
+    for (const { id, config } of this.#targets.size > 0 ? this.#ranges : [])
+      for (const store of newMembers(this.#targets.get(id) ?? config, config)) headroom.add(store, -this.#sizeOf(id))
     return headroom
+  }
+
+  #sizeOf(range: RangeId): number {
+    return rangeUsage(this.#view.landscape).get(range)?.range.statistics.dataSize ?? 0
+  }
+
+  /** One of these stores that would need a copy of the range, and has no space for it. */
+  lackingSpace(range: RangeId, stores: readonly StoreId[]): StoreId | undefined {
+    const members = { voters: stores, learners: [] }
+    const config = rangeUsage(this.#view.landscape).get(range)?.range.config
+    return this.headroom.lackingSpace(config ? newMembers(config, members) : stores, this.#sizeOf(range))
   }
 
   #usageOf(range: RangeId): RangeUsage | undefined {
@@ -234,7 +242,7 @@ export class Placement {
         this.load.add(store, sign * load)
         this.pastLoad.add(store, sign * pastLoad)
         this.bytes.add(store, sign * bytes)
-        this.headroom.add(store, sign * bytes)
+        this.headroom.add(store, sign * this.#sizeOf(range.id))
       }
     }
     this.#count(before.voters, before.learners, -1)
@@ -256,7 +264,7 @@ export class Placement {
     if (learners.includes(store)) return true
     const { bytes } = this.weightsOf(range)
     if (this.domains.sharesMachine(store, voters) && this.headroom.isCrowded(store, bytes)) return false
-    return this.headroom.hasSpace(store, bytes)
+    return this.lackingSpace(range, [...voters, store]) === undefined
   }
 
   #forVoter(
@@ -283,8 +291,10 @@ export class Placement {
     })
   }
 
-  forLearner(taken: readonly StoreId[]): StoreId | undefined {
-    const free = this.#roomy.filter((id) => !taken.includes(id) && this.headroom.hasSpace(id, 0))
+  forLearner(range: RangeId, taken: readonly StoreId[]): StoreId | undefined {
+    const free = this.#roomy.filter(
+      (id) => !taken.includes(id) && this.lackingSpace(range, [...taken, id]) === undefined,
+    )
     return leastStore(free, (id) => [this.learnersOf(id), this.votersOf(id)])
   }
 
@@ -402,7 +412,7 @@ export class Placement {
 
   betterLearner({ id, config: { voters, learners } }: RangeDescriptor): Swap | undefined {
     const from = this.learnerToDrop(learners)
-    const to = this.forLearner([...voters, ...learners])
+    const to = this.forLearner(id, [...voters, ...learners])
     if (from === undefined || to === undefined) return undefined
     const [a, b] = [this.learnersOf(from), this.learnersOf(to)]
     const weights = this.weightsOf(id)

@@ -149,7 +149,7 @@ function repairLearners(
     }
   }
   while (target === -1 || ids.length < target) {
-    const added = placement.forLearner([...voters, ...ids])
+    const added = placement.forLearner(range.id, [...voters, ...ids])
     if (added === undefined) break
     ids = [...ids, added]
   }

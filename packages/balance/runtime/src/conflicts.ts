@@ -107,10 +107,10 @@ export class Conflicts {
     ]) {
       if (candidate.untilMs <= longest.untilMs) continue
       // A lower priority wins only for health, so only against moves that are bad for it.
-      if (this.#outranks(candidate.winner, balancer) || this.#fitness().harms(command, config)) longest = candidate
+      if (this.#outranks(candidate.winner, balancer) || this.fitness().harms(command, config)) longest = candidate
     }
     const winner = this.#contenders.get(longest.winner)?.factory
-    if (winner === undefined || this.#fitness().repairs(command, config)) return null
+    if (winner === undefined || this.fitness().repairs(command, config)) return null
     const precedence = this.#outranks(winner.className, balancer)
       ? 'has the higher priority'
       : 'avoids an unhealthy node'
@@ -132,7 +132,7 @@ export class Conflicts {
     const mayHaveLost =
       landscape.stores.some(({ id }) => reports?.has(id) === false) ||
       this.#records.some((record) => record.balancer === balancer && record.aspect === aspect)
-    return mayHaveLost && this.#rivals(balancer, aspect).length > 0 && !this.#fitness().repairs(command, config)
+    return mayHaveLost && this.#rivals(balancer, aspect).length > 0 && !this.fitness().repairs(command, config)
   }
 
   /** The record of a move that is issued now. @returns null if it cannot be part of a conflict */
@@ -149,7 +149,7 @@ export class Conflicts {
       const isFinal = effect.aspect === 'boundary' && !rivals.some((rival) => this.#outranks(rival, balancer))
       return isFinal ? null : record
     }
-    if (!this.#outranks(balancer, loser) && !this.#fitness().repairs(command, config)) return record
+    if (!this.#outranks(balancer, loser) && !this.fitness().repairs(command, config)) return record
     const round = this.#roundOf(record, loser)
     const untilMs = record.atMs + Math.min(SUPPRESSION_MAX_MS, SUPPRESSION_MS * GROWTH ** (round - 1))
     return { ...record, reversal: { loser, round, untilMs } }
@@ -236,7 +236,8 @@ export class Conflicts {
     return this.#configs.get(range)
   }
 
-  #fitness(): StoreFitness {
+  /** @internal */
+  fitness(): StoreFitness {
     const factories = this.#instances.map(({ factory }) => factory)
     return (this.#storeFitness ??= new StoreFitness(factories, this.#situation))
   }

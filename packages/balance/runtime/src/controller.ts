@@ -22,6 +22,7 @@ import {
 import type { Timestamps, View } from './balancer.ts'
 import { type BalancerConflict, type BalancerStatus, conflictsIn, statusesOf } from './balancer-status.ts'
 import { Conflicts } from './conflicts.ts'
+import type { CopyState } from './copy-admission.ts'
 import { type BalancerInstance, type Decision, decide, type Situation, viewOf } from './decide.ts'
 import { type Decided, DecisionLog } from './decision-log.ts'
 import { HistoryExchange } from './history-exchange.ts'
@@ -105,6 +106,7 @@ export class Controller {
   /** The conflicts of the last evaluation, keyed by the class name of the losing balancer. */
   #conflicts: ReadonlyMap<string, readonly BalancerConflict[]> = new Map()
   #instances: readonly BalancerInstance[]
+  #copies: CopyState | undefined
   #landscape: Landscape = emptyLandscape
   /** Null until the first landscape. */
   #history: StoreHistory | null = null
@@ -224,6 +226,7 @@ export class Controller {
       newlyLed: this.#leaderships.at(nowMs),
       waivedUntilMs: waiversByRange(route, reports),
       guards: this.#guards,
+      copies: this.#copies,
       places: Math.max(0, commandsMax - underWay),
       quickPlaces: Math.min(copying, commandsMax + copying - underWay),
     }
@@ -290,7 +293,8 @@ export class Controller {
 
   #evaluate(): void {
     const { situation } = this.snapshot()
-    const { states, decisions, timestamps, waitMs } = decide(this.#instances, situation)
+    const { states, decisions, timestamps, copies, waitMs } = decide(this.#instances, situation)
+    this.#copies = copies
     this.#pauseMs = this.#throttle.pauseAfter(this.#deps.clock.monotonicMs() - situation.nowMs)
     this.#instances = this.#instances.map((instance, i) => ({ ...instance, state: states[i] }))
     this.#log.addLook(decisions, this.#deps.clock.wallMs())

@@ -9,10 +9,12 @@ import { type Command, impairmentLimits, rangesOf, type RouteEntry } from '@base
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
+import { admitCopies, type CopyState, type CopyVerdicts } from './copy-admission.ts'
 import type { BalancerFactory } from './factory.ts'
 import type { MoveRecord } from './move-log.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import { type Failure, type GuardedRanges, mayCopy } from './range-guards.ts'
+import { rangeUsage } from './range-usage.ts'
 import type { HistoryReport } from './shared-history.ts'
 
 /** One balancer of one store. */
@@ -26,7 +28,7 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
 
 /**
  * `issue`: this store executes the move now. `idle`: no move. `elsewhere`: another store executes it. `busy`: the range
- * has another command. `stale`: the landscape is out of date. `full`: too many commands are in flight. `broken`: the
+ * has another command. `stale`: the landscape is out of date. `full`: too many commands are in flight, or a copy has no room. `broken`: the
  * balancer failed. `suppressed`: the move would undo one of a balancer that takes precedence.
  */
 export type Verdict =
@@ -71,6 +73,8 @@ export interface Situation extends Pick<
   readonly moves?: readonly MoveRecord[]
   /** For ranges that this store has just begun to lead, the time until their previous leader's moves are known. */
   readonly newlyLed?: ReadonlyMap<RangeId, number>
+  /** From the previous evaluation. @internal */
+  readonly copies?: CopyState | undefined
   /** How many commands may be issued. */
   readonly places: number
   /** How many leader transfers and splits may be issued besides, so that they never wait for long copies. Absent: none. */
@@ -84,6 +88,8 @@ export interface Evaluation {
   readonly decisions: readonly Decision[]
   /** By class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
+  /** For the next evaluation. @internal */
+  readonly copies?: CopyState
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }
@@ -93,7 +99,9 @@ const DISABLED = 'the balancer is disabled'
 /** @param instances in order of priority */
 export function decide(instances: readonly BalancerInstance[], situation: Situation): Evaluation {
   const results = instances.map((instance) => ({ instance, ...evaluate(instance, situation) }))
-  const admission = new Admission(situation, new Conflicts(instances, situation))
+  const conflicts = new Conflicts(instances, situation)
+  const copies = judgeCopies(results, situation, conflicts)
+  const admission = new Admission(situation, conflicts, copies)
   const proposals = results.flatMap(({ instance, outcome }) => outcome.moves.map((move) => ({ instance, move })))
   const hasFailed = ({ instance, move }: Proposal) =>
     situation.guards.hasFailed(instance.factory.className, move.command.range)
@@ -120,11 +128,13 @@ export function decide(instances: readonly BalancerInstance[], situation: Situat
     ...enabled.map(({ outcome }) => outcome.waitMs),
     ...[...situation.health.values()].map(({ settlesInMs }) => settlesInMs),
     admission.waitMs,
+    copies.waitMs,
     situation.guards.waitMs(situation.nowMs),
   ].filter((ms) => ms !== null)
   return {
     states: results.map(({ outcome }) => outcome.state),
     decisions,
+    copies: copies.state,
     timestamps: new Map(
       enabled.flatMap(({ instance, outcome }) =>
         outcome.timestamps ? [[instance.factory.className, outcome.timestamps]] : [],
@@ -132,6 +142,25 @@ export function decide(instances: readonly BalancerInstance[], situation: Situat
     ),
     waitMs: waits.length > 0 ? Math.min(...waits) : null,
   }
+}
+
+/** Passes the moves to the admission of copies, except those that every node knows will not be issued. */
+export function judgeCopies(
+  results: readonly { readonly instance: BalancerInstance; readonly outcome: Outcome<unknown> }[],
+  situation: Situation,
+  conflicts: Conflicts,
+): CopyVerdicts {
+  const moves = results.flatMap(({ instance: { factory, isDisabled }, outcome }) => {
+    const isHeld = (command: Command): boolean =>
+      conflicts.suppression(factory.className, command) !== null ||
+      (situation.reports?.get(command.store)?.failures ?? []).some(
+        ({ balancer, range, untilMs }) =>
+          balancer === factory.className && range === command.range && situation.nowMs < untilMs,
+      ) ||
+      losesVersion(command, situation)
+    return isDisabled ? [] : outcome.moves.filter(({ command }) => mayCopy(command) && !isHeld(command))
+  })
+  return admitCopies(moves, situation, () => conflicts.fitness())
 }
 
 export function viewOf(
@@ -145,6 +174,7 @@ export function viewOf(
     places: _places,
     quickPlaces: _quickPlaces,
     moves: _moves,
+    copies: _copies,
     newlyLed: _newlyLed,
     ...shared
   } = situation
@@ -189,8 +219,9 @@ export function evaluate(
  * Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. A store
  * with a hung disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
  */
-function losesVersion(command: Command, { range }: RouteEntry, { landscape, nodes }: Situation): boolean {
-  if (command.kind !== 'changeReplicas' || !range.replicasDiffer) return false
+function losesVersion(command: Command, { landscape, nodes }: Situation): boolean {
+  const range = rangeUsage(landscape).get(command.range)?.range
+  if (command.kind !== 'changeReplicas' || !range?.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]
   const members = [...range.config.voters, ...range.config.learners]
   return landscape.stores.some(({ id, host, statistics }) => {
@@ -210,12 +241,14 @@ class Admission {
   waitMs: number | null = null
   readonly #situation: Situation
   readonly #conflicts: Conflicts
+  readonly #copies: CopyVerdicts
   readonly #entries: ReadonlyMap<RangeId, RouteEntry>
   readonly #taken = new Set<RangeId>()
   #places: number
   #quickPlaces: number
 
-  constructor(situation: Situation, conflicts: Conflicts) {
+  constructor(situation: Situation, conflicts: Conflicts, copies: CopyVerdicts) {
+    this.#copies = copies
     this.#conflicts = conflicts
     this.#situation = situation
     this.#places = situation.places
@@ -223,7 +256,8 @@ class Admission {
     this.#entries = new Map(situation.route.map((entry) => [entry.range.id, entry]))
   }
 
-  verdictOn({ instance, move: { command } }: Proposal): Ruling {
+  verdictOn({ instance, move }: Proposal): Ruling {
+    const { command } = move
     const { className } = instance.factory
     const { local, guards, nowMs, newlyLed } = this.#situation
     if (instance.isDisabled) return { verdict: 'disabled', obstacle: DISABLED }
@@ -235,7 +269,7 @@ class Admission {
     if (command.store !== local) return { verdict: 'elsewhere', obstacle: `store ${command.store} executes it` }
     const entry = this.#entries.get(command.range)
     if (entry?.store.id !== local) return { verdict: 'stale', obstacle: 'this node no longer leads the range' }
-    if (losesVersion(command, entry, this.#situation))
+    if (losesVersion(command, this.#situation))
       return { verdict: 'busy', obstacle: 'the replicas have diverged, and this one may be the correct one' }
     const obstacle = guards.obstacle(className, command, entry, nowMs)
     if (obstacle !== null) {
@@ -250,6 +284,8 @@ class Admission {
     }
     const taken = rangesOf(command).find((id) => this.#taken.has(id))
     if (taken !== undefined) return { verdict: 'busy', obstacle: `another move of range ${taken} goes first` }
+    const noRoom = this.#copies.obstacles.get(move)
+    if (noRoom) return { verdict: 'full', obstacle: noRoom.reason }
     if (this.#places > 0) this.#places--
     else if (this.#quickPlaces > 0 && !mayCopy(command)) this.#quickPlaces--
     else return { verdict: 'full', obstacle: 'it starts when one of the other moves of this node has ended' }

@@ -3,7 +3,7 @@ import type { RangeId } from '@base-kv/base/internal'
 import { type Command, rangesOf } from '@base-kv/landscape/internal'
 import type { Evidence, Finding } from './balancer.ts'
 import { Conflicts } from './conflicts.ts'
-import { type BalancerInstance, evaluate, type Situation } from './decide.ts'
+import { type BalancerInstance, evaluate, judgeCopies, type Situation } from './decide.ts'
 import { type RangeUsage, rangeUsage } from './range-usage.ts'
 
 export interface Explanation extends Evidence {
@@ -33,9 +33,10 @@ export function explain(
   const takenBy = new Map<RangeId, string>()
   const serviceName = situation.landscape.stores[0]?.name ?? 'kv.store'
   const service = serviceName === 'kv.store' ? '' : ` --service ${serviceName}`
-  const explainers = instances.map((instance) => {
+  const results = instances.map((instance) => ({ instance, ...evaluate(instance, { ...situation, explain: true }) }))
+  const { obstacles } = judgeCopies(results, situation, conflicts)
+  const explainers = results.map(({ instance, outcome, isBroken }) => {
     const { className: balancer, shortName } = instance.factory
-    const { outcome, isBroken } = evaluate(instance, { ...situation, explain: true })
     const moves = new Map(outcome.moves.flatMap((move) => rangesOf(move.command).map((id) => [id, move] as const)))
     return (id: RangeId): Explanation => {
       const name = { balancer, shortName }
@@ -73,6 +74,8 @@ export function explain(
         }
       }
       if (move === undefined) return { status: 'ok', reason: outcome.reason, ...outcome.findings?.get(id), ...name }
+      const noRoom = obstacles.get(move)
+      if (noRoom) return { ...noRoom, ...name, command: move.command, reason: `${move.reason}, but ${noRoom.reason}` }
       const first = takenBy.get(id)
       if (first !== undefined)
         return { ...move, ...name, status: 'waiting', reason: `${move.reason}; ${first} goes first` }

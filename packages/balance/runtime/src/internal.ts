@@ -11,6 +11,7 @@ export type { BalancerProblem, Configuration, ConfigureOptions, NamedBalancers }
 export { Conflicts, movesOfAspect, type Suppression } from './conflicts.ts'
 export { Controller } from './controller.ts'
 export type { CommandResult, ControllerDeps, ControllerOptions, ControllerSnapshot } from './controller.ts'
+export { newMembers } from './copies.ts'
 export { customFactory, pluginFactories } from './custom-factory.ts'
 export { decide, evaluate, viewOf } from './decide.ts'
 export type { BalancerInstance, Decision, Evaluation, Situation, Verdict } from './decide.ts'
@@ -19,6 +20,7 @@ export { explain, type Explanation, type RangeExplanation } from './explain.ts'
 export { balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'
 export { FactoryRegistry, type FoundFactory } from './factory-registry.ts'
+export { FREE_SHARE_TO_TAKE, Headroom } from './headroom.ts'
 export {
   type Configured,
   disabledMovesOf,

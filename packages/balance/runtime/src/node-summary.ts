@@ -1,6 +1,7 @@
 /** The stores of a node share one process and one disk, so each service's balancers must know about the other stores. */
 import type { HostId } from '@base-kv/base/internal'
 import { emptyLandscape, type Landscape, LOAD_SCALES_MS } from '@base-kv/landscape/internal'
+import { copiesInFlight } from './copies.ts'
 import { type LoadMeasure, rangeUsage, replicaLoadOf, replicaWorkOf, workOf } from './range-usage.ts'
 
 export interface NodeSummary {
@@ -9,6 +10,8 @@ export interface NodeSummary {
   leaders: number
   voters: number
   bytes: number
+  /** The size of the replicas that the node is receiving. Absent if there are none. */
+  incomingBytes?: number
   /** Keys per second of the ranges that the node leads, and of all its replicas. */
   leaderLoad: number
   replicaLoad: number
@@ -49,6 +52,8 @@ export function summarizeNodes(service: string, landscapes: ReadonlyMap<string, 
       nodes.set(host, node)
       node.lowSpace ||= lowSpace
       node.stalledMs = Math.max(node.stalledMs, statistics['disk.stalledMs'])
+      for (const { receivers, bytes } of copiesInFlight(landscape))
+        if (receivers.includes(id)) node.incomingBytes = (node.incomingBytes ?? 0) + bytes
       for (const range of goesFirst ? ranges : []) {
         const one = usage.get(range.id)
         if (one === undefined) continue

@@ -25,6 +25,11 @@ export class StoreFitness {
     )
   }
 
+  /** Whether the target adds a voter to a range that has an unfit one. */
+  replacesVoter({ voters }: ClusterConfig, target: Pick<ClusterConfig, 'voters'>): boolean {
+    return target.voters.some((id) => !voters.includes(id)) && voters.some((id) => this.#isUnfit(id, 'toHost'))
+  }
+
   /** Whether the command gives work to an unfit store. */
   harms(command: Command, { voters, learners }: Pick<ClusterConfig, 'voters' | 'learners'>): boolean {
     if (command.kind === 'transferLeader') return this.#isUnfit(command.target, 'toLead')

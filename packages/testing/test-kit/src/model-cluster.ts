@@ -64,6 +64,8 @@ export interface ModelRange extends ModelMembers {
   next: ModelMembers | null
   /** The target that the leader of that term publishes, from the start of its change. */
   target?: (ModelMembers & { readonly term: number }) | undefined
+  /** The learners that do not have the data yet. */
+  copying?: readonly number[] | undefined
   hints: SplitHint[]
   size: number
   /** What its leader reports besides the size. */
@@ -96,6 +98,16 @@ export interface ModelStore {
   home?: boolean
   /** The store is alive, but no new replica reaches it. */
   isDeaf: boolean
+}
+
+const EMPTY_REPLICA: Partial<ModelRange> = {
+  voters: [],
+  learners: [],
+  next: null,
+  high: 0,
+  ver: 0,
+  shownVer: null,
+  size: 0,
 }
 
 export class ModelCluster {
@@ -216,7 +228,7 @@ export class ModelCluster {
       hlc: 0n,
       ranges: this.ranges
         .filter((range) => isMember(range, n) && !this.lost.has(`${range.id}/${n}`))
-        .map((range) => this.#describeRange(range, n)),
+        .map((range) => this.#describeRange(range.copying?.includes(n) ? { ...range, ...EMPTY_REPLICA } : range, n)),
     }
   }
 
@@ -266,7 +278,15 @@ export class ModelCluster {
 
   #split(range: ModelRange, { key }: SplitRange): boolean {
     const start = new TextDecoder().decode(key)
-    const right = { ...range, id: this.#nextRange++, high: range.high + 1, ver: 0, start, hints: [] }
+    const right = {
+      ...range,
+      id: this.#nextRange++,
+      high: range.high + 1,
+      ver: 0,
+      start,
+      hints: [],
+      copying: undefined,
+    }
     Object.assign(range, { high: right.high, ver: 0, end: start, hints: [] })
     this.ranges.splice(this.ranges.indexOf(range) + 1, 0, right)
     return true

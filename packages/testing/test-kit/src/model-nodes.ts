@@ -254,8 +254,9 @@ export class ModelNodes {
       this.changed(range)
       answer(...result)
     }
-    if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers] })
+    if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers], copying: newcomers })
     this.#deps.time.after(newcomers.length > 0 ? 1 + this.#upTo(this.#options.copyMs) : 0, () => {
+      if (range.copying === newcomers || isSameLeader()) range.copying = undefined
       if (!isSameLeader()) return end('leadership moved during the change', newcomers.length)
       const promoted = next.voters.filter((n) => !range.voters.includes(n))
       if (![...newcomers, ...promoted].every((n) => this.#model.stores.get(n)?.isDeaf === false)) {

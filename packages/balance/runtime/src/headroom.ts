@@ -1,14 +1,17 @@
 /**
- * How full each store's disk is while a plan grows, whatever fills it.
+ * How full each store's disk is while a plan grows, whatever fills it. The copies in flight count as complete.
  *
  * A disk above `FILL_HIGH` gives replicas to clearly emptier ones. Other moves fill a disk beyond `FILL_SAFE` only from one that
  * is about as full, so they never undo that.
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape/internal'
-import { type Evidence, percentText } from '@base-kv/runtime/internal'
-import { spareBytes } from './eligible.ts'
+import type { Evidence, View } from './balancer.ts'
+import { copiesInFlight } from './copies.ts'
+import { percentText } from './quantities.ts'
 
+/** No copy may leave less than this share of a disk free. */
+export const FREE_SHARE_TO_TAKE = 0.1
 const FILL_HIGH = 0.75
 const FILL_SAFE = 0.7
 /** Free space is gossiped roughly, so disks count as equally full within this share of their size. */
@@ -29,10 +32,10 @@ export class Headroom {
   readonly #bytesPerStore: number
 
   /** @param bytesPerStore the mean; with 0, only `hasSpace` limits moves */
-  constructor(stores: readonly StoreDescriptor[], bytesPerStore: number) {
+  constructor({ landscape, nodes }: Pick<View, 'landscape' | 'nodes'>, bytesPerStore = 0) {
     this.#bytesPerStore = bytesPerStore
     const byMachine = new Map<string, Disk[]>()
-    for (const store of stores) {
+    for (const store of landscape.stores) {
       const { 'disk.total': totalBytes, 'disk.free': freeBytes } = store.statistics
       const machine = store.attributes[MACHINE_ATTRIBUTE] ?? store.id
       const disks = byMachine.get(machine) ?? []
@@ -42,7 +45,9 @@ export class Headroom {
       ) ?? { totalBytes, freeBytes, spareBytes: spareBytes(store), addedBytes: 0 }
       byMachine.set(machine, [...disks, disk])
       this.#disks.set(store.id, disk)
+      disk.addedBytes += nodes?.get(store.host)?.incomingBytes ?? 0
     }
+    for (const { receivers, bytes } of copiesInFlight(landscape)) for (const store of receivers) this.add(store, bytes)
   }
 
   add(store: StoreId, bytes: number): void {
@@ -54,6 +59,12 @@ export class Headroom {
   hasSpace(store: StoreId, bytes: number): boolean {
     const disk = this.#disks.get(store)
     return disk !== undefined && disk.spareBytes - disk.addedBytes >= bytes
+  }
+
+  /** A live store among these that has no space if each takes `bytes`. Several of them may share a disk. */
+  lackingSpace(stores: readonly StoreId[], bytes: number): StoreId | undefined {
+    const sharing = (store: StoreId): number => stores.filter((other) => this.#shareDisk(store, other)).length
+    return stores.find((store) => this.#disks.has(store) && !this.hasSpace(store, bytes * sharing(store)))
   }
 
   /** The share of the disk that is used once it has `bytes` more; 0 if replicas make no difference to it. */
@@ -92,4 +103,11 @@ export class Headroom {
   #shareDisk(a: StoreId, b: StoreId): boolean {
     return this.#disks.get(a) === this.#disks.get(b)
   }
+}
+
+/** The bytes that a store can take and still be well clear of giving replicas up again. */
+function spareBytes({ statistics }: StoreDescriptor): number {
+  const total = statistics['disk.total']
+  if (total === 0) return Number.POSITIVE_INFINITY
+  return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
 }

@@ -1,0 +1,69 @@
+/** Which stores are receiving the data of a range, and which would if a command were executed. */
+import type { RangeId, StoreId } from '@base-kv/base/internal'
+import type { ClusterConfig, Command, Landscape, RangeDescriptor, StoreDescriptor } from '@base-kv/landscape/internal'
+import { rangeUsage, type RangeUsage } from './range-usage.ts'
+
+export type Members = Pick<ClusterConfig, 'voters' | 'learners'>
+
+export interface Copy {
+  readonly range: RangeDescriptor
+  /** The members that the range will have. */
+  readonly target: Members
+  /** The range's leader, if it has one. */
+  readonly sender: StoreId | null
+  readonly receivers: readonly StoreId[]
+  /** What each receiver gets. */
+  readonly bytes: number
+}
+
+export const newMembers = (before: Members, after: Members): StoreId[] =>
+  [...after.voters, ...after.learners].filter((id) => !before.voters.includes(id) && !before.learners.includes(id))
+
+/** Null if the command copies nothing. A merge first moves the right range to the stores of the left. */
+export function copyOf(command: Command, landscape: Landscape): Copy | null {
+  if (command.kind !== 'changeReplicas' && command.kind !== 'merge') return null
+  const usages = rangeUsage(landscape)
+  const own = usages.get(command.range)
+  const [usage, target] =
+    command.kind === 'merge' ? [usages.get(command.right.range), own?.range.config] : [own, command]
+  return usage && target ? copyTo(usage, target, newMembers(usage.range.config, target)) : null
+}
+
+const inFlight = new WeakMap<Landscape, readonly Copy[]>()
+
+/** The copies to learners and future members that do not have their range's data yet, whoever started them. */
+export function copiesInFlight(landscape: Landscape): readonly Copy[] {
+  const copies = inFlight.get(landscape) ?? findCopies(landscape)
+  inFlight.set(landscape, copies)
+  return copies
+}
+
+function findCopies(landscape: Landscape): Copy[] {
+  const stores = new Map(landscape.stores.map((store) => [store.id, store]))
+  const copies: Copy[] = []
+  for (const usage of rangeUsage(landscape).values()) {
+    const { id, config, target = config } = usage.range
+    if (target === config && config.learners.length === 0) continue
+    const receivers = [...config.learners, ...newMembers(config, target)].filter((member) => {
+      const store = stores.get(member)
+      // A store that is low on space refuses snapshots.
+      return store !== undefined && !store.lowSpace && !heldBy(store).has(id)
+    })
+    const copy = copyTo(usage, target, receivers)
+    if (copy) copies.push(copy)
+  }
+  return copies
+}
+
+const copyTo = ({ range, leader }: RangeUsage, target: Members, receivers: readonly StoreId[]): Copy | null =>
+  receivers.length > 0 ? { range, target, sender: leader, receivers, bytes: range.statistics.dataSize ?? 0 } : null
+
+const held = new WeakMap<StoreDescriptor, ReadonlySet<RangeId>>()
+
+/** An empty replica knows no voters. */
+function heldBy(store: StoreDescriptor): ReadonlySet<RangeId> {
+  const ranges =
+    held.get(store) ?? new Set(store.ranges.flatMap(({ id, config }) => (config.voters.length > 0 ? id : [])))
+  held.set(store, ranges)
+  return ranges
+}
