@@ -188,13 +188,20 @@ export const rebalanceProblem = (store: StoreDescriptor, view: StoreView): Probl
 export const evacuationProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
   lowDisk(store, view, FREE_SHARE_TO_KEEP) ?? stalled(store, view, HUNG_MS)
 
-/** Whether a store counts in the even share of replicas. */
+const holdsItsShare = ({ ranges }: StoreDescriptor, { landscape: { stores } }: StoreView): boolean =>
+  ranges.length * stores.length >= stores.reduce((sum, store) => sum + store.ranges.length, 0)
+
+/** Whether a store counts in the even share of replicas. One that restarted recently takes none, so it counts only if it can give. */
 export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
   !(
     leaving(store, view) ??
     outdated(store, view) ??
     stalled(store, view, STALLED_MS) ??
     slowLinks(store, view) ??
-    flapping(store, view) ??
+    (holdsItsShare(store, view) ? null : flapping(store, view)) ??
     evacuationProblem(store, view)
   )
+
+/** The time since a store last joined. A restart is no join. */
+export const newestStoreAgeMs = ({ health }: StoreView): number =>
+  Math.min(...[...health.values()].flatMap(({ isLive, restarts, forMs }) => (isLive && !restarts ? forMs : [])))

@@ -27,6 +27,7 @@ import {
   reliefOf,
   reliefText,
 } from './boundary-relief.ts'
+import { newestStoreAgeMs } from './eligible.ts'
 import { servedText } from './load-text.ts'
 import { payoff } from './payoff.ts'
 import { spanningBatches, spanningRequests } from './spanning-requests.ts'
@@ -253,9 +254,6 @@ export class LoadSplits {
     return plans.find(({ after }) => after <= SAME_LOAD_FACTOR * lowest) as Plan
   }
 }
-
-const newestStoreAgeMs = ({ health }: View): number =>
-  Math.min(...[...health.values()].flatMap(({ isLive, restarts, forMs }) => (isLive && !restarts ? forMs : [])))
 
 /** How long a range has had its present load, from how far the shortest mean has approached it. Under a minute. */
 function ageMsOf(usage: RangeUsage): number {

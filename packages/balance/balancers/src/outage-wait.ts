@@ -1,10 +1,11 @@
 /**
  * How long a store must be down before its replicas are rebuilt elsewhere. A rebuild copies all its data, and copies it back if
  * the store returns. Unless an operator has set the rule, the wait therefore grows with the data and with the chance of a return.
+ * A store that keeps returning and failing again uses up that wait.
  */
 import { formatSize, type StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import { OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
+import { durationText, OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/runtime/internal'
 
 /** A quarter of the time that a busy node needs to copy it. */
 const WAIT_MS_PER_GIB = 30_000
@@ -35,6 +36,16 @@ export class OutageWaits {
     const { rules, defaultedRules, health } = this.#view
     const least = { limit: rules.replaceDeadAfterMs as number, reason: 'and may still return' }
     if (!defaultedRules?.has('replaceDeadAfterMs')) return least
+    const single = this.#ofSingleOutage(store, sharesMachine, least)
+    const downtimeMs = health.get(store)?.downtimeMs ?? 0
+    const limit = Math.max(0, Math.max(OUTAGE_MAX_MS, single.limit) - downtimeMs)
+    return limit < single.limit
+      ? { limit, reason: `again, after ${durationText(downtimeMs)} of recent downtime` }
+      : single
+  }
+
+  #ofSingleOutage(store: StoreId, sharesMachine: boolean, least: OutageWait): OutageWait {
+    const { health } = this.#view
     if (sharesMachine && !this.#hasLiveSibling(store))
       return { limit: SHARED_MACHINE_WAIT_MS, reason: 'and its replacement would share a machine with another voter' }
     const forData = least.limit + Math.floor((this.#bytes.get(store) ?? 0) / 2 ** 30) * WAIT_MS_PER_GIB

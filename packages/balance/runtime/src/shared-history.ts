@@ -10,7 +10,14 @@ import type { Timestamps } from './balancer.ts'
 import { aspects } from './move-effect.ts'
 import type { MoveRecord } from './move-log.ts'
 import type { Failure } from './range-guards.ts'
-import { deathsOf, type Outage, recentOutage, type StoreHistory, type StoreRecord } from './store-history.ts'
+import {
+  deathsOf,
+  type Outage,
+  recentDowntime,
+  recentOutage,
+  type StoreHistory,
+  type StoreRecord,
+} from './store-history.ts'
 
 export interface HistoryReport {
   /** When the sender began to observe the cluster. */
@@ -74,6 +81,8 @@ export function decodeReport(text: string, nowMs: number): HistoryReport | null 
       if (!Number.isFinite(ms - sentMs)) throw new TypeError('invalid time')
       return ms - sentMs + nowMs
     }
+    const localOutage = (outage: Outage | undefined): Outage | undefined =>
+      outage && { fromMs: local(outage.fromMs), forMs: Number(outage.forMs) || 0 }
     return {
       startedMs: local(report.startedMs),
       stores: new Map(
@@ -83,7 +92,8 @@ export function decodeReport(text: string, nowMs: number): HistoryReport | null 
             ...one,
             sinceMs: local(one.sinceMs),
             deathsMs: one.deathsMs.map(local),
-            outage: one.outage && { fromMs: local(one.outage.fromMs), forMs: Number(one.outage.forMs) || 0 },
+            outage: localOutage(one.outage),
+            downtime: localOutage(one.downtime),
           },
         ]),
       ),
@@ -140,7 +150,10 @@ export function agreedHistory(
       sinceMs:
         arrivalOf(record, observations) ?? arrivalOf(record, [{ startedMs, record }]) ?? agreedSince(record, informed),
       deathsMs,
-      outage: agreedOutage(observations, nowMs),
+      outage: agreedOutage(observations, ({ outage }) => recentOutage(outage, nowMs)),
+      downtime: agreedOutage(observations, (one) =>
+        one.isLive === record.isLive ? recentDowntime(one, nowMs) : undefined,
+      ),
       machine: record.machine ?? observations.find((one) => one.record?.machine)?.record?.machine,
     })
   }
@@ -198,8 +211,11 @@ function agreedDeaths(observations: readonly Observation[], nowMs: number): read
 }
 
 /** The longest outage that most observers that were running saw for at least half as long. */
-function agreedOutage(observations: readonly Observation[], nowMs: number): Outage | undefined {
-  const outages = observations.flatMap(({ record }) => recentOutage(record?.outage, nowMs) ?? [])
+function agreedOutage(
+  observations: readonly Observation[],
+  outageOf: (record: StoreRecord) => Outage | undefined,
+): Outage | undefined {
+  const outages = observations.flatMap(({ record }) => (record && outageOf(record)) ?? [])
   return outages
     .toSorted((a, b) => b.forMs - a.forMs)
     .find(({ fromMs, forMs }) => {

@@ -17,6 +17,8 @@ export interface StoreHealth {
   readonly settlesInMs: number | null
   /** The longest outage of up to ten minutes from which the store returned in the last day. Absent if there was none. */
   readonly outageMs?: number
+  /** How long the store was down in the outages that closely preceded its present state. Absent if there were none. */
+  readonly downtimeMs?: number
   /** Of an absent store: the machine that it ran on, if it named one and this node saw it. */
   readonly machine?: string
 }
@@ -28,6 +30,8 @@ export interface StoreRecord {
   readonly sinceMs: number
   readonly deathsMs: readonly number[]
   readonly outage?: Outage | undefined
+  /** The sum of a series of outages up to `sinceMs`, less a part of the uptime between them. */
+  readonly downtime?: Outage | undefined
   readonly machine?: string | undefined
 }
 
@@ -45,6 +49,8 @@ const DEATHS_MAX = 1
 const SETTLES_AFTER_MS = 60_000
 /** Leaders keep their log for an absent follower this long. A store that returns later needs a copy of its data anyway. */
 export const OUTAGE_MAX_MS = 600_000
+/** Uptime offsets this share of itself, so downtime accumulates only if a store is down for over a quarter of the time. */
+const UPTIME_CREDIT = 1 / 3
 /** An outage is forgotten after this time. So is an absent store, unless it is still a member of a range. */
 const FORGOTTEN_AFTER_MS = 86_400_000
 
@@ -64,7 +70,13 @@ export function observeStores(history: StoreHistory | null, landscape: Landscape
     } else {
       // A new host ID means a restart, even if the store never left the landscape.
       const deathsMs = known.isLive ? recentDeaths([...known.deathsMs, nowMs], nowMs) : deathsOf(known, nowMs)
-      next.set(id, { ...live, sinceMs: nowMs, deathsMs, outage: longestOutage(known, nowMs) })
+      next.set(id, {
+        ...live,
+        sinceMs: nowMs,
+        deathsMs,
+        outage: longestOutage(known, nowMs),
+        downtime: downtimeUntil(known, nowMs),
+      })
     }
   }
   for (const [id, known] of history ?? []) {
@@ -77,6 +89,7 @@ export function observeStores(history: StoreHistory | null, landscape: Landscape
         isLive: false,
         sinceMs: nowMs,
         deathsMs: recentDeaths([...known.deathsMs, nowMs], nowMs),
+        downtime: downtimeUntil(known, nowMs),
       })
     }
   }
@@ -93,6 +106,19 @@ function longestOutage({ isLive, host, sinceMs, outage }: StoreRecord, nowMs: nu
   const counts = !isLive && host !== null && forMs <= OUTAGE_MAX_MS && forMs >= (before?.forMs ?? 0)
   return counts ? { fromMs: sinceMs, forMs } : before
 }
+
+/** Including the outage or the uptime that has just ended. One long outage is no series, and does not count. */
+function downtimeUntil(record: StoreRecord, nowMs: number): Outage | undefined {
+  const { isLive, host, sinceMs } = record
+  const [before, lastedMs] = [recentDowntime(record, nowMs), nowMs - sinceMs]
+  if (!isLive && (host === null || lastedMs >= OUTAGE_MAX_MS)) return before
+  const forMs = Math.round((before?.forMs ?? 0) + (isLive ? -UPTIME_CREDIT : 1) * lastedMs)
+  return forMs > 0 ? { fromMs: before?.fromMs ?? sinceMs, forMs } : undefined
+}
+
+/** A series of outages is over when its deaths are forgotten. */
+export const recentDowntime = ({ isLive, sinceMs, downtime }: StoreRecord, nowMs: number): Outage | undefined =>
+  isLive && nowMs - sinceMs >= DEATHS_COUNT_FOR_MS ? undefined : downtime
 
 export const recentOutage = (outage: Outage | undefined, nowMs: number): Outage | undefined =>
   outage && nowMs - outage.fromMs < FORGOTTEN_AFTER_MS ? outage : undefined
@@ -131,11 +157,18 @@ function membersOf(landscape: Landscape): Set<StoreId> {
 
 export function healthOf(history: StoreHistory, nowMs: number): ReadonlyMap<StoreId, StoreHealth> {
   const health = new Map<StoreId, StoreHealth>()
-  for (const [id, { isLive, sinceMs, deathsMs, outage, machine }] of history) {
+  for (const [id, record] of history) {
+    const { isLive, sinceMs, deathsMs, outage, machine } = record
+    const downtimeMs = recentDowntime(record, nowMs)?.forMs ?? 0
+    // A store that would lose its replicas at its next outage gets none.
+    const isUnreliable = downtimeMs >= OUTAGE_MAX_MS
     const deaths = recentDeaths(deathsMs, nowMs)
     const forMs = nowMs - sinceMs
-    const isFlapping = deaths.length > DEATHS_MAX || (deaths.length > 0 && forMs < SETTLES_AFTER_MS)
-    const changesInMs = [SETTLES_AFTER_MS - forMs, ...deaths.map((atMs) => atMs + DEATHS_COUNT_FOR_MS - nowMs)]
+    const isFlapping = isUnreliable || deaths.length > DEATHS_MAX || (deaths.length > 0 && forMs < SETTLES_AFTER_MS)
+    const changesInMs = [
+      (isUnreliable ? DEATHS_COUNT_FOR_MS : SETTLES_AFTER_MS) - forMs,
+      ...deaths.map((atMs) => atMs + DEATHS_COUNT_FOR_MS - nowMs),
+    ]
     const settlesInMs = isLive && isFlapping ? Math.min(...changesInMs.filter((ms) => ms > 0)) : null
     health.set(id, {
       isLive,
@@ -144,6 +177,7 @@ export function healthOf(history: StoreHistory, nowMs: number): ReadonlyMap<Stor
       restarts: deaths.length,
       settlesInMs,
       ...(outage && { outageMs: outage.forMs }),
+      ...(downtimeMs > 0 && { downtimeMs }),
       ...(!isLive && machine !== undefined && { machine }),
     })
   }
