@@ -15,7 +15,7 @@ import {
 import { leaderProblems, rebalanceProblem } from './eligible.ts'
 import { FailureDomains } from './failure-domains.ts'
 import { compareText, leastOf } from './least.ts'
-import { loadOf, NodeLoads, type Piece, pieceOf } from './node-loads.ts'
+import { loadOf, NodeLoads, type Piece, pieceOf, replicaShareOf } from './node-loads.ts'
 
 /** A store with this CPU usage has no room for further work. */
 export const CPU_FULL = 0.8
@@ -80,6 +80,7 @@ export class BoundaryRelief {
   /** The stores that have room to lead, and to take replicas. */
   readonly #mayLead: ReadonlySet<StoreId>
   readonly #mayHost: readonly StoreId[]
+  readonly #healthy: ReadonlySet<StoreId>
   readonly #loads = new Map<LoadMeasure, NodeLoads>()
 
   constructor(view: View) {
@@ -90,7 +91,8 @@ export class BoundaryRelief {
     this.#stores = new Map(stores.map((store) => [store.id, store]))
     this.#domains = new FailureDomains(stores)
     this.#mayLead = new Set(roomy.flatMap(({ id }) => (problems.has(id) ? [] : id)))
-    this.#mayHost = roomy.flatMap((store) => (rebalanceProblem(store, view) ? [] : store.id))
+    this.#healthy = new Set(stores.flatMap((store) => (rebalanceProblem(store, view) ? [] : store.id)))
+    this.#mayHost = roomy.flatMap(({ id }) => (this.#healthy.has(id) ? id : []))
   }
 
   /** The cost of the requests on a store. */
@@ -183,14 +185,18 @@ export class BoundaryRelief {
     const concerned = new Set(leaders)
     const placed: Piece[] = []
     let bytes = 0
-    for (const piece of pieces.toSorted((a, b) => loadOf(b) - loadOf(a))) {
+    const sorted = pieces.toSorted((a, b) => loadOf(b) - loadOf(a))
+    for (const [at, piece] of sorted.entries()) {
       const takers = ({ leader, voters }: Piece): StoreId[] => [
         leader,
         ...voters.filter((id) => !piece.voters.includes(id)),
       ]
       const peakWith = (option: Piece): number =>
         replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, rounds))))
-      const options = [piece.voters, ...(copies ? this.#otherVoters(piece, loads, placed) : [])].flatMap((voters) =>
+      const targets = (copies ? this.#otherVoters(piece, loads, placed) : []).filter((voters) =>
+        narrowsGap(piece, voters, loads, sorted.slice(at)),
+      )
+      const options = [piece.voters, ...targets].flatMap((voters) =>
         this.#view.disabledMoves?.transfers
           ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
           : voters.flatMap((leader) =>
@@ -224,7 +230,8 @@ export class BoundaryRelief {
     if (first === undefined) return []
     const free = [...new Set([...this.#mayHost, ...voters])]
     const known = [...loads.heldBy(first), ...placed].find((piece) => piece.voters.includes(first))?.voters
-    if (known?.every((id) => free.includes(id))) return [known]
+    // `replica-count` keeps to the set even if its leader has no CPU time to spare.
+    if (known?.every((id) => voters.includes(id) || this.#healthy.has(id))) return [known]
     const set = [first]
     while (set.length < voters.length)
       set.push(
@@ -236,6 +243,15 @@ export class BoundaryRelief {
     return this.#domains.totalOverlap(set) <= this.#domains.totalOverlap(voters) ? [set] : []
   }
 
+  /** Whether a boundary of this range costs clients throughput, and not only idle time. */
+  isSaturated({ range }: RangeUsage): boolean {
+    return this.#isShort(range.config.voters, CPU_SHORT.merge)
+  }
+
+  #isShort(stores: readonly StoreId[], cpuShort: number): boolean {
+    return stores.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= cpuShort)
+  }
+
   /** Rounds per second at this measure of load. Each round writes one log entry of the store's busiest range. */
   #roundsOf(id: StoreId, measure: LoadMeasure, cpuShort: number): number {
     const { ranges } = this.#stores.get(id) as StoreDescriptor
@@ -244,8 +260,7 @@ export class BoundaryRelief {
     const voters = this.#at(measure)
       .heldBy(id)
       .flatMap((piece) => piece.voters)
-    const isShort = voters.some((voter) => (this.#stores.get(voter)?.statistics['cpu.usage'] ?? 0) >= cpuShort)
-    if (!isShort) return load / LOAD_PER_ROUND.max
+    if (!this.#isShort(voters, cpuShort)) return load / LOAD_PER_ROUND.max
     let entries = 0
     for (const range of ranges) {
       const writes = rangeUsage(this.#view.landscape)
@@ -264,6 +279,21 @@ export class BoundaryRelief {
     this.#loads.set(measure, loads)
     return loads
   }
+}
+
+/**
+ * Whether the move leaves its stores no further apart than they were. `replica-count` makes no other, however well it would
+ * spread the leaders.
+ * @param unplaced the pieces that `loads` lacks, including this one
+ */
+function narrowsGap(piece: Piece, next: readonly StoreId[], loads: NodeLoads, unplaced: readonly Piece[]): boolean {
+  const share = replicaShareOf(piece)
+  const heldBy = (id: StoreId): number =>
+    unplaced.reduce((sum, one) => sum + (one.voters.includes(id) ? replicaShareOf(one) : 0), loads.replicaLoadOf(id))
+  let gap = 0
+  for (const id of piece.voters) if (!next.includes(id)) gap += heldBy(id) / loads.speedOf(id)
+  for (const id of next) if (!piece.voters.includes(id)) gap -= (heldBy(id) + share) / loads.speedOf(id)
+  return Math.round(gap) >= 0
 }
 
 /** Runs `read` while `loads` has `next` instead of `old`. */

@@ -31,6 +31,8 @@ interface Load {
   /** As a share of the fastest store's. */
   readonly speed: number
   work: number
+  /** The load as `replica-count` weighs it, wherever the leaders are. */
+  held: number
   ranges: number
   links: number
   /** The load that this store leads and each other one follows. */
@@ -38,6 +40,9 @@ interface Load {
 }
 
 export const loadOf = ({ reads, writes }: Piece): number => reads + writes
+
+/** What each voter of a piece counts for in `replica-count`. */
+export const replicaShareOf = ({ reads, writes, voters }: Piece): number => writes + reads / voters.length
 
 export class NodeLoads {
   /** The ranges that have load, by their usage. */
@@ -54,7 +59,15 @@ export class NodeLoads {
       const work = Math.max(
         ...(['leader', 'replica'] as const).map((role) => nodeWorkOf(nodes?.get(host), role, measure)),
       )
-      this.#loads.set(id, { speed: (speeds?.get(id) ?? 1) / fastest, work, ranges: 0, links: 0, flows: new Map() })
+      const held = nodeWorkOf(nodes?.get(host), 'replica', measure)
+      this.#loads.set(id, {
+        held,
+        speed: (speeds?.get(id) ?? 1) / fastest,
+        work,
+        ranges: 0,
+        links: 0,
+        flows: new Map(),
+      })
       this.#held.set(id, [])
     }
     for (const usage of rangeUsage(landscape).values()) {
@@ -71,6 +84,11 @@ export class NodeLoads {
   /** The pieces that a store had a voter of at first. */
   heldBy(store: StoreId): readonly Piece[] {
     return this.#held.get(store) ?? []
+  }
+
+  /** The sum of `replicaShareOf` over the pieces that a store has now. */
+  replicaLoadOf(store: StoreId): number {
+    return this.#loads.get(store)?.held ?? 0
   }
 
   speedOf(store: StoreId): number {
@@ -93,6 +111,7 @@ export class NodeLoads {
       for (const id of members) {
         const load = this.#loads.get(id)
         if (load === undefined) continue
+        load.held += sign * replicaShareOf(piece)
         load.ranges += sign * this.#activity(total)
         load.work += sign * (load === leader ? total : FOLLOWER_SHARE * piece.writes)
         if (load === leader) continue

@@ -13,6 +13,10 @@ const UNSAMPLED_COST = 1_000
 /** A key other than the median must leave this share of the cost on each side. */
 const LIGHTER_SHARE_MIN = 0.25
 const CANDIDATES_MAX = 64
+/** The sample of one window misses the median by about 4% of the load, so up to this many windows are pooled. */
+const POOLED_WINDOWS_MAX = 8
+/** The pool is dropped if its median divides the latest window differently by this share, because the load has then moved. */
+const MOVED_SHARE = 0.12
 /** How far the key for a third may be from that share, and how many more requests it may separate than the best key. */
 const THIRD_TOLERANCE = 0.05
 
@@ -50,6 +54,9 @@ export class CostSplit {
   #cost = 0
   #samples: Samples | null = null
   #hint: SplitHint | null = null
+  /** The sorted keys that were sampled by cost in each of the last windows, and their common median. */
+  #pool: { readonly windows: readonly Uint8Array[][]; readonly median: Uint8Array; readonly share: number } | null =
+    null
 
   constructor(deps: CostSplitDeps) {
     this.#deps = deps
@@ -79,19 +86,33 @@ export class CostSplit {
     this.#cost = 0
     this.#samples = null
     this.#hint = null
+    this.#pool = null
   }
 
   #advanceTo(nowMs: number): void {
     const window = Math.floor(nowMs / HINT_WINDOW_MS)
     if (window <= this.#window) return
-    const hint = window === this.#window + 1 && this.#samples ? this.#sum(this.#samples) : null
-    this.reset()
-    this.#hint = hint
+    if (window === this.#window + 1 && this.#samples) this.#hint = this.#sum(this.#samples)
+    else this.reset()
+    this.#cost = 0
+    this.#samples = null
     this.#window = window
   }
 
+  /** Adds the keys of a window to the pool. @returns all its keys, sorted */
+  #pooled(latest: Uint8Array[]): Uint8Array[] {
+    const pool = this.#pool
+    const isSteady = pool && Math.abs(countBefore(latest, pool.median) / latest.length - pool.share) < MOVED_SHARE
+    const windows = [...(isSteady ? pool.windows : []), latest].slice(-POOLED_WINDOWS_MAX)
+    const keys = windows.flat().sort(compareKeys)
+    const median = keys[keys.length >> 1]
+    this.#pool = median ? { windows, median, share: countBefore(keys, median) / keys.length } : null
+    return keys
+  }
+
   #sum({ byCost, byNumber }: Samples): SplitHint {
-    const ends = byCost.items.flatMap((request) => request.ends).sort(compareKeys)
+    const latest = byCost.items.flatMap((request) => request.ends).sort(compareKeys)
+    const ends = this.#pooled(latest)
     const distinct = ends.filter((key, at) => at === 0 || !sameBytes(ends[at - 1] as Uint8Array, key))
     const candidates = this.#splitKeys(ends, distinct).map((key): Candidate => ({
       key,
@@ -110,7 +131,7 @@ export class CostSplit {
         ...noLoad,
         rate: 0,
         keys: Math.min(distinct.length, 128),
-        splitShare: previousKey ? lighterShare(ends, previousKey) : 0,
+        splitShare: previousKey ? lighterShare(latest, previousKey) : 0,
         spanShare: best?.spanShare ?? 0,
         commandSpanShare: best?.commandSpanShare ?? 0,
       },

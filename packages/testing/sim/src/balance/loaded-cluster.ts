@@ -170,7 +170,7 @@ export class LoadedCluster extends ModelCluster {
       const { id, ver, boundary, role } = range
       const { demands, reads, writes } = byStart.get(decoder.decode(boundary.start ?? undefined)) as Measured
       const hints = [writes.hint, reads.get(n)?.hint].flatMap((hint) => hint ?? [])
-      if (role === 'Leader' && !isOld) hints.push(...costSplit(demands, hints))
+      if (role === 'Leader' && !isOld) hints.push(...costSplit(demands, hints, this.#workload.splitError))
       return { range, id, high: ver.high, boundary, isLeader: role === 'Leader', hints }
     })
     const histories = isOld ? null : reporter.recorder.record(replicas, nowMs)

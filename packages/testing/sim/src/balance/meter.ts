@@ -89,11 +89,11 @@ export class Meter {
   }
 }
 
-/** The leader's `cost_split` hint, if it has one. Its key is confirmed when those of the other hints are. */
-export function costSplit(demands: Demands, hints: readonly SplitHint[]): SplitHint[] {
+/** The leader's `cost_split` hint, if it has one. Its key is confirmed when those of the other hints are. @param error of the shares that its keys leave */
+export function costSplit(demands: Demands, hints: readonly SplitHint[], error = 0): SplitHint[] {
   const { kv_io_query: reads, kv_io_mutation: writes, costBefore } = demands
   if (hints.every(({ splitKey }) => splitKey === null) || reads.work + writes.work < SAMPLED_LOAD_MIN) return []
-  const keyFor = (share: number): Uint8Array => encoder.encode(keyAt(quantile(costBefore, share)))
+  const keyFor = (share: number): Uint8Array => encoder.encode(keyAt(quantile(costBefore, share + error)))
   const keys = costKeys.get(demands) ?? { splitKey: keyFor(1 / 2), thirdKey: keyFor(1 / 3) }
   costKeys.set(demands, keys)
   const splitShare = Math.max(...hints.map(({ load }) => load.splitShare ?? 0))

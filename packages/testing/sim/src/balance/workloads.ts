@@ -41,6 +41,8 @@ export interface Workload {
   readonly hotSpotsAtS?: readonly number[]
   /** Each measurement deviates from the true load by up to this share. */
   readonly noise?: number
+  /** Split keys come from a sample. They leave this much more of the load on the left than intended. */
+  readonly splitError?: number
   readonly events?: readonly WorkloadEvent[]
   streams(phase: number): readonly Stream[]
   /** The size of the data set. */
@@ -109,6 +111,12 @@ const saturated = (name: string, about: string, writeShare: number, changes: Par
   streams: () => [uniform(100_000, [0, 1], { writeShare, costPerKey: 1.08 + 0.37 * writeShare })],
   ...changes,
 })
+
+/** Equally many, of which the puts cost more. */
+const getsAndPuts = (): Stream[] => [
+  uniform(50_000, [0, 1], { writeShare: 0, costPerKey: 1.08 }),
+  uniform(50_000, [0, 1], { writeShare: 1, costPerKey: 1.45 }),
+]
 
 /** Nodes that are started together become visible one after another. */
 const joining = (...nodes: number[]): Partial<Workload> => ({
@@ -278,8 +286,18 @@ export const workloads: readonly Workload[] = [
   saturated('saturated-writes', 'the same by puts', 1),
   saturated('saturated-few', 'the same by few gets and puts in flight', 0.5, { inFlight: 64 }),
   saturated('oversplit', 'the same, starting with 12 ranges', 0.5, { inFlight: 64, ranges: 12, seconds: HOUR / 2 }),
+  saturated('oversplit-large', 'three saturated nodes start with 1.5 GB in 8 ranges', 1, {
+    ranges: 8,
+    seconds: HOUR / 2,
+    bytes: () => 1.5e9,
+  }),
   saturated('grow-reads', 'three nodes join three that gets saturate', 0, joining(4, 5, 6)),
   saturated('grow-mix', 'the same with gets and puts', 0.5, joining(4, 5, 6)),
+  saturated('grow-uneven', 'the same with the costs and the uneven split keys of real nodes', 0.5, {
+    ...joining(4, 5, 6),
+    splitError: 0.05,
+    streams: getsAndPuts,
+  }),
   saturated('grow-writes', 'the same with puts', 1, joining(4, 5, 6)),
   saturated('grow-to-nine', 'six nodes join three that puts saturate', 1, joining(4, 5, 6, 7, 8, 9)),
   saturated('shrink', 'three of six saturated nodes are removed', 0.5, {
