@@ -194,3 +194,25 @@ test('the leader reports the load of the last window with a key that halves it, 
   expect(Buffer.from(mutation!.splitKey!).toString()).toMatch(/^key0[3-7]/)
   expect(query).toMatchObject({ type: 'kv_io_query', load: { writes: 0, ioDensity: 1 } })
 })
+
+test('a small half of a split reports about its size before it is scanned', async () => {
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
+  for (let from = 1_000; from < 2_000; from += 250)
+    await Promise.all(Array.from({ length: 250 }, (_, i) => put(c, `a${from + i}`, 'v'.repeat(10_000))))
+  await node.store.measure(5_000)
+  await splitAt(c, 'a1400')
+  const data = node.storage.data.range(node.rangeAt('a')!.id)
+  // The engine's estimate includes overwritten values.
+  jest.spyOn(data, 'approximateBytes').mockResolvedValue(30e6)
+  const readView = data.readView.bind(data)
+  let estimate = 0
+  jest.spyOn(data, 'readView').mockImplementation(() => {
+    const { dataSize = 0, sizeEstimated } = described(node, 'a').statistics
+    if (sizeEstimated) estimate = dataSize
+    return readView()
+  })
+  await sleep(3_000)
+  await node.store.measure(5_000)
+  expect(Math.abs(estimate / 4e6 - 1)).toBeLessThan(0.25)
+})

@@ -197,6 +197,8 @@ export class RangeSizes {
     const before = this.#current(id)
     const start = { boundary: data.record.boundary, counters: data.written, counted: { ...data.written } }
     const expected = this.of(id).dataSize ?? 0
+    // The scan may replace the sample. After a split it has few pairs, but is still far closer than the engine's estimate.
+    const sampledBytes = data.sample.isComplete ? data.sample.bytes : null
     try {
       const scan = await scanSize(
         data,
@@ -205,7 +207,7 @@ export class RangeSizes {
       if (this.#closed || (extent === 'all' && !scan.isComplete)) return
       tracked.nextScanMs = clock.monotonicMs() + SCAN_INTERVAL_MIN_MS
       if (!scan.isComplete) {
-        const bytes = Math.max(scan.bytes, await data.approximateBytes())
+        const bytes = Math.max(scan.bytes, sampledBytes ?? (await data.approximateBytes()))
         tracked.measured = {
           ...scan,
           ...start,
