@@ -5,11 +5,19 @@
 import { compareKeys, formatSize } from '@base-kv/base/internal'
 import { FIRST_LEVEL, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
-import { durationText, leaderWorkOf, notNegative, percentText, rangeUsage, rateText } from '@base-kv/runtime/internal'
+import {
+  durationText,
+  leaderWorkOf,
+  newMembers,
+  notNegative,
+  percentText,
+  rangeUsage,
+  rateText,
+} from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from './cool-downs.ts'
 import { Findings } from './findings.ts'
 import { workText } from './load-text.ts'
-import { SplitDefaults } from './split-defaults.ts'
+import { type MergeLimit, SplitDefaults } from './split-defaults.ts'
 import { type Pair, pairText, tooLarge, WarmMerges } from './warm-merge.ts'
 
 export const rangeMergeRules: readonly RuleSpec[] = [
@@ -18,7 +26,7 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     initial: 16 * 1_048_576,
     ...notNegative,
     about:
-      'Two adjacent cold ranges are merged only if together they hold at most this many bytes. On nodes with over 4 GiB of data, the default rises to half the size at which ranges split.',
+      'Two adjacent cold ranges are merged only if together they hold at most this many bytes. By default, larger ranges merge too if that copies no more than this, and if every node holds them or has over 4 GiB of data.',
   },
   {
     key: 'coldForMs',
@@ -51,7 +59,7 @@ export const rangeMerge: Balancer<CoolDownState> = {
       longestMs,
     })
     const isDefault = view.hasDefaultSplits && view.defaultedRules?.has('maxSizeToMerge')
-    const largeLimit = isDefault && pairs.length > 0 ? new SplitDefaults(view).largeLimit : 0
+    const defaults = isDefault && pairs.length > 0 ? new SplitDefaults(view) : null
     const moves: Move[] = []
     for (let at = 0; at < pairs.length; at++) {
       const pair = pairs[at] as Pair
@@ -59,7 +67,7 @@ export const rangeMerge: Balancer<CoolDownState> = {
       const verdict =
         fixedObstacle(pair, view) ??
         warm?.judge(pair, longestMs - coolDowns.leftMs(left.range.id, longestMs)) ??
-        judgeCold(pair, view, coolDowns, largeLimit)
+        judgeCold(pair, view, coolDowns, defaults)
       const obstacle = isFinding(verdict)
         ? verdict
         : (findings.changing(left.range) ??
@@ -126,12 +134,24 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
   }
 }
 
-/** @param largeLimit the size at which ranges split, if it has grown with the data and left the older ranges small; or 0 */
-function judgeCold({ left, right }: Pair, view: View, coolDowns: CoolDowns, largeLimit: number): Evidence | Finding {
-  const size = {
-    ...combinedSize(left, right, view),
-    ...(largeLimit > 0 && { rule: 'maxSizePerRange / 2', limit: largeLimit / 2 }),
-  }
+/**
+ * The limit that replaces `maxSizeToMerge` where the size at which ranges split has grown, and left the older ranges small. One
+ * range less is not worth a large copy, so it applies only if the merge copies little.
+ */
+function raisedLimit({ left, right }: Pair, view: View, defaults: SplitDefaults): MergeLimit | null {
+  const isCopied = newMembers(right.range.config, left.range.config).length > 0
+  if (isCopied && (right.range.statistics.dataSize ?? 0) > (view.rules.maxSizeToMerge as number)) return null
+  return defaults.coldMergeLimit(left.range)
+}
+
+/** @param defaults null if an operator's rule says how large ranges are */
+function judgeCold(
+  { left, right }: Pair,
+  view: View,
+  coolDowns: CoolDowns,
+  defaults: SplitDefaults | null,
+): Evidence | Finding {
+  const size = { ...combinedSize(left, right, view), ...(defaults && raisedLimit({ left, right }, view, defaults)) }
   if (size.measured > size.limit) return tooLarge({ left, right }, size)
   const active = activity(left, view) ?? activity(right, view) ?? busyEarlier(left, view) ?? busyEarlier(right, view)
   if (active) return active

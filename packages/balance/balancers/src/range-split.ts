@@ -67,7 +67,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: '64 MiB to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, and requires feature level 2 or higher.',
+      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, is at least 2 GiB where every node holds every range, and requires feature level 2 or higher.',
   },
   {
     key: 'maxLoadPerRange',

@@ -2,17 +2,21 @@
  * Places replicas by the priorities in criteria.ts.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
-import type { RouteEntry } from '@base-kv/landscape/internal'
+import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
 import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
+import { newestStoreAgeMs } from './eligible.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
 import { explainBalance, rebalance } from './replica-rebalance.ts'
 import { repair } from './replica-repair.ts'
+import { SplitDefaults } from './split-defaults.ts'
 
 /** Gossip reports a range that exists within this time. One that is still missing is on no live store, and changes no count. */
 const UNREPORTED_MS = 30_000
+/** Rebalancing waits for splits only this long after a store has joined, because a split may be impossible. */
+const SPLITS_FIRST_MS = 120_000
 
 export interface ReplicaCountDefaults {
   readonly votersPerRange: number
@@ -33,7 +37,7 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     initialText: '1 to 30 minutes',
     ...notNegative,
     about:
-      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It is 30 minutes if a whole machine is down and rebuilding would put two voters of a range on one machine.',
+      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It is 30 minutes if a whole machine is down and rebuilding would put two voters of a range on one machine. By default, the outages of a node that keeps crashing add up; a wait that you set applies to each outage alone.',
   },
   {
     key: 'copysets',
@@ -58,6 +62,7 @@ export const replicaCount: Balancer<PlacementState> = {
     const gapWaitMs = (gapSinceMs ?? Number.NEGATIVE_INFINITY) + UNREPORTED_MS - view.nowMs
     if (gapWaitMs > 0) plan.uncertainty = 'part of the key space has no live replica'
     findings.wakeIn(gapWaitMs)
+    awaitSplits(plan)
     if (plan.uncertainty === null) rebalance(plan)
     if (view.explain) explainBalance(plan)
     findings.wakeIn(coolDowns.waitMs(COOL_DOWN_MS))
@@ -67,4 +72,20 @@ export const replicaCount: Balancer<PlacementState> = {
     const { state, timestamps } = remembered(coolDowns, plan.gate)
     return { ...findings.outcome({ ...state, targets: plan.targets, gapSinceMs }, moves, allOk), timestamps }
   },
+}
+
+/** A new store lowers the default size limit. Ranges that moved before their splits would be copied whole, and partly back. */
+function awaitSplits(plan: ReplicaPlan): void {
+  const { view, findings } = plan
+  const { splitSizeBytes } = view
+  const waitMs = SPLITS_FIRST_MS - newestStoreAgeMs(view)
+  if (!splitSizeBytes || waitMs <= 0) return
+  const defaults = new SplitDefaults(view)
+  const isTooLarge = ({ range }: RouteEntry): boolean =>
+    levelOf(range) > FIRST_LEVEL &&
+    range.middleKey !== undefined &&
+    (range.statistics.dataSize ?? 0) > Math.max(splitSizeBytes, defaults.sizeLimit(range).limit)
+  if (!plan.movable().some(isTooLarge)) return
+  plan.uncertainty ??= 'large ranges are split first'
+  findings.wakeIn(waitMs)
 }

@@ -5,6 +5,7 @@ import {
   type Evidence,
   type Finding,
   leaderWorkOf,
+  newMembers,
   type RangeUsage,
   rangeUsage,
   type View,
@@ -28,9 +29,6 @@ export const tooLarge = (pair: Pair, size: { rule: string; measured: number; lim
 })
 
 const effectText = (pair: Pair, relief: Relief): string => `merging ${pairText(pair)} ${reliefText(relief)}`
-
-/** The merged range stays well below the size at which it would be split. */
-const SIZE_SHARE_MAX = 0.25
 
 type Estimate = Finding | { readonly relief: Relief; readonly load: number; readonly mark: string }
 
@@ -58,12 +56,10 @@ export class WarmMerges {
         RangeUsage,
         RangeUsage,
       ]
-      const size = {
-        measured: (a.bytes ?? 0) + (b.bytes ?? 0),
-        limit: SIZE_SHARE_MAX * defaults.sizeLimit(left.range).limit,
-      }
+      const isCostly = boundaries.isSaturated(a) && newMembers(right.range.config, left.range.config).length === 0
+      const size = { measured: (a.bytes ?? 0) + (b.bytes ?? 0), ...defaults.warmMergeLimit(left.range, isCostly) }
       if (size.measured > size.limit) {
-        this.#estimates.set(left.range.id, tooLarge({ left, right }, { ...size, rule: 'maxSizePerRange / 4' }))
+        this.#estimates.set(left.range.id, tooLarge({ left, right }, size))
         continue
       }
       const relief = leastRelief(boundaries, a, b)

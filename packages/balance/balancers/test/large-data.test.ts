@@ -67,7 +67,7 @@ test('the many ranges of an earlier release are merged, once no node runs that r
   expect(model.ranges).toHaveLength(200)
   model.stores.get(3)!.isOld = false
   for (let i = 0; i < 10; i++) balance()
-  expect(model.ranges).toHaveLength(50)
+  expect(model.ranges).toHaveLength(7)
 })
 
 test('a size that an operator has set keeps its meaning', () => {
@@ -83,4 +83,40 @@ test('ranges whose size is not known yet do not get the others split', () => {
     Object.assign(range, { size: 4 * GIB, statistics: range.id > 2 ? { dataSize: undefined } : {} })
   balance()
   expect(model.ranges).toHaveLength(20)
+})
+
+test.each([
+  [1.9, 1],
+  [3, 2],
+  [30, 4],
+])('three nodes with %d GiB have %i ranges', (gib, ranges) => {
+  const { model, balance } = start()
+  model.ranges[0]!.size = gib * GIB
+  for (let i = 0; i < 6; i++) balance()
+  expect(model.ranges).toHaveLength(ranges)
+})
+
+test('a large range is not copied merely to merge it', () => {
+  const { model, balance, counts } = start(200)
+  for (const n of [4, 5, 6]) model.addStore(n)
+  for (const range of model.ranges)
+    Object.assign(range, { size: 200 * MIB }, range.id % 2 === 0 && { voters: [4, 5, 6], leader: 4 })
+  for (let i = 0; i < 4; i++) balance()
+  expect(counts.merge).toBe(0)
+})
+
+test('when a node joins, large ranges are split before any is copied', () => {
+  const { model, balance } = start(4)
+  for (const range of model.ranges) range.size = 2 * GIB
+  balance()
+  const replicas = balancer('replica-count', {}, VIEW)
+  replicas.look(model)
+  model.addStore(4)
+  for (const store of model.stores.values()) store.diskBytes = 1_000 * GB
+  const joinedMs = model.nowMs
+  expect(replicas.look(model).moves).toEqual([])
+  for (let i = 0; i < 4; i++) balance()
+  model.nowMs = joinedMs + 10_000
+  expect(model.ranges).toHaveLength(32)
+  expect(replicas.look(model).moves).not.toEqual([])
 })

@@ -84,7 +84,7 @@ describe('splits', () => {
   })
 
   test.each([
-    [3, 4, {}, 256],
+    [3, 4, {}, 2_048],
     [6, 4, {}, 64],
     [6, 16, {}, 100],
     [6, 80, {}, 256],
@@ -95,13 +95,15 @@ describe('splits', () => {
     expect(first(balancer('range-split', set), model)).toMatchObject({
       rule: 'maxSizePerRange',
       limit: limitMiB * 2 ** 20,
-      ...(limitMiB < 100 ? isSplit : { status: 'ok', reason: expect.stringContaining('256 MiB') }),
+      ...(limitMiB < 100
+        ? isSplit
+        : { status: 'ok', reason: expect.stringContaining(limitMiB > 256 ? '2.0 GiB' : '256 MiB') }),
     })
   })
 
   test('an idle range splits by size despite CPU and the default cap, but not past a set cap or before the upgrade', () => {
     const model = cluster(3, 20)
-    Object.assign(model.range(1), { size: 300 * MB, middleKey: '0' })
+    Object.assign(model.range(1), { size: 3_000 * MB, middleKey: '0' })
     for (const store of model.stores.values()) store.cpu = 1
     expect(first(balancer('range-split'), model)).toMatchObject({ ...isSplit, rule: 'maxSizePerRange' })
     expect(first(balancer('range-split', { maxRangesPerStore: 16 }), model)).toMatchObject({

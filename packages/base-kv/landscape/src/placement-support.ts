@@ -7,9 +7,9 @@ export const MACHINE_ATTRIBUTE = 'node.machine'
 /**
  * The `placement.version` of this release. Version 2 added machines and copysets. Version 3 merges ranges that have load, weighs
  * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB, publishes the
- * targets of moves, and weighs free disk space and CPU speed.
+ * targets of moves, and weighs free disk space and CPU speed. Version 5 keeps few ranges where every node holds them all.
  */
-export const PLACEMENT_VERSION = 4
+export const PLACEMENT_VERSION = 5
 
 /**
  * Whether the balancers of all these stores know machines and copysets. Each node executes its own part of one plan, so
@@ -25,6 +25,9 @@ export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean
 
 /** Also version 4. An older leader would move data back to a crowded disk, and load back to a slow node. */
 export const supportsHeadroom = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
+
+/** The same for version 5. An older leader would split a merged range again. */
+export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 5)
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>
   stores.every(({ statistics }) => (statistics['placement.version'] ?? 1) >= version)

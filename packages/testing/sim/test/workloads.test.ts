@@ -27,3 +27,13 @@ test('saturated nodes serve more when nodes join, with few splits and one copy o
   expect(on.slowest).toBeGreaterThan(0.8 * off.served)
   expect(burst.on.splits).toBe(0)
 }, 300_000)
+
+test('six nodes stay at two ranges although the split was uneven', async () => {
+  for (const { on } of await workloadResults(['grow-uneven'], 3))
+    expect(on).toMatchObject({ ranges: 2, splits: 1, merges: 0, copies: 3 })
+}, 300_000)
+
+test('saturated nodes merge large ranges whose boundaries gain nothing, and do not split them again', async () => {
+  const [result] = await workloadResults(['oversplit-large'])
+  expect(result?.on).toMatchObject({ ranges: 1, splits: 0, copies: 0 })
+}, 300_000)
