@@ -11,6 +11,11 @@ const MEMBERS_FREE = 5
 const WAIT_MS_PER_MEMBER = 3_000
 /** Less than the band within which the balancers leave load alone. */
 const LOAD_SHARE = 0.15
+/**
+ * Moves are planned on the means. The figures of a single window vary far more, so in a large cluster they are published early
+ * only if they change by this share for each member.
+ */
+const WINDOW_SHARE = { perMember: 0.01, max: 0.4 }
 /** Of the difference between two counts of random arrivals, this is about three standard deviations. */
 const NOISE_FACTOR = 4
 
@@ -57,7 +62,7 @@ export function isReplicaDue(before: ReplicaStatistics, now: ReplicaStatistics, 
     differs([a.dataSize, a.sizeEstimated], [b.dataSize, b.sizeEstimated]) ||
     ['reads.15s', 'writes.15s', 'reads.120s', 'writes.120s'].some((mean) => rateDiffers(a[mean], b[mean])) ||
     [...(before.hints ?? []), ...(now.hints ?? [])].some(({ type }) =>
-      hintDiffers(hintOf(before, type), hintOf(now, type)),
+      hintDiffers(hintOf(before, type), hintOf(now, type), windowShare(last)),
     )
   )
 }
@@ -69,16 +74,21 @@ export function isStoreDue(before: Numbers, now: Numbers, last: Publication): bo
   if (isOld(last)) return differs(before, now)
   const steady = ({ 'cpu.usage': _usage, 'node.delayMs': _delay, ...rest }: Numbers): Numbers => rest
   const isDelayed = distance('node.delayMs') > 25 && differsBy(0.25, before['node.delayMs'], now['node.delayMs'])
-  return isDelayed || distance('cpu.usage') > 0.12 || differs(steady(before), steady(now))
+  return (
+    isDelayed || distance('cpu.usage') > Math.max(0.12, windowShare(last) / 2) || differs(steady(before), steady(now))
+  )
 }
 
 const isOld = ({ ageMs, members }: Publication): boolean => ageMs >= WAIT_MS_PER_MEMBER * (members - MEMBERS_FREE)
 
-function hintDiffers(before: Hint, now: Hint): boolean {
+const windowShare = ({ members }: Publication): number =>
+  Math.min(WINDOW_SHARE.max, Math.max(LOAD_SHARE, WINDOW_SHARE.perMember * members))
+
+function hintDiffers(before: Hint, now: Hint, share: number): boolean {
   const [a, b] = [(before.load ?? {}) as Numbers, (now.load ?? {}) as Numbers]
   const perSecond = ({ reads = 0, writes = 0 }: Numbers): number => ((reads + writes) * 1_000) / HINT_WINDOW_MS
-  if (rateDiffers(a.rate, b.rate) || rateDiffers(a.sustainedRate, b.sustainedRate)) return true
-  if (rateDiffers(perSecond(a), perSecond(b))) return true
+  if (rateDiffers(a.rate, b.rate, share) || rateDiffers(a.sustainedRate, b.sustainedRate, share)) return true
+  if (rateDiffers(perSecond(a), perSecond(b), share)) return true
   // A hint with a rate of its own says nothing certain while that rate is within the noise.
   if (a.rate && !rateDiffers(a.rate, 0)) return false
   const shareDiffers = (name: string): boolean => Math.abs((a[name] ?? 0) - (b[name] ?? 0)) > 0.2
@@ -90,9 +100,9 @@ function hintDiffers(before: Hint, now: Hint): boolean {
 }
 
 /** Whether two rates per second, each counted over one window, differ by more than chance and a small share. */
-function rateDiffers(a = 0, b = 0): boolean {
+function rateDiffers(a = 0, b = 0, share = LOAD_SHARE): boolean {
   const rate = Math.max(a, b)
-  return Math.abs(a - b) > LOAD_SHARE * rate + NOISE_FACTOR * Math.sqrt((rate * 1_000) / HINT_WINDOW_MS)
+  return Math.abs(a - b) > share * rate + NOISE_FACTOR * Math.sqrt((rate * 1_000) / HINT_WINDOW_MS)
 }
 
 const differsBy = (share: number, a = 0, b = 0): boolean => Math.abs(a - b) > share * Math.max(Math.abs(a), Math.abs(b))

@@ -1,41 +1,51 @@
-/** The gossip of nodes under steady load, each with ten busy replicas whose measurements vary by chance. */
+/** The gossip of nodes under load, with busy replicas whose measurements vary by chance. */
 import { HINT_WINDOW_MS, loadStatistics } from '@base-kv/landscape/internal'
 import { type DescribedRange, type DescribedStore, LandscapeWriter } from '@base-kv/overlay/internal'
 import type { Prng } from '../prng.ts'
 import type { GossipScenario } from './gossip-scenarios.ts'
 import { type GossipMember, GossipWorld } from './gossip-world.ts'
 
-const REPLICAS = 10
 const MEASURED_SECONDS = 60
 const WINDOW_S = HINT_WINDOW_MS / 1_000
-/** Clients as a whole are this much faster or slower from one window to the next. */
-const DRIFT = 0.05
-/** In bytes per second, by the number of nodes. */
-const TRAFFIC_MAX = new Map([
-  [50, 30_000],
-  [200, 100_000],
-])
+
+interface Case {
+  readonly metric: string
+  readonly count: number
+  readonly replicas: number
+  /** Clients as a whole are this much faster or slower from one window to the next. */
+  readonly drift: number
+  /** In bytes per second. */
+  readonly limit: number
+}
+
+const CASES: readonly Case[] = [
+  { metric: 'bytesPerSecondOf50', count: 50, replicas: 10, drift: 0.05, limit: 30_000 },
+  { metric: 'bytesPerSecondOf50Varying', count: 50, replicas: 24, drift: 0.2, limit: 60_000 },
+  { metric: 'bytesPerSecondOf200', count: 200, replicas: 10, drift: 0.05, limit: 100_000 },
+]
 
 export const busy: GossipScenario = {
   name: 'busy',
-  promise: 'under steady load a node sends under 30 kB/s among 50, and 100 kB/s among 200',
+  promise:
+    'under steady load a node sends under 30 kB/s among 50, and 100 kB/s among 200; under varying load 60 kB/s among 50',
   run(seed, scale) {
-    const limits = [...TRAFFIC_MAX].slice(0, scale === 'test' ? 1 : undefined)
-    const results = limits.map(([count, limit]) => ({ count, limit, bytes: busyGossipCost(count, seed) }))
+    const cases = CASES.filter(({ count }) => scale !== 'test' || count <= 50)
+    const results = cases.map((one) => ({ ...one, bytes: busyGossipCost(one, seed) }))
     const over = results.find(({ bytes, limit }) => bytes > limit)
     return {
       violation: over ? `one of ${over.count} nodes sends ${over.bytes} bytes a second` : null,
-      metrics: Object.fromEntries(results.map(({ count, bytes }) => [`bytesPerSecondOf${count}`, bytes])),
+      metrics: Object.fromEntries(results.map(({ metric, bytes }) => [metric, bytes])),
     }
   },
 }
 
 /** Bytes per second and node. The nodes have had their load for different times, so they do not publish in step. */
-function busyGossipCost(count: number, seed: number): number {
+function busyGossipCost(setting: Case, seed: number): number {
+  const { count } = setting
   const world = new GossipWorld(seed)
   for (let i = 1; i <= count; i++) world.start(`m${i}:1`, ['m1:1', 'm2:1'])
   world.acquaint()
-  const nodes = world.members.map((member) => new BusyNode(world, member, count))
+  const nodes = world.members.map((member) => new BusyNode(world, member, setting))
   const run = (forSeconds: number): void => {
     for (let step = 0; step < (forSeconds / WINDOW_S) * count; step++) {
       nodes[step % count]?.report()
@@ -51,16 +61,16 @@ function busyGossipCost(count: number, seed: number): number {
 class BusyNode {
   readonly #writer: LandscapeWriter
   readonly #random: Prng
-  readonly #members: number
+  readonly #setting: Case
   /** Reads, and as many writes, per second. */
   readonly #rates: readonly number[]
   #ageMs = 0
 
-  constructor(world: GossipWorld, member: GossipMember, members: number) {
+  constructor(world: GossipWorld, member: GossipMember, setting: Case) {
     let isConnected = false
-    this.#members = members
+    this.#setting = setting
     this.#random = world.prng.fork()
-    this.#rates = Array.from({ length: REPLICAS }, () => this.#random.between(50, 500))
+    this.#rates = Array.from({ length: setting.replicas }, () => this.#random.between(50, 500))
     // Entries that have not changed cause no traffic, so those from before the measurement need not spread.
     this.#writer = new LandscapeWriter((key, value) => {
       if (isConnected && /^[tu]/.test(key)) world.write(member, key, value)
@@ -73,7 +83,7 @@ class BusyNode {
 
   report(): void {
     this.#ageMs += HINT_WINDOW_MS
-    const factor = this.#random.between(1 - DRIFT, 1 + DRIFT)
+    const factor = this.#random.between(1 - this.#setting.drift, 1 + this.#setting.drift)
     const store: DescribedStore = {
       diskFreeBytes: 5e11,
       statistics: {
@@ -89,7 +99,7 @@ class BusyNode {
       },
       ranges: this.#rates.map((rate, at) => this.#replica(at, rate, factor)),
     }
-    this.#writer.report([store], this.#ageMs, this.#members)
+    this.#writer.report([store], this.#ageMs, this.#setting.count)
   }
 
   #replica(at: number, rate: number, factor: number): DescribedRange {
