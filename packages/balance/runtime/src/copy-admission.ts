@@ -6,26 +6,38 @@
  * Every node admits the same proposals in the same order, including those that other nodes execute. The leaders thus share a
  * receiver's slots without asking it.
  */
-import { formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { formatSize, limits, type StoreId } from '@base-kv/base/internal'
 import { storeOf } from '@base-kv/landscape/internal'
 import { type Arrivals, observeArrivals, SPACE_REPORTED_MS } from './arrivals.ts'
 import type { Finding, Move, View } from './balancer.ts'
 import { copiesInFlight, type Copy, copyOf } from './copies.ts'
 import { Headroom } from './headroom.ts'
+import { rangeUsage } from './range-usage.ts'
 import type { StoreFitness } from './store-fitness.ts'
 
 /** Of each store, for receiving and again for sending. A range that moves to another copyset is sent three times. */
 const COPY_SLOTS = 3
-/** A smaller range takes part of a slot, because its copy ends about as soon as gossip has reported it. */
-const SLOT_BYTES = 128 * 1_048_576
+/**
+ * Until gossip has spread, leaders may admit different copies. If that could overfill a disk, a copy starts only when it has
+ * stayed admitted for this long, so that the other leaders count it.
+ */
+const AGREEMENT_MS = 5_000
+/** That applies to a disk without room for this many copies of the largest range. */
+const RACING_COPIES = 4 * COPY_SLOTS
 /** How long a store leaves free slots to other leaders that start nothing, as they do if their plans differ. */
-const YIELD_MAX_MS = 15_000
+const YIELD_MAX_MS = 3 * AGREEMENT_MS
+
+const AWAITS_AGREEMENT: Finding = {
+  status: 'waiting',
+  rule: 'diskFreeBytes',
+  reason: 'disk space is short, so the other nodes must first learn of this copy',
+}
 
 /** What a controller remembers from one evaluation to the next. */
 export interface CopyState {
   readonly arrivals: Arrivals
-  /** The copies that were admitted for other leaders and have not started, with the time of their first admission. */
-  readonly yieldedMs: ReadonlyMap<RangeId, number>
+  /** Since when each copy that has not started has been admitted, by its range and receivers. */
+  readonly admittedMs: ReadonlyMap<string, number>
 }
 
 export interface CopyVerdicts {
@@ -48,7 +60,7 @@ export function admitCopies(moves: readonly Move[], view: CopyView, fitness: () 
     const copy = copyOf(move.command, landscape)
     return copy ? { move, copy, isRepair: isRepair(copy) } : []
   })
-  const [obstacles, yieldedMs] = [new Map<Move, Finding>(), new Map<RangeId, number>()]
+  const [obstacles, admittedMs] = [new Map<Move, Finding>(), new Map<string, number>()]
   let capacity: Capacity | undefined
   for (const proposal of proposals.toSorted((a, b) => Number(b.isRepair) - Number(a.isRepair))) {
     const { move, copy } = proposal
@@ -58,16 +70,20 @@ export function admitCopies(moves: readonly Move[], view: CopyView, fitness: () 
       obstacles.set(move, obstacle)
       continue
     }
-    const sinceMs = move.command.store === local ? nowMs : (before?.yieldedMs.get(copy.range.id) ?? nowMs)
-    yieldedMs.set(copy.range.id, sinceMs)
-    if (nowMs - sinceMs < YIELD_MAX_MS) capacity.reserve(copy, proposal.isRepair)
+    const key = [copy.range.id, ...copy.receivers.toSorted()].join()
+    const sinceMs = before?.admittedMs.get(key) ?? nowMs
+    admittedMs.set(key, sinceMs)
+    const waitMs = sinceMs + AGREEMENT_MS - nowMs
+    if (waitMs > 0 && capacity.isTight(copy)) obstacles.set(move, { ...AWAITS_AGREEMENT, waitMs })
+    capacity.reserveSpace(copy)
+    if (move.command.store === local || nowMs - sinceMs < YIELD_MAX_MS) capacity.occupySlots(copy, proposal.isRepair)
   }
   const waits = [
-    ...[...yieldedMs.values()].map((sinceMs) => sinceMs + YIELD_MAX_MS - nowMs),
+    ...[...admittedMs.values()].flatMap((sinceMs) => [sinceMs + AGREEMENT_MS - nowMs, sinceMs + YIELD_MAX_MS - nowMs]),
     ...arrivals.recent.map(({ atMs }) => (atMs === null ? 0 : atMs + SPACE_REPORTED_MS - nowMs)),
   ].filter((ms) => ms > 0)
   return {
-    state: { arrivals, yieldedMs },
+    state: { arrivals, admittedMs },
     obstacles,
     waitMs: obstacles.size > 0 && waits.length > 0 ? Math.min(...waits) : null,
   }
@@ -79,13 +95,16 @@ type Direction = 'sends' | 'receives'
 class Capacity {
   readonly #view: CopyView
   readonly #headroom: Headroom
+  readonly #racingBytes: number
   readonly #used = new Map<`${StoreId} ${Direction}`, { readonly all: number; readonly repairs: number }>()
 
   constructor(view: CopyView, { recent }: Arrivals, isRepair: (copy: Copy) => boolean) {
     this.#view = view
     this.#headroom = new Headroom(view)
+    const sizes = [...rangeUsage(view.landscape).values()].map(({ range }) => range.statistics.dataSize ?? 0)
+    this.#racingBytes = RACING_COPIES * sizes.reduce((most, size) => Math.max(most, size), 0)
     for (const { store, bytes, atMs } of recent) if (atMs !== null) this.#headroom.add(store, bytes)
-    for (const copy of copiesInFlight(view.landscape)) this.#occupy(copy, isRepair(copy))
+    for (const copy of copiesInFlight(view.landscape)) this.occupySlots(copy, isRepair(copy))
   }
 
   obstacle(copy: Copy, isRepair: boolean): Finding | null {
@@ -104,12 +123,15 @@ class Capacity {
     return null
   }
 
-  reserve(copy: Copy, isRepair: boolean): void {
-    for (const store of copy.receivers) this.#headroom.add(store, copy.bytes)
-    this.#occupy(copy, isRepair)
+  isTight({ receivers }: Copy): boolean {
+    return this.#headroom.lackingSpace(receivers, this.#racingBytes) !== undefined
   }
 
-  #occupy(copy: Copy, isRepair: boolean): void {
+  reserveSpace({ receivers, bytes }: Copy): void {
+    for (const store of receivers) this.#headroom.add(store, bytes)
+  }
+
+  occupySlots(copy: Copy, isRepair: boolean): void {
     for (const { store, direction, slots } of slotsOf(copy)) {
       const { all = 0, repairs = 0 } = this.#used.get(`${store} ${direction}`) ?? {}
       this.#used.set(`${store} ${direction}`, { all: all + slots, repairs: repairs + (isRepair ? slots : 0) })
@@ -122,7 +144,7 @@ function* slotsOf({
   receivers,
   bytes,
 }: Copy): Generator<{ store: StoreId; direction: Direction; slots: number }> {
-  const slots = Math.min(1, bytes / SLOT_BYTES)
+  const slots = Math.min(1, bytes / limits.copySlotBytes)
   for (const store of receivers) yield { store, direction: 'receives', slots }
   if (sender !== null) yield { store: sender, direction: 'sends', slots: slots * receivers.length }
 }

@@ -97,6 +97,8 @@ const current = {
   /** Read views open at one store, and how long one may make no progress if its range is small (`rangeReadTimeMaxMs`). */
   readViewsMax: 4,
   readViewAgeMaxMs: 10 * 60_000,
+  /** A smaller range takes only part of a store's slot for copies, because its copy ends soon after gossip has reported it. */
+  copySlotBytes: 128 * MIB,
   /**
    * Flush triggers of the write buffer. Each flush writes the metadata of every changed range, so infrequent flushes
    * are cheaper but leave more log to replay after a crash.

@@ -3,26 +3,29 @@ import type { Random } from '@base-kv/base/internal'
 import type { SplitHint } from '@base-kv/landscape/internal'
 import type { ModelCluster, ModelNodes } from '@base-kv/test-kit/internal'
 
-export interface EventSite {
+export interface StoreSite {
   readonly model: ModelCluster
   readonly nodes: ModelNodes
   readonly random: Random
   note(line: string): void
   zoneOf(store: number): string | undefined
+}
+
+export interface EventSite extends StoreSite {
   /** Sets the target number of voters per range. */
   setVoterTarget(count: number): void
   /** Disables or re-enables all balancers. */
   disable(isDisabled: boolean): void
 }
 
-export interface ClusterEvent {
+export interface ClusterEvent<Site = EventSite> {
   readonly name: string
   /** Whether the minimum number of moves is known, because no replica is created and lost again during the event. */
   readonly isPlain: boolean
-  happen(site: EventSite): void
+  happen(site: Site): void
 }
 
-const comes: ClusterEvent = {
+const comes: ClusterEvent<StoreSite> = {
   name: 'stores come',
   isPlain: true,
   happen({ model, nodes, random, zoneOf }) {
@@ -35,7 +38,7 @@ const comes: ClusterEvent = {
   },
 }
 
-const dies: ClusterEvent = {
+const dies: ClusterEvent<StoreSite> = {
   name: 'a store dies for good',
   isPlain: true,
   happen({ model, nodes, random }) {
@@ -44,13 +47,13 @@ const dies: ClusterEvent = {
   },
 }
 
-const restarts: ClusterEvent = {
+const restarts: ClusterEvent<StoreSite> = {
   name: 'a store restarts',
   isPlain: true,
   happen: (site) => restart(site, one(site.random, [...site.model.stores.keys()])),
 }
 
-const flaps: ClusterEvent = {
+const flaps: ClusterEvent<StoreSite> = {
   name: 'a store comes and goes',
   isPlain: true,
   happen(site) {
@@ -62,7 +65,7 @@ const flaps: ClusterEvent = {
   },
 }
 
-const hangs: ClusterEvent = {
+const hangs: ClusterEvent<StoreSite> = {
   name: 'a disk hangs',
   isPlain: true,
   happen({ model, nodes, random }) {
@@ -77,7 +80,7 @@ const hangs: ClusterEvent = {
   },
 }
 
-const leaves: ClusterEvent = {
+const leaves: ClusterEvent<StoreSite> = {
   name: 'a store leaves for good',
   isPlain: true,
   happen({ model, nodes, random, note }) {
@@ -109,7 +112,9 @@ const wishes: ClusterEvent = {
   },
 }
 
-const single = [comes, dies, restarts, flaps, hangs, leaves, loadMoves, wishes]
+/** The events that change no rule and no load. */
+export const storeEvents = [comes, dies, restarts, flaps, hangs, leaves]
+const single: readonly ClusterEvent[] = [...storeEvents, loadMoves, wishes]
 
 const pauses: ClusterEvent = {
   name: 'balancers are disabled for a while',
@@ -138,7 +143,7 @@ const crowds: ClusterEvent = {
 export const clusterEvents: readonly ClusterEvent[] = [...single, pauses, crowds]
 
 /** Restarts within the grace period after which its replicas would be replaced. */
-function restart({ model, nodes, random, zoneOf }: EventSite, n: number): void {
+function restart({ model, nodes, random, zoneOf }: StoreSite, n: number): void {
   if (!model.stores.has(n)) return
   nodes.kill(n)
   nodes.pass(1_000 + random.below(50_000))
