@@ -37,6 +37,7 @@ export const slowUnitFiles: readonly string[] = [
     'idempotency-keys',
     'inherited-load',
     'join-obstacles',
+    'large-copies',
     'leader-removal',
     'links',
     'load-splits',

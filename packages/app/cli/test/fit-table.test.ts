@@ -72,3 +72,13 @@ test('rows whose words do not fit side by side become blocks, and stay intact', 
   const row = [key, address]
   expect(table(['KEY', 'ADDRESS'], [row, row], { screen: { columns: 40 } })).toBe(`${block}\n${block}`)
 })
+
+test('the health report shows each copy, with its size and time left if they are known', () => {
+  const copy = { service: 'kv.store', range: '1_7', node: 'n4', copiedBytes: 2 ** 28, bytesPerSecond: 2 ** 24 }
+  const copies = [
+    { ...copy, totalBytes: 2 ** 30, leftMs: 48_000 },
+    { ...copy, totalBytes: null, leftMs: null },
+  ]
+  const text = showHealth({ summary: 'healthy', problems: [], nodes: [], copies } as unknown as ClusterHealth, null)
+  expect(text).toMatch(/range r7 to n4: 256 MiB of 1.0 GiB at 16 MiB\/s, about 48.0s left\n.*: 256 MiB at 16 MiB\/s\n$/)
+})

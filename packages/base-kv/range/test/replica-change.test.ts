@@ -218,3 +218,19 @@ describe('a change of replicas', () => {
     expect(leader.voters).toEqual([A, B])
   })
 })
+
+test.each([
+  ['makes progress finishes', () => 1, 'finished'],
+  ['keeps starting again times out', (minutes: number) => minutes, 'TryLater'],
+])('a copy of hours that %s', async (_name, begunBy, outcome) => {
+  const leader = new Leader()
+  const sendProgress = () => ({ begun: begunBy(leader.ms / 60_000), atMs: leader.ms })
+  leader.onTurn = () => void leader.behind.set(D, leader.ms < 3 * 3_600_000 ? 5_000 : 0)
+  const change = changeReplicas(Object.assign(leader, { sendProgress }), { voters: [A, B, D], learners: [] })
+  expect(
+    await change.then(
+      () => 'finished',
+      ({ code }) => code,
+    ),
+  ).toBe(outcome)
+})

@@ -15,7 +15,7 @@ class Loop {
   readonly #due: { readonly atMs: number; readonly run: () => void }[] = []
   readonly pace: SnapshotPace
 
-  constructor(options: Partial<SnapshotPaceOptions> = {}) {
+  constructor(options: Partial<SnapshotPaceOptions> = {}, rates = {}) {
     this.pace = new SnapshotPace(
       { ...defaultSnapshotPace, ...options },
       {
@@ -28,16 +28,17 @@ class Loop {
         },
         loopCpuMs: () => this.busyMs,
       },
+      rates,
     )
   }
 
   /** Sends for the given time. @returns bytes per second */
-  async send(forMs: number, streams = 1): Promise<number> {
+  async send(forMs: number, streams = 1, isUrgent = false): Promise<number> {
     const endMs = this.nowMs + forMs
     let bytes = 0
     const stream = async () => {
       while (this.nowMs < endMs) {
-        await this.pace.take(CHUNK)
+        await this.pace.take(CHUNK, isUrgent)
         bytes += CHUNK
         const costMs = (CHUNK / MIB) * this.msPerMib
         this.busyMs += costMs
@@ -133,3 +134,19 @@ describe('the pace of snapshots', () => {
     expect(loop.nowMs).toBe(0)
   })
 })
+
+test.each([
+  [2, 40, false, 2],
+  [2, 40, true, 40],
+  [64, 40, false, 64],
+  [64, 40, true, 64],
+])(
+  'with rates of %i and %i MiB/s, a busy node sends a snapshot (urgent: %s) at %i MiB/s',
+  async (copy, repair, isUrgent, expected) => {
+    const loop = new Loop({}, { copyBytesPerSecond: copy * MIB, repairBytesPerSecond: repair * MIB })
+    loop.othersShare = 0.5
+    const share = (await loop.send(30_000, 1, isUrgent)) / MIB / expected
+    expect(share).toBeGreaterThan(0.9)
+    expect(share).toBeLessThan(1.05)
+  },
+)

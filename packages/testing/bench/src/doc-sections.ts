@@ -94,6 +94,11 @@ function catchUpTable({ snapshot }: Results): Table {
       `${mb(snapshot.loadedPullBytesPerSecond)}/s`,
       `${(snapshot.putsMeanwhile / snapshot.putsWithout).toFixed(2)}×`,
     ],
+    ...(snapshot.repair ? [snapshot.repair] : []).map((repair) => [
+      'Snapshot for a repair, under load',
+      `${mb(repair.loadedPullBytesPerSecond)}/s`,
+      `${(repair.putsMeanwhile / repair.putsWithout).toFixed(2)}×`,
+    ]),
     [`${count(snapshot.missedWrites)} missed writes, under load`, `${snapshot.catchUpSeconds.toFixed(1)} s`, '-'],
   ]
 }

@@ -50,7 +50,10 @@ interface LoadedPull {
   readonly putsMeanwhile: number
 }
 
-export interface SnapshotResult extends LonePull, LoadedPull, CatchUp {}
+export interface SnapshotResult extends LonePull, LoadedPull, CatchUp {
+  /** The same for a range that lacks a voter. */
+  readonly repair?: LoadedPull
+}
 
 interface CatchUp {
   /**
@@ -103,25 +106,26 @@ class SnapshotSuite {
     if (!leader || !away) throw new KvError('TryLater', 'base-kv has no leader or no follower')
     const others = all.filter(({ store }) => store !== away.store)
     await this.#setVoters(others)
-    const loaded = await this.#pullUnderLoad(all, away)
-    await this.#setVoters(others)
+    const loaded = await this.#pullUnderLoad(others, away, 'learner')
+    const repair = await this.#pullUnderLoad(others, away, 'voter')
     const alone = await this.#pullAlone(all, { leader, away })
-    return { ...alone, ...loaded, ...(await this.#missAndCatchUp(away)) }
+    return { ...alone, ...loaded, repair, ...(await this.#missAndCatchUp(away)) }
   }
 
-  async #pullUnderLoad(all: readonly Replica[], away: Replica): Promise<LoadedPull> {
+  /** A learner is copied at the rate for balance, and a third voter at the rate for repair. */
+  async #pullUnderLoad(others: readonly Replica[], away: Replica, role: 'learner' | 'voter'): Promise<LoadedPull> {
     const load = this.#load()
     const rest = () => load.during(() => sleep(BASELINE_MS))
     const before = await rest()
     const bytes = this.#bytes
-    const isVoter = this.#setVoters(all)
+    const isMember = role === 'voter' ? this.#setVoters([...others, away]) : this.#setVoters(others, [away])
     const meanwhile = await load.during(() => this.#hasData(away))
-    await isVoter
-    await this.#setVoters(all.filter(({ store }) => store !== away.store))
+    await isMember
+    await this.#setVoters(others)
     const after = await rest()
     await load.stop()
     this.#say(
-      `snapshot: ${(bytes / 1e6 / meanwhile.seconds).toFixed(1)} MB/s under load, ${Math.round(before.perSecond)} ` +
+      `snapshot: ${(bytes / 1e6 / meanwhile.seconds).toFixed(1)} MB/s to a ${role} under load, ${Math.round(before.perSecond)} ` +
         `puts/s before, ${Math.round(meanwhile.perSecond)} meanwhile, ${Math.round(after.perSecond)} after`,
     )
     return {
@@ -152,15 +156,16 @@ class SnapshotSuite {
   }
 
   /** Resolves when these are the voters and the other stores have removed their replicas. */
-  async #setVoters(voters: readonly Replica[]): Promise<void> {
+  async #setVoters(voters: readonly Replica[], learners: readonly Replica[] = []): Promise<void> {
     const { rangeId } = await this.#range()
     await this.#client.changeReplicas({
       rangeId,
       voters: voters.map(({ store }) => store),
+      learners: learners.map(({ store }) => store),
       timeoutMs: CHANGE_WITHIN_MS,
     })
     await until('those who were taken out are empty', CHANGE_WITHIN_MS, async () => {
-      return (await this.#replicas()).length === voters.length || undefined
+      return (await this.#replicas()).length === voters.length + learners.length || undefined
     })
   }
 

@@ -1,0 +1,124 @@
+import { describe, expect, test } from '@jest/globals'
+import type { Command } from '@base-kv/landscape/internal'
+import { explain, type View } from '@base-kv/runtime/internal'
+import { ModelCluster, modelStore, voterCounts } from '@base-kv/test-kit/internal'
+import { type BenchOptions, className, MINUTE_MS, ModelBench } from './model-bench.ts'
+
+const GIB = 2 ** 30
+const DISK = { diskBytes: 1_000 * GIB }
+const REPLICAS = { 'replica-count': {} }
+const firstThree = (i: number) => [0, 1, 2].map((n) => 1 + ((i + n) % 3))
+
+function start(stores: number, ranges: number, options: Partial<BenchOptions> = {}, votersOf = firstThree) {
+  const model = new ModelCluster(stores)
+  model.addRanges(ranges, votersOf)
+  for (const range of model.ranges) Object.assign(range, { size: GIB, level: 2 })
+  for (const store of model.stores.values()) Object.assign(store, DISK)
+  const bench = new ModelBench(model, { builtIn: REPLICAS, ...options })
+  const copiesTo = (n: number) => model.ranges.filter(({ copying }) => copying?.includes(n))
+  const rulesInWhy = () => {
+    const { instances, situation } = bench.nodes.controller(1).snapshot()
+    return explain(instances, situation).flatMap(({ balancers }) => balancers.map(({ rule }) => rule))
+  }
+  return { model, bench, nodes: bench.nodes, copiesTo, rulesInWhy }
+}
+
+describe('the admission of copies', () => {
+  const SLOW = { copyMs: 10_000 * MINUTE_MS }
+
+  test('all leaders together send a store three copies, and the others say why they wait', () => {
+    const { bench, copiesTo, rulesInWhy } = start(4, 24, SLOW)
+    bench.pass(MINUTE_MS)
+    expect(copiesTo(4)).toHaveLength(3)
+    expect(rulesInWhy()).toContain('copySlots')
+  })
+
+  test('a repair does not wait for the copies for balance', () => {
+    const { model, bench, nodes, copiesTo } = start(4, 24, SLOW)
+    bench.pass(MINUTE_MS)
+    const range = model.ranges.find(({ copying }) => !copying)!
+    Object.assign(range, { voters: [range.leader], ver: 1 })
+    nodes.changed(range)
+    bench.pass(5_000)
+    expect(copiesTo(4)).toContain(range)
+  })
+
+  test('leaders that start nothing do not keep the slots from another', () => {
+    const { bench, nodes, copiesTo } = start(4, 12, SLOW, (i) => firstThree(i < 6 ? 0 : 1))
+    nodes.controller(1).overrides(new Map([[className('ReplicaCnt'), { disable: true, rules: {} }]]))
+    bench.pass(MINUTE_MS)
+    expect(copiesTo(4)).toHaveLength(3)
+  })
+
+  const addLearner = ({ route: [entry] }: View): Command[] => {
+    const { store, range } = entry!
+    if (range.config.learners.length > 0) return []
+    return [
+      {
+        kind: 'changeReplicas',
+        store: store.id,
+        range: range.id,
+        ver: range.ver,
+        voters: range.config.voters,
+        learners: [modelStore(4)],
+      },
+    ]
+  }
+
+  test.each([
+    ['a custom balancer', 4, { builtIn: {}, custom: { addLearner } }],
+    ['a merge', 1, { builtIn: { 'range-merge': { maxSizeToMerge: 4 * GIB, coldForMs: 10_000 } } }],
+  ])('%s copies only once the receiver has space', (_name, receiver, options) => {
+    const { model, bench, nodes, rulesInWhy } = start(4, 2, options, (i) => (i === 0 ? [1, 2, 3] : [2, 3, 4]))
+    const setFree = (free: number) => {
+      model.stores.get(receiver)!.free = free
+      nodes.says(receiver)
+    }
+    bench.override({ addLearner: { disable: true } })
+    setFree(0.100_5)
+    bench.pass(3_000)
+    bench.override({})
+    expect(bench.pass(MINUTE_MS)).toBe(0)
+    expect(rulesInWhy()).toContain('diskFreeBytes')
+    setFree(0.102)
+    expect(bench.pass(MINUTE_MS)).toBe(1)
+  })
+})
+
+describe('a node that restarts', () => {
+  function crashes(times: number, downMs: number, upMs: number) {
+    const cluster = start(4, 8, {}, (i) => [1, 2, 3, 4].filter((n) => n !== 1 + (i % 4)))
+    cluster.bench.pass(MINUTE_MS)
+    for (let left = times; left > 0; left--) {
+      cluster.nodes.kill(4)
+      cluster.bench.pass(downMs)
+      cluster.nodes.start(4, undefined, DISK)
+      cluster.bench.pass(upMs)
+    }
+    return cluster
+  }
+
+  test('loses its replicas once if it is mostly down, and gets them back when it stays up', () => {
+    const { model, bench } = crashes(20, 2 * MINUTE_MS, 10_000)
+    expect([voterCounts(model), bench.done.length]).toEqual([[8, 8, 8, 0], 6])
+    bench.pass(12 * MINUTE_MS)
+    expect(voterCounts(model)).toEqual([6, 6, 6, 6])
+  })
+
+  test('keeps them if it is mostly up', () => {
+    expect(crashes(30, MINUTE_MS, 4 * MINUTE_MS).bench.done).toEqual([])
+  })
+
+  test('gives replicas to a new node', () => {
+    const { model, bench, nodes } = start(3, 8)
+    for (const n of [1, 2, 3, 1, 2, 3]) {
+      bench.pass(20_000)
+      nodes.kill(n)
+      bench.pass(8_000)
+      nodes.start(n, undefined, DISK)
+    }
+    nodes.start(4, undefined, DISK)
+    bench.pass(MINUTE_MS)
+    expect(voterCounts(model)).toEqual([6, 6, 6, 6])
+  })
+})
