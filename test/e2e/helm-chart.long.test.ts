@@ -118,6 +118,7 @@ test('the chart has the version of the package, which includes it', () => {
     [{ config: { bootstrap: { expect: 1 } } }, 'remove config.bootstrap'],
     [{ config: { dataDir: '/x' } }, 'remove config.dataDir: the chart sets it'],
     [{ config: { cluster: { secret: 'in a ConfigMap' } } }, 'remove config.cluster.secret'],
+    [{ extraEnv: [{ name: 'BASE_KV_NODE_PROCESSES', value: '2' }] }, 'one node in each pod'],
     [{ extraEnv: [{ name: 'BASE_KV_DATA_DIR', value: '/tmp' }] }, 'remove BASE_KV_DATA_DIR from extraEnv'],
     [{ backup: { enabled: true } }, 'require backup.claimName'],
     [{ backup: { keep: 0 } }, 'keep'],

@@ -3,6 +3,11 @@
 {{- $volumes := dict "data" true "tls" .Values.tls.secretName "auth" .Values.auth.secretName "api" (eq (toString .Values.placement.zoneFrom) "nodeLabel") }}
 {{- $settings := list "node" "bootstrap" "dataDir" "rpc" "admin" "tls" "auth" "insecure" "cluster.name" "cluster.seeds" "cluster.peers" "cluster.secret" }}
 {{- $variables := "^(BASE_KV_(NODE_(NAME|MACHINE)|CLUSTER_(NAME|SEEDS|PEERS)|BOOTSTRAP_.*|DATA_?DIR|RPC_.*|ADMIN_.*|TLS_.*|AUTH_.*|INSECURE)|BOOTSTRAP_VOTERS|MACHINE|ZONE_FILE)$" }}
+{{- range .Values.extraEnv }}
+  {{- if eq .name "BASE_KV_NODE_PROCESSES" }}
+    {{- fail "remove BASE_KV_NODE_PROCESSES from extraEnv: the chart runs one node in each pod; raise replicaCount instead" }}
+  {{- end }}
+{{- end }}
 {{- include "base-kv.validatePodExtras" (dict "prefix" "" "values" .Values "volumes" $volumes "settings" $settings "variables" $variables) }}
 
 {{- with .Values.mqtt }}
