@@ -76,6 +76,7 @@ export async function checkToken(token: string, deps: CheckDeps): Promise<Verifi
   if (!keySet.failure) throw refusal(problem)
   throw new KvError('TryLater', `the token ${problem}, whose keys cannot be loaded now`, {
     hint: `the server's log says why it cannot load the keys of the issuer ${issuer.name}`,
+    reason: 'issuerUnavailable',
   })
 }
 

@@ -51,7 +51,8 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDep
     const first = { isLock: true, yieldToWaiters: true, resolveUntil: waitMs === undefined ? undefined : stop.signal }
     const next = { isLock: true, yieldToWaiters: false, resolveUntil: stop.signal }
     let held = await claim(key, claimed, first, deps).catch((thrown: unknown) => {
-      if (waitMs === undefined || toKvError(thrown).code === 'Unreachable') throw thrown
+      const { code, reason } = toKvError(thrown)
+      if (waitMs === undefined || code === 'Unreachable' || reason === 'issuerUnavailable') throw thrown
       return ignoreTransient(thrown)
     })
     if (!held) onAbort(stop.signal, reserveStream(deps.router))

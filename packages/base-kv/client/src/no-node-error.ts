@@ -11,14 +11,24 @@ interface Failure {
 export const isPermanentRefusal = (error: KvError | undefined): boolean =>
   error !== undefined && error.applied === 'no' && !error.retry
 
+/** The token function or the token's issuer has failed, which says nothing about the cluster. */
+const isTokenOutage = (error: KvError | undefined): boolean =>
+  error?.reason === 'noToken' || error?.reason === 'issuerUnavailable'
+
+/** A token outage at a node explains why a call that changes nothing got no answer. @returns that outage, or else `error` */
+export const withTokenOutage = (error: KvError, lastError: KvError | undefined): KvError =>
+  ['Unreachable', 'OutcomeUnknown', 'Cancelled'].includes(error.code) && lastError && isTokenOutage(lastError)
+    ? lastError
+    : error
+
 /**
- * The error for a request that no node accepts: any node's BadRequest or a failure of the token function, or else a permanent refusal by all of them, or
- * else Unreachable.
+ * The error for a request that no node accepts: any node's BadRequest or a token outage, or else a permanent refusal by
+ * all of them, or else Unreachable.
  */
 export function noNodeError(failures: readonly Failure[]): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
   const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no response yet'))].join('; ')
-  const wrong = failures.find(({ error }) => error?.code === 'BadRequest' || error?.reason === 'noToken')?.error
+  const wrong = failures.find(({ error }) => error?.code === 'BadRequest' || isTokenOutage(error))?.error
   if (wrong) return wrong
   const refusal = failures.every(({ error }) => isPermanentRefusal(error)) ? failures[0]?.error : undefined
   const reason = failures.find(({ error }) => error?.reason === 'serviceNotHosted')?.error?.reason

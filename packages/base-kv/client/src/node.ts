@@ -14,6 +14,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import { type ClientBidi, type RpcChannel, tokenOptions } from '@base-kv/rpc/internal'
 import { type EpochGuard, ForeignClusterError } from './epoch-guard.ts'
 import { StreamChannels } from './long-streams.ts'
+import { withTokenOutage } from './no-node-error.ts'
 import type { Operation } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { Pipeline } from './pipeline.ts'
@@ -197,6 +198,7 @@ export class Node {
 
   async #ask(selection: DescribeSelection, timeoutMs: number): Promise<v1.DescribeReply> {
     const request = v1.DescribeRequest.encode(selection).finish()
+    const dialNumber = this.#dialNumber
     const describing = this.unary('/basekv.v1.BaseKVStore/Describe', request, timeoutMs)
     try {
       return await this.#deps.epochs.check(
@@ -205,7 +207,8 @@ export class Node {
       )
     } catch (thrown) {
       if (thrown instanceof ForeignClusterError && this.#state === 'open') this.#lost(thrown)
-      throw thrown
+      // A concurrent dial that was refused has closed the channel of this call.
+      throw dialNumber === this.#dialNumber ? thrown : withTokenOutage(toKvError(thrown), this.#lastError)
     }
   }
 

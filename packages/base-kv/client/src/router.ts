@@ -14,6 +14,7 @@ import { backOffMs, operationBackoff } from './back-off.ts'
 import { EpochGuard } from './epoch-guard.ts'
 import { type UnfinishedOperations, Node, type NodeOwner } from './node.ts'
 import { readBackHint } from './hints.ts'
+import { withTokenOutage } from './no-node-error.ts'
 import { Operation, type OperationOwner } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
 import { type Destination, ConnectionRequest } from './connection-request.ts'
@@ -157,7 +158,7 @@ export class Router implements NodeOwner, OperationOwner {
     return new Promise((resolve, reject) => {
       const reach = new ConnectionRequest({ key, isStale }, this.#wheel, resolve, (error) => {
         this.#pending.delete(reach)
-        reject(error)
+        reject(this.#isClosed ? error : withTokenOutage(error, this.#pending.reason()))
       })
       this.#wheel.set(reach, timeoutMs)
       this.#pending.add(reach)

@@ -20,6 +20,8 @@ const releasedTexts = {
   serviceNotHosted: /hosts no store/,
   /** Older nodes do not know this field of a what-if request. */
   timeLimitRejected: /timeLimitMs/,
+  /** A token has an unknown key while its issuer's keys cannot be loaded. Release 0.4.0 sends no reason for this. */
+  issuerUnavailable: /^the token .*, whose keys cannot be loaded now$/,
 }
 
 type SentReason = keyof typeof releasedTexts
