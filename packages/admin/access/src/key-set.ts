@@ -5,7 +5,7 @@
 import { type Clock, type Log, sleep, type Timers } from '@base-kv/base/internal'
 import type { JWK, JWTVerifyGetKey } from 'jose'
 import type { KeySource } from './issuers.ts'
-import { failureOf, parseKeys, readKeys } from './public-keys.ts'
+import { failureOf, hasNoContent, NO_KEYS, parseKeys, readKeys } from './public-keys.ts'
 
 const FILE_POLL_MS = 2_000
 const URL_POLL_MS = 5 * 60_000
@@ -45,6 +45,8 @@ export class KeySet {
   readonly #source: KeySource
   readonly #deps: KeySetDeps
   #text: string | undefined
+  /** What `savedKeys` holds or is writing. */
+  #savedText: string | undefined
   #nextLoad: Promise<void> | undefined
   #loadedMs = Number.NEGATIVE_INFINITY
   #cancelPoll = (): void => {}
@@ -71,6 +73,7 @@ export class KeySet {
     try {
       const text = 'url' in this.#source ? await this.#deps.savedKeys?.read(this.#source.url) : undefined
       if (text !== undefined) await this.#use(text)
+      this.#savedText = text
     } catch (thrown) {
       this.#deps.log.warn('cannot read the saved keys of a token issuer', { error: failureOf(thrown) })
     }
@@ -83,11 +86,17 @@ export class KeySet {
     if (pauseMs > 0) await sleep(timers, pauseMs)
     if (this.#isStopped) return
     try {
-      const text = await readKeys(source, directory)
+      let text = await readKeys(source, directory)
+      if (hasNoContent(text) && this.keys.size > 0) {
+        // A file is also empty for a moment while it is rewritten, which must not disconnect every client.
+        await sleep(timers, LOAD_PAUSE_MS)
+        text = await readKeys(source, directory)
+      }
       const isNew = text !== this.#text
       if (isNew) await this.#use(text)
       if (isNew || this.failure) log.info('loaded the keys of a token issuer', { ...source, keys: this.keys.size })
-      if (isNew && 'url' in source) this.#save(source.url, text)
+      if (isNew && this.keys.size === 0) log.warn(`a token issuer ${NO_KEYS}`, { ...source })
+      if ('url' in source && text !== this.#savedText) this.#save(source.url, text)
       this.failure = undefined
     } catch (thrown) {
       const error = failureOf(thrown)
@@ -112,7 +121,10 @@ export class KeySet {
   }
 
   #save(url: string, text: string): void {
+    this.#savedText = text
     this.#deps.savedKeys?.write(url, text).catch((thrown: unknown) => {
+      // The next load tries again. Otherwise a restart could bring back a withdrawn key.
+      this.#savedText = undefined
       this.#deps.log.warn('cannot save the keys of a token issuer', { url, error: failureOf(thrown) })
     })
   }

@@ -2,6 +2,7 @@
 import { createPublicKey, type JsonWebKey } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { KvError } from '@base-kv/base/internal'
 import type { Issuer, KeySource } from './issuers.ts'
 
@@ -11,25 +12,42 @@ const KEYS_MAX = 100
 const RSA_BITS_MIN = 2048
 const PEM_BLOCK = /-----BEGIN ([A-Z ]*PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \1-----/g
 
+export const NO_KEYS = `has no public key for signatures, so all its tokens are refused; RSA needs ${RSA_BITS_MIN} bits, and key_ops must include "verify"`
+
 /** @param directory where a relative path starts @returns the text for `parseKeys` */
 export const readKeys = (source: KeySource, directory: string): Promise<string> =>
   'file' in source ? readFile(resolve(directory, source.file), 'utf8') : download(source.url)
 
-/** Accepts a JWKS, one JWK, or PEM keys and certificates. Keys that cannot verify a signature are skipped. */
+/** Whether the text has only comments, as a PEM file does once its last key is removed. */
+export const hasNoContent = (text: string): boolean => text.replaceAll(/#.*/g, '').trim() === ''
+
+/**
+ * Accepts a JWKS, one JWK, or PEM keys and certificates. Keys that may not or cannot verify a signature are skipped.
+ * @returns no keys if the issuer has withdrawn them all @throws if the text is not a set of keys
+ */
 export function parseKeys(text: string): JsonWebKey[] {
+  if (hasNoContent(text)) return []
   const given: readonly (string | JsonWebKey)[] = text.match(PEM_BLOCK) ?? jwksOf(text)
   const keys = given.map(publicJwkOf).filter((key) => key !== undefined)
-  if (keys.length === 0) throw new Error(`it has no public key for signatures; RSA needs ${RSA_BITS_MIN} bits`)
   if (keys.length > KEYS_MAX) throw new Error(`it has more than ${KEYS_MAX} keys`)
   return keys
 }
 
-/** A JWKS server may be down for a while, but a file must be usable. @throws KvError BadConfig */
-export async function checkKeyFiles(issuers: readonly Issuer[], directory: string): Promise<void> {
+/**
+ * A JWKS server may be down for a while, but a file must be usable.
+ * @param inUse issuers whose files are skipped, so that a fault in one of them does not hold up a revocation
+ * @returns warnings @throws KvError BadConfig
+ */
+export async function checkKeyFiles(
+  issuers: readonly Issuer[],
+  directory: string,
+  inUse: readonly Issuer[] = [],
+): Promise<string[]> {
+  const warnings: string[] = []
   for (const { name, keys } of issuers) {
-    if (!('file' in keys)) continue
+    if (!('file' in keys) || inUse.some((known) => isDeepStrictEqual(known.keys, keys))) continue
     try {
-      parseKeys(await readKeys(keys, directory))
+      if (parseKeys(await readKeys(keys, directory)).length === 0) warnings.push(`the issuer ${name} ${NO_KEYS}`)
     } catch (cause) {
       throw new KvError('BadConfig', `cannot use issuers.${name}.keysFile "${keys.file}": ${failureOf(cause)}`, {
         hint: 'name a file with a JWKS, or with public keys in PEM format',
@@ -37,6 +55,7 @@ export async function checkKeyFiles(issuers: readonly Issuer[], directory: strin
       })
     }
   }
+  return warnings
 }
 
 /** `fetch` reports the reason as the cause of its error. */
@@ -65,22 +84,29 @@ async function download(url: string): Promise<string> {
     if (bytes > BYTES_MAX) throw new Error(`it is larger than ${BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
-  return Buffer.concat(chunks).toString()
+  const text = Buffer.concat(chunks).toString()
+  if (hasNoContent(text)) throw new Error('the server sent an empty response')
+  return text
 }
 
 function jwksOf(text: string): JsonWebKey[] {
   try {
     const parsed = JSON.parse(text.trim()) as JsonWebKey
-    return Array.isArray(parsed.keys) ? (parsed.keys as JsonWebKey[]) : [parsed]
+    if (Array.isArray(parsed.keys)) return parsed.keys as JsonWebKey[]
+    // Servers written in Go encode an empty list as null.
+    if (parsed.keys === null) return []
+    if (parsed.kty !== undefined) return [parsed]
   } catch {
-    throw new Error('it is neither a JWKS nor a public key in PEM format')
+    // The error below also covers other JSON, such as a proxy's error message.
   }
+  throw new Error('it is neither a JWKS nor a public key in PEM format')
 }
 
 function publicJwkOf(given: string | JsonWebKey): JsonWebKey | undefined {
   try {
     const key = createPublicKey(typeof given === 'string' ? given : { key: given, format: 'jwk' })
-    const { kid, alg, use } = typeof given === 'string' ? ({} as JsonWebKey) : given
+    const { kid, alg, use, key_ops: operations } = typeof given === 'string' ? ({} as JsonWebKey) : given
+    if (![operations ?? 'verify'].flat().includes('verify')) return undefined
     if (use === 'enc' || (key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN) return undefined
     return { ...key.export({ format: 'jwk' }), kid, alg }
   } catch {

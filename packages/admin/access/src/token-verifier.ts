@@ -41,6 +41,11 @@ export class TokenVerifier {
     this.#refused.clear()
   }
 
+  /** Reads the keys of every issuer now, instead of at its next poll. */
+  reloadKeys(): void {
+    for (const { keySet } of this.#issuers) void keySet.reload()
+  }
+
   /** The issuers whose keys could not be loaded at the last attempt. */
   failures(): { readonly name: string; readonly reason: string; readonly hasKeys: boolean }[] {
     return this.#issuers.flatMap(({ issuer: { name }, keySet: { failure, keys } }) =>

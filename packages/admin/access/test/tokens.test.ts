@@ -134,5 +134,20 @@ test('a key file holds PEM keys of any type or a JWKS, and is reloaded', async (
   advance(2_000)
   expect(await judge(second.token())).toBe('shop')
   write('{"keys": []}')
-  await expect(checkKeyFiles(issuersWith({ keysFile: 'keys' }), directory)).rejects.toThrow('has no public key')
+  const check = () => checkKeyFiles(issuersWith({ keysFile: 'keys' }), directory)
+  expect(await check()).toEqual([expect.stringContaining('has no public key')])
+  write('{"error": "busy"}')
+  await expect(check()).rejects.toThrow('neither a JWKS nor')
+})
+
+test('an emptied key set withdraws its last key within five minutes, also for a restart during an outage', async () => {
+  const [server, saved] = [await serve(first), new Map()]
+  const savedKeys = { read: async (url) => saved.get(url), write: async (url, text) => void saved.set(url, text) }
+  const { verifier, advance } = open({ jwksUrl: server.url }, { savedKeys })
+  const token = await verifier.verify(first.token())
+  server.keys = []
+  advance(5 * 60_000)
+  await until('the key is gone', () => verifier.problemOf(token))
+  server.isDown = true
+  expect(await open({ jwksUrl: server.url }, { savedKeys }).judge(first.token())).toMatch(/not signed by a known key/)
 })
