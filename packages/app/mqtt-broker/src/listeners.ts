@@ -33,9 +33,8 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
     return createTlsServer(
       certificate as TlsOptions,
       log,
-      (options) =>
-        create({ ...options, ...SOCKET_OPTIONS, ...NO_TLS_TIMEOUT, requestCert: clientCertificate !== undefined }),
-      clientCertificate,
+      (options) => create({ ...options, ...SOCKET_OPTIONS, ...NO_TLS_TIMEOUT }),
+      clientCertificate ?? 'none',
     )
   }
   const accepting = <T extends Server>(server: T): T => server.on('connection', (socket: Socket) => deps.accept(socket))

@@ -85,7 +85,8 @@ export function chainExpiries(
   return expiries.filter(([, expiryMs]) => Number.isFinite(expiryMs))
 }
 
-function issuerIn(candidates: readonly X509Certificate[], issued: X509Certificate): X509Certificate | undefined {
+/** The candidate that signed the certificate. Of several, the one that lasts longest. */
+export function issuerIn(candidates: readonly X509Certificate[], issued: X509Certificate): X509Certificate | undefined {
   const issuers = candidates.filter((one) => one.subject === issued.issuer && issued.verify(one.publicKey))
   return issuers.sort((a, b) => expiryMsOf(b) - expiryMsOf(a))[0]
 }

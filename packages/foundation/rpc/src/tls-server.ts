@@ -1,5 +1,6 @@
 /** The server side of TLS, shared by gRPC and the admin API. */
 import type { Log } from '@base-kv/base/internal'
+import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { type Server, type TlsOptions as NodeTlsOptions, TLSSocket } from 'node:tls'
 import { isLoopback } from './address.ts'
@@ -11,27 +12,38 @@ import { tlsError, type TlsOptions } from './tls-options.ts'
 
 const HANDSHAKE_TIMEOUT_MS = 5000
 
-const contextOptions = ({ ca, cert, key }: TlsOptions) =>
-  ({ ca: trustStoreOf(ca), cert, key, minVersion: 'TLSv1.2' }) as const
+/**
+ * OpenSSL does not verify the client's chain again in a resumed session, so an expired certificate would still be admitted.
+ * Without tickets no session is resumed, because Node.js keeps no session cache.
+ */
+const contextOptions = ({ ca, cert, key }: TlsOptions, requestCert: boolean) =>
+  ({
+    ca: trustStoreOf(ca),
+    cert,
+    key,
+    minVersion: 'TLSv1.2',
+    secureOptions: requestCert ? constants.SSL_OP_NO_TICKET : 0,
+  }) as const
 
 /**
- * Creates a server that follows changes to `tls` and logs why handshakes fail. It asks for a client certificate.
+ * Creates a server that follows changes to `tls` and logs why handshakes fail.
  * @param clientCertificate closes connections with an invalid certificate, and if `required` those without one. By default, all are
- * accepted, and the caller decides with `transportOf`.
+ * accepted, and the caller decides with `transportOf`. With `none`, the server asks for no certificate.
  * @throws KvError BadConfig
  */
 export function createTlsServer<T extends Server>(
   tls: TlsOptions,
   log: Log,
   create: (options: NodeTlsOptions) => T,
-  clientCertificate?: 'required' | 'optional',
+  clientCertificate?: 'required' | 'optional' | 'none',
 ): T {
-  let applied = contextOptions(tls)
+  const requestCert = clientCertificate !== 'none'
+  let applied = contextOptions(tls, requestCert)
   let server: T
   try {
     server = create({
       ...applied,
-      requestCert: true,
+      requestCert,
       rejectUnauthorized: false,
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     })
@@ -40,7 +52,7 @@ export function createTlsServer<T extends Server>(
   }
   server.prependListener('connection', () => {
     if (applied.ca === trustStoreOf(tls.ca) && applied.cert === tls.cert && applied.key === tls.key) return
-    applied = contextOptions(tls)
+    applied = contextOptions(tls, requestCert)
     server.setSecureContext(applied)
   })
   const warn = throttledWarn(log)
