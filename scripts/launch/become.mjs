@@ -26,6 +26,8 @@ export async function become(node, args, { diesWith }) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
       child.kill(signal)
+      // A server, which does not end with its starter, reloads its files on SIGHUP and keeps running.
+      if (signal === 'SIGHUP' && !diesWith) return
       setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref()
     })
   }

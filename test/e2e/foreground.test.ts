@@ -70,6 +70,14 @@ describe('cluster up in the foreground', () => {
     await allExit(cluster)
   })
 
+  test('SIGHUP, which a closed terminal sends, stops all nodes', async () => {
+    await using cluster = await TestCluster.reserve({ nodes: 1 })
+    const cli = await startForeground(cluster)
+    cli.child.kill('SIGHUP')
+    expect((await cli.ended).code).toBe(129)
+    expect(running(cluster)).toEqual([])
+  })
+
   test('`cluster down` from elsewhere ends it', async () => {
     await using cluster = await TestCluster.reserve({ nodes: 1 })
     const cli = await startForeground(cluster)

@@ -7,7 +7,7 @@ export { EXPIRY_NEAR_MS, watchCertificate } from './process/certificate-watch.ts
 export { openLog } from './process/open-log.ts'
 export * from './process/process-limits.ts'
 export * from './process/real-deps.ts'
-export { watchFiles } from './process/watch-files.ts'
+export { type FollowedFiles, followFiles, parseOnChange } from './process/watch-files.ts'
 export { allowedText, defaultText, hostedStores, schema } from './schema.ts'
 export { type ServiceSection, serviceSections } from './service-settings.ts'
 export type { GivenBalancer, GivenPlugin, SettingSpec, SettingType } from './setting-spec.ts'

@@ -8,6 +8,6 @@ export {
 export {
   allowedText, configError, defaultText, environmentName, environmentNames, fileFault, type GivenBalancer,
   type LoadOptions, loadSettings, openLog, processLimits, realClock, realRandom, realTimers, schema, serviceSections,
-  type Settings, type SettingSpec, type SettingType, VERSION, watchCertificate, watchFiles,
+  type Settings, type SettingSpec, type SettingType, VERSION, watchCertificate,
 } from '@base-kv/config/internal'
-export { type Knob, type KnobType, type NodeDoors, type NodeIoDeps } from './released.ts'
+export { type Knob, type KnobType, type NodeDoors, type NodeIoDeps, watchFiles } from './released.ts'

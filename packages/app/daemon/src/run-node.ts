@@ -4,6 +4,7 @@ import { openLog } from '@base-kv/config/internal'
 import { keepTablesUnmapped, sharesCompactionThread } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
+import { SHARED_THREAD } from './check-node.ts'
 import { abandonStores } from './membership/eviction.ts'
 import { type RunningNode, startNode } from './node.ts'
 import type { NodeDeps } from './start/context.ts'
@@ -12,7 +13,7 @@ import { keepDataPrivate } from './security/private-data.ts'
 /** A graceful shutdown that takes longer is aborted. */
 const STOP_WITHIN_MS = 9_000
 
-/** Runs until a signal arrives, then exits the process. @throws KvError if start-up fails; the caller prints it */
+/** Runs until SIGINT or SIGTERM arrives, then exits the process. @throws KvError if start-up fails; the caller prints it */
 export async function runNode(config: NodeConfig, configWarnings: readonly string[] = []): Promise<never> {
   const log = openLog(config.log.level)
   for (const warning of configWarnings) log.warn('configuration warning', { warning })
@@ -23,12 +24,16 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   // Also before start-up: as PID 1 of a container, the process receives only the signals that it has handlers for.
   let node: RunningNode | null = null
   const signalled = new Promise<string>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       process.on(signal, () => {
         if (node === null) process.exit(0)
         resolve(signal)
       })
     }
+  })
+  process.on('SIGHUP', () => {
+    log.info('reloading the credentials', { node: config.node.name, signal: 'SIGHUP' })
+    node?.reload?.()
   })
   // There, neither LevelDB's fsync nor the journal's O_DSYNC flushes the drive's cache.
   if (process.platform === 'darwin')
@@ -36,11 +41,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   await keepDataPrivate(config.dataDir, log)
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
-  if (sharesCompactionThread()) {
-    log.warn('the Raft log shares a compaction thread with the data, so bulk writes can cause elections', {
-      hint: 'install base-kv with npm, which copies LevelDB instead of linking it',
-    })
-  }
+  if (sharesCompactionThread()) log.warn(SHARED_THREAD.message, { hint: SHARED_THREAD.hint })
   const deps: NodeDeps = {
     log,
     onPoison: (error) => {

@@ -4,15 +4,21 @@
  * Subscribe permissions are checked twice: for each filter, also when a session is restored, and for each message on its way
  * to a client. The second check covers denied topics, and the queue of a session that another user, or wider permissions, filled.
  */
+import { setImmediate } from 'node:timers/promises'
 import type { TokenVerifier } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
 import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import type { CertificateNames } from '@base-kv/rpc/internal'
+import type { CaState } from './client-cas.ts'
 import { DECOY_HASH } from './password-hash.ts'
 import { PasswordChecks } from './password-checks.ts'
 import type { Permissions, ServerClient } from './server/server-types.ts'
 import { TopicSet } from './topic-set.ts'
 import type { Proof, Users } from './users.ts'
+
+const VERIFY_AGAIN = 'a CA was removed; connect again to have the client certificate verified'
+/** Checking a certificate verifies signatures, so the event loop runs after this many. */
+const CERTIFICATES_PER_TICK = 50
 
 interface Login {
   readonly proof: Proof
@@ -26,8 +32,10 @@ export interface AccessDeps {
   readonly tokens: TokenVerifier
   /** The names in the client's verified certificate. */
   certificateOf(client: ServerClient): CertificateNames | undefined
-  /** The client must be disconnected. */
-  onRevoked(client: ServerClient, reason: string): void
+  /** What has become of the CA of the client's certificate since its TLS handshake. */
+  caOf(client: ServerClient): CaState
+  /** The client must be disconnected. @param code for DISCONNECT; by default "not authorized" */
+  onRevoked(client: ServerClient, reason: string, code?: typeof Reason.administrativeAction): void
 }
 
 export class Access implements Permissions {
@@ -85,8 +93,22 @@ export class Access implements Permissions {
     }
   }
 
+  /** Reports the clients whose CA was or may have been removed. */
+  async reviewCertificates(): Promise<void> {
+    for (const [at, client] of [...this.#open].entries()) {
+      if (at % CERTIFICATES_PER_TICK === 0) await setImmediate()
+      const state = this.#open.has(client) && this.#deps.caOf(client)
+      if (state === 'unknown') this.#deps.onRevoked(client, VERIFY_AGAIN, Reason.administrativeAction)
+      if (state !== 'removed') continue
+      // Without a login, its will is not published.
+      this.#logins.delete(client)
+      this.#deps.onRevoked(client, 'the CA of the client certificate was removed')
+    }
+  }
+
   async authenticate(client: ServerClient, password: Uint8Array): Promise<void> {
     const proof = this.#users && (await this.#prove(client, password, this.#users))
+    if (this.#deps.caOf(client) !== 'trusted') throw reasonError(Reason.serverUnavailable, VERIFY_AGAIN)
     if (proof && this.#users) {
       // The file may have been reloaded meanwhile.
       const login = loginOf(this.#users, proof, client.id)

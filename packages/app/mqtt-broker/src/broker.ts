@@ -5,13 +5,14 @@ import type { Duplex } from 'node:stream'
 import { TokenVerifier } from '@base-kv/access/internal'
 import type { Log } from '@base-kv/base/internal'
 import { type BrokerState, openBrokerState } from '@base-kv/broker-state/internal'
-import { processLimits, realClock, realTimers } from '@base-kv/config/internal'
+import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config/internal'
 import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
-import { expiryMsOf, parseCertificates, transportOf } from '@base-kv/rpc/internal'
+import { expiryMsOf, parseCertificates, type TlsOptions, transportOf } from '@base-kv/rpc/internal'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'
+import { ClientCas } from './client-cas.ts'
 import { type ClientLog, clientLog } from './client-log.ts'
 import { type Peer, reportOf } from './client-report.ts'
 import { ClusterProbe, untilClusterAnswers } from './cluster-probe.ts'
@@ -45,13 +46,14 @@ export class Broker {
   readonly #probe: ClusterProbe
   readonly #tokens: TokenVerifier
   readonly #access: Access
+  readonly #clientCas = new ClientCas()
   readonly #admission: Admission
   readonly #listeners: Server[] = []
   readonly #peers = new WeakMap<Duplex, Peer & { readonly socket: Socket }>()
   /** Null until the broker has its ID to itself. */
   #server: MqttServer | null = null
   #state: 'starting' | 'serving' | 'stopping' = 'starting'
-  #stopWatching = (): void => {}
+  #files: FollowedFiles | undefined
   #reportStopped = async (): Promise<void> => {}
 
   constructor(config: BrokerConfig, deps: BrokerDeps) {
@@ -73,9 +75,10 @@ export class Broker {
         const { commonName, dnsNames = [], uris = [] } = socket ? transportOf(socket) : {}
         return commonName === undefined ? undefined : { commonName, dnsNames, uris }
       },
-      onRevoked: (client, reason) => {
+      caOf: ({ stream }) => this.#clientCas.stateOf(this.#peers.get(stream)?.socket),
+      onRevoked: (client, reason, code) => {
         this.#clientLog.warn('disconnected a client whose access was revoked', { ...this.#describe(client), reason })
-        client.close(reasonError(Reason.notAuthorized, reason))
+        client.close(reasonError(code ?? Reason.notAuthorized, reason))
       },
     })
     const cluster = { endpoints: config.endpoints, ...deps.credentials.cluster }
@@ -91,9 +94,16 @@ export class Broker {
     for (const { protocol, bind } of config.listeners) await checkAddress(`mqtt.${protocol}.bind`, bind)
     const admin = createAdminServer({ id: config.id, problem: () => this.#problem(), metrics: () => this.#scrape() })
     await this.#listen(admin, 'mqtt.admin.bind', config.adminBind)
-    this.#stopWatching = credentials.watch({
+    const certificateChanged = ({ ca }: TlsOptions): void => {
+      if (!config.clientCertificate || !this.#clientCas.update(ca)) return
+      this.#admission.closePending()
+      void this.#access.reviewCertificates()
+    }
+    if (credentials.certificate) certificateChanged(credentials.certificate)
+    this.#files = credentials.watch({
       reloaded: (setting, isLoaded) => this.#metrics.filesLoaded.set({ setting }, Number(isLoaded)),
       usersChanged: (users) => this.#access.setUsers(users),
+      certificateChanged,
     })
     const usesTls = config.clusterTls !== null
     await untilClusterAnswers(() => this.#probe.write(), log, usesTls)
@@ -118,11 +128,17 @@ export class Broker {
     log.info('serving', { id: config.id, ...addresses, admin: config.adminBind })
   }
 
+  /** Reads the certificates, the token, the users and the keys of token issuers now, instead of at their next poll. */
+  reload(): void {
+    this.#files?.reload()
+    this.#tokens.reloadKeys()
+  }
+
   /** Disconnects the clients, publishes what they had sent, and then their wills. The admin port stays open. */
   async stop(): Promise<void> {
     this.#state = 'stopping'
     const reported = this.#reportStopped()
-    this.#stopWatching()
+    this.#files?.stop()
     this.#tokens.stop()
     for (const server of this.#listeners) server.close()
     this.#admission.closePending()
@@ -147,6 +163,7 @@ export class Broker {
 
   #serve(stream: Duplex, socket: Socket, transport: string): void {
     this.#peers.set(stream, { address: socket.remoteAddress, port: socket.remotePort, transport, socket })
+    this.#clientCas.admit(socket)
     this.#server?.handle(stream)
     this.#admission.awaitConnect(stream, socket)
   }

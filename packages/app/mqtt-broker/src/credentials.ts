@@ -4,7 +4,14 @@ import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { checkKeyFiles, parseToken } from '@base-kv/access/internal'
 import { KvError, type Log, toKvError } from '@base-kv/base/internal'
-import { realClock, realTimers, watchCertificate, watchFiles } from '@base-kv/config/internal'
+import {
+  type FollowedFiles,
+  followFiles,
+  parseOnChange,
+  realClock,
+  realTimers,
+  watchCertificate,
+} from '@base-kv/config/internal'
 import {
   chainOf,
   type ClientTlsOptions,
@@ -26,12 +33,13 @@ export interface Credentials {
   chains(): [setting: string, pem: Buffer][]
   /** The users as loaded at startup. */
   readonly users: Users | null
-  /** @returns stops watching */
-  watch(handlers: ReloadHandlers): () => void
+  watch(handlers: ReloadHandlers): FollowedFiles
 }
 
 export interface ReloadHandlers {
   usersChanged(users: Users): void
+  /** The listeners' certificate or CAs have changed. */
+  certificateChanged(certificate: TlsOptions): void
   /** Reports whether the setting's files on disk are the ones in use. */
   reloaded(setting: string, isLoaded: boolean): void
 }
@@ -52,39 +60,20 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
     }
     return Object.entries(files).flatMap(([setting, pem]) => (pem ? [[setting, pem]] : []))
   }
-  const loadUsers = async (text: string, file: string): Promise<Users> => {
-    const loaded = parseUsers(text, file)
-    await checkKeyFiles(loaded.identities?.issuers ?? [], dirname(usersFile ?? ''))
-    for (const warning of usersWarnings(text, file, loaded)) log.warn('configuration warning', { warning })
-    return loaded
-  }
-  let usersText = usersFile === null ? '' : await readUsersText(usersFile)
-  const users = usersFile === null ? null : await loadUsers(usersText, `mqtt.usersFile ${usersFile}`)
+  const readUsers = usersFile === null ? null : usersReader(usersFile, log)
+  const users = (await readUsers?.()) ?? null
 
-  const watch = (handlers: ReloadHandlers): (() => void) => {
-    const stops: (() => void)[] = []
-    /** @param reload resolves to whether anything changed */
+  const watch = (handlers: ReloadHandlers): FollowedFiles => {
+    const followed: FollowedFiles[] = []
     const follow = (setting: string, paths: readonly string[], reload: () => Promise<boolean>): void => {
-      const run = async (): Promise<void> => {
-        try {
-          if (await reload()) log.info(`reloaded ${setting}`)
-          handlers.reloaded(setting, true)
-        } catch (thrown) {
-          const { message, hint } = toKvError(thrown)
-          log.error(`cannot reload ${setting}; keeping the previous version`, { error: message, hint })
-          handlers.reloaded(setting, false)
-        }
-      }
       handlers.reloaded(setting, true)
-      stops.push(watchFiles(paths, realTimers, run))
+      followed.push(followFiles(paths, realTimers, reporting(setting, reload, { handlers, log })))
     }
     if (usersFile !== null) {
       follow('mqtt.usersFile', [usersFile], async () => {
-        const text = await readUsersText(usersFile)
-        if (text === usersText) return false
-        handlers.usersChanged(await loadUsers(text, usersFile))
-        usersText = text
-        return true
+        const changed = await readUsers?.()
+        if (changed) handlers.usersChanged(changed)
+        return changed !== undefined
       })
     }
     if (tokenFile !== null && fileToken) {
@@ -98,7 +87,6 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
       chains().map(([setting, pem]) => watchCertificate(pem, { clock: realClock, timers: realTimers, log }, setting))
     let expiryWatches = watchExpiries()
     const stopExpiryWatches = (): void => expiryWatches.forEach((stop) => stop())
-    stops.push(stopExpiryWatches)
     /** In place, because servers and channels read the object again for each new connection. */
     const update = <T extends object>(current: T, loaded: T): boolean => {
       if (isDeepStrictEqual(current, loaded)) return false
@@ -108,9 +96,20 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
       return true
     }
     if (clusterTls && tls) follow('tls', Object.values(clusterTls), async () => update(tls, await readTls(clusterTls)))
-    if (listenerTls && certificate)
-      follow('mqtt.tls', Object.values(listenerTls), async () => update(certificate, await readKeyPair(listenerTls)))
-    return () => stops.forEach((stop) => stop())
+    if (listenerTls && certificate) {
+      follow('mqtt.tls', Object.values(listenerTls), async () => {
+        const hasChanged = update(certificate, await readKeyPair(listenerTls))
+        if (hasChanged) handlers.certificateChanged(certificate)
+        return hasChanged
+      })
+    }
+    return {
+      reload: () => followed.forEach((files) => files.reload()),
+      stop() {
+        for (const files of followed) files.stop()
+        stopExpiryWatches()
+      },
+    }
   }
   return {
     cluster: { ...(tls && { tls }), ...(token && { token }) },
@@ -121,12 +120,52 @@ export async function loadCredentials(config: BrokerConfig, log: Log): Promise<C
   }
 }
 
+/**
+ * @param reload resolves to whether anything changed
+ * @returns runs `reload`, reports the outcome, and resolves to whether it succeeded. A repeated error is logged once.
+ */
+function reporting(
+  setting: string,
+  reload: () => Promise<boolean>,
+  { handlers, log }: { readonly handlers: ReloadHandlers; readonly log: Log },
+): () => Promise<boolean> {
+  let failure: string | undefined
+  return async () => {
+    try {
+      if (await reload()) log.info(`reloaded ${setting}`)
+      failure = undefined
+    } catch (thrown) {
+      const { message, hint } = toKvError(thrown)
+      if (message !== failure)
+        log.error(`cannot reload ${setting}; keeping the previous version`, { error: message, hint })
+      failure = message
+    }
+    handlers.reloaded(setting, failure === undefined)
+    return failure === undefined
+  }
+}
+
 const read = (setting: string, path: string): Promise<Buffer> =>
   readFile(path).catch((cause: unknown) => {
     throw new KvError('BadConfig', `cannot read ${setting} "${path}"`, { hint: 'name a readable file', cause })
   })
 
-const readUsersText = async (path: string): Promise<string> => String(await read('mqtt.usersFile', path))
+/** @returns reads the users, and resolves to undefined if the file has not changed since its last success */
+function usersReader(path: string, log: Log): () => Promise<Users | undefined> {
+  const file = `mqtt.usersFile ${path}`
+  const parse = parseOnChange((text) => parseUsers(text, file))
+  let inUse: { readonly text: string; readonly users: Users } | undefined
+  return async () => {
+    const text = String(await read('mqtt.usersFile', path))
+    if (text === inUse?.text) return undefined
+    const users = await parse(text)
+    const ofKeys = await checkKeyFiles(users.identities?.issuers ?? [], dirname(path), inUse?.users.identities?.issuers)
+    for (const warning of [...usersWarnings(text, file, users), ...ofKeys])
+      log.warn('configuration warning', { warning })
+    inUse = { text, users }
+    return users
+  }
+}
 
 const readToken = async (path: string): Promise<string> =>
   parseToken(String(await read('tokenFile', path)), `tokenFile "${path}"`)

@@ -9,7 +9,7 @@ import { exposureWarnings } from './exposure.ts'
 /** Shorter than the 10 seconds after which container engines send SIGKILL. */
 const STOP_WITHIN_MS = 8_000
 
-/** Runs until a signal arrives; never returns. @throws KvError if the broker cannot start */
+/** Runs until SIGINT or SIGTERM arrives; never returns. @throws KvError if the broker cannot start */
 export async function runBroker(config: BrokerConfig, configWarnings: readonly string[]): Promise<never> {
   const log = openLog(config.logLevel)
   for (const warning of [...configWarnings, ...exposureWarnings(config)]) log.warn('configuration warning', { warning })
@@ -22,11 +22,16 @@ export async function runBroker(config: BrokerConfig, configWarnings: readonly s
   }
   let isServing = false
   const signalled = new Promise<string>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    for (const signal of ['SIGINT', 'SIGTERM']) {
       process.on(signal, () => (isServing ? resolve(signal) : process.exit(0)))
     }
   })
-  const broker = new Broker(config, { credentials: await loadCredentials(config, log), log })
+  let broker: Broker | null = null
+  process.on('SIGHUP', () => {
+    log.info('reloading the credentials', { signal: 'SIGHUP' })
+    broker?.reload()
+  })
+  broker = new Broker(config, { credentials: await loadCredentials(config, log), log })
   await broker.start()
   isServing = true
 

@@ -1,20 +1,10 @@
 /** A node's certificates and access policy: loaded at start, and reloaded when their files change. */
 import type { X509Certificate } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { stat } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import {
-  AccessControl,
-  certificateUser,
-  checkKeyFiles,
-  parsePolicy,
-  type Policy,
-  policyDigest,
-  type TokenVerifier,
-  yamlWarnings,
-} from '@base-kv/access/internal'
+import { AccessControl, certificateUser, type Policy, type TokenVerifier } from '@base-kv/access/internal'
 import { type Clock, KvError, type Log, type Timers, toKvError } from '@base-kv/base/internal'
-import { watchCertificate, watchFiles } from '@base-kv/config/internal'
+import { type FollowedFiles, followFiles, watchCertificate } from '@base-kv/config/internal'
 import {
   certificateProblem,
   chainOf,
@@ -27,6 +17,7 @@ import {
   type TlsOptions,
 } from '@base-kv/rpc/internal'
 import type { NodeConfig } from '../config/index.ts'
+import { type AccessFile, accessFileReader } from './access-file.ts'
 
 const CLOCK_SKEW_MS = 60_000
 
@@ -38,12 +29,6 @@ interface SecurityDeps {
   readonly log: Log
   /** Absent when the configuration is only checked. */
   readonly tokens?: TokenVerifier
-}
-
-interface AccessFile {
-  readonly policy: Policy
-  readonly digest: string
-  readonly warnings: readonly string[]
 }
 
 interface ChainInUse {
@@ -67,6 +52,7 @@ export class NodeSecurity {
   readonly #config: SecurityConfig
   readonly #deps: SecurityDeps
   #accessFile: AccessFile | null
+  #files: FollowedFiles | undefined
   #reloadFailures: readonly LoadFailure[] = []
   #stopExpiryWatches: (() => void)[] | undefined
 
@@ -74,8 +60,9 @@ export class NodeSecurity {
   static async load({ tls, rpc, auth, cluster }: NodeConfig, deps: SecurityDeps): Promise<NodeSecurity> {
     const config = { tls, rpc, cluster, auth: auth ?? { file: null, nodeToken: null } }
     const certificates = config.tls ? await readTls(config.tls) : undefined
-    const accessFile = config.auth.file === null ? null : await readPolicy(config.auth.file)
-    requireNodeRole(config, certificates, accessFile?.policy)
+    const accessFile = config.auth.file === null ? null : await accessFileReader(config.auth.file)()
+    const refusal = missingNodeRole(config, certificates, accessFile?.policy)
+    if (refusal) throw refusal
     return new NodeSecurity(config, certificates, accessFile, deps)
   }
 
@@ -130,52 +117,81 @@ export class NodeSecurity {
   /** @returns stops watching */
   watch(onPolicyChanged: () => void, onReloaded: () => void): () => void {
     const { tls, auth } = this.#config
-    const { timers, log } = this.#deps
     const paths = [...Object.values({ ...tls }), auth.file].filter((path) => typeof path === 'string')
     if (paths.length === 0) return () => {}
     this.#watchExpiry()
-    const failed = (what: string) => (thrown: unknown) => {
-      const { message, hint } = toKvError(thrown)
-      log.error(`cannot reload ${what}; keeping the previous version`, { error: message, hint })
-      return { what, reason: message }
-    }
-    // Independently, so that a faulty certificate does not hold up a revocation.
-    const stopPolling = watchFiles(paths, timers, async () => {
-      const failures = [
-        await this.#reloadPolicy(onPolicyChanged).catch(failed('the access file')),
-        await this.#reloadCertificates().catch(failed('the certificates')),
-      ]
-      this.#reloadFailures = failures.filter((failure) => failure !== undefined)
+    const readAccessFile = auth.file === null ? undefined : accessFileReader(auth.file)
+    this.#files = followFiles(paths, this.#deps.timers, async () => {
+      const before = this.#accessFile
+      this.#apply(
+        await readAccessFile?.(before?.policy).catch(toKvError),
+        await this.#readCertificates().catch(toKvError),
+      )
+      if (this.#accessFile !== before) onPolicyChanged()
       onReloaded()
+      return this.#reloadFailures.length === 0
     })
     return () => {
-      stopPolling()
+      this.#files?.stop()
       this.#stopExpiryWatches?.forEach((stop) => stop())
       this.#stopExpiryWatches = undefined
     }
   }
 
-  async #reloadPolicy(onChanged: () => void): Promise<void> {
-    const { file } = this.#config.auth
-    if (file === null) return
-    const loaded = await readPolicy(file)
-    if (loaded.digest === this.#accessFile?.digest) return
-    for (const warning of loaded.warnings) this.#deps.log.warn('configuration warning', { warning })
-    requireNodeRole(this.#config, this.tls, loaded.policy)
-    this.#accessFile = loaded
-    this.access.setPolicy(loaded.policy)
-    onChanged()
-    this.#deps.log.info('reloaded the access file', { file })
+  /** Reads the files and the keys of token issuers now, instead of at their next poll. */
+  reload(): void {
+    this.#files?.reload()
+    this.#deps.tokens?.reloadKeys()
   }
 
-  async #reloadCertificates(): Promise<void> {
-    if (this.#config.tls === null || this.tls === undefined) return
+  /**
+   * Applies both together if they fit, because each may need the other when the node's certificate gets a new name. Otherwise
+   * each must fit the other's version in use, so that a faulty certificate does not hold up a revocation.
+   */
+  #apply(access: AccessFile | KvError | undefined, tls: TlsOptions | KvError | undefined): void {
+    const config = this.#config
+    if (access instanceof KvError || tls instanceof KvError || missingNodeRole(config, tls, access?.policy)) {
+      if (!(access instanceof KvError)) access = missingNodeRole(config, this.tls, access?.policy) ?? access
+      const { policy } = (access instanceof KvError ? this.#accessFile : access) ?? {}
+      if (!(tls instanceof KvError)) tls = missingNodeRole(config, tls, policy) ?? tls
+    }
+    const failures: LoadFailure[] = []
+    if (access instanceof KvError) failures.push(this.#failure('the access file', access))
+    else if (access) this.#useAccessFile(access)
+    if (tls instanceof KvError) failures.push(this.#failure('the certificates', tls))
+    else if (tls) this.#useCertificates(tls)
+    this.#reloadFailures = failures
+  }
+
+  /** Logs the error, unless the previous attempt had the same. */
+  #failure(what: string, { message, hint }: KvError): LoadFailure {
+    if (!this.#reloadFailures.some((known) => known.what === what && known.reason === message))
+      this.#deps.log.error(`cannot reload ${what}; keeping the previous version`, { error: message, hint })
+    return { what, reason: message }
+  }
+
+  #useAccessFile(loaded: AccessFile): void {
+    if (loaded.digest === this.#accessFile?.digest) return
+    for (const warning of loaded.warnings) this.#deps.log.warn('configuration warning', { warning })
+    this.#accessFile = loaded
+    this.access.setPolicy(loaded.policy)
+    this.#deps.log.info('reloaded the access file', { file: this.#config.auth.file })
+  }
+
+  /** @throws KvError BadConfig if they are faulty and those in use are not */
+  async #readCertificates(): Promise<TlsOptions | undefined> {
+    if (this.#config.tls === null) return undefined
     const certificates = await readTls(this.#config.tls)
-    if (isDeepStrictEqual(certificates, this.tls)) return
+    if (isDeepStrictEqual(certificates, this.tls)) return certificates
     // A certificate issued just now by a host with a faster clock becomes valid by itself.
     const problem = this.#problemOf(certificates, CLOCK_SKEW_MS)
     if (problem && !this.#problemOf(this.tls)) throw new KvError('BadConfig', problem, { hint: 'see docs/security.md' })
-    requireNodeRole(this.#config, certificates, this.#accessFile?.policy)
+    return certificates
+  }
+
+  #useCertificates(certificates: TlsOptions): void {
+    if (this.tls === undefined || isDeepStrictEqual(certificates, this.tls)) return
+    const problem = this.#problemOf(certificates, CLOCK_SKEW_MS)
     // In place, because servers and channels read the object again for each new connection.
     Object.assign(this.tls, certificates)
     this.chains = chainsOf(certificates)
@@ -208,25 +224,20 @@ const chainsOf = ({ ca, cert, clientCert }: TlsOptions): ChainInUse[] => [
   ...(clientCert ? [{ setting: 'tls.clientCert', links: chainOf(clientCert, ca).links }] : []),
 ]
 
-async function readPolicy(file: string): Promise<AccessFile> {
-  const yaml = await readFile(file, 'utf8').catch((cause: unknown) => {
-    throw new KvError('BadConfig', `cannot read auth.file "${file}"`, { hint: 'name a readable YAML file', cause })
-  })
-  const policy = parsePolicy(yaml, file)
-  await checkKeyFiles(policy.identities?.issuers ?? [], dirname(file))
-  return { policy, digest: policyDigest(yaml, file), warnings: yamlWarnings(yaml, file) }
-}
-
 /** Every node has the same file, so one that omits this node would cut it off from the cluster. */
-function requireNodeRole({ auth }: SecurityConfig, tls: TlsOptions | undefined, policy: Policy | undefined): void {
+function missingNodeRole(
+  { auth }: SecurityConfig,
+  tls: TlsOptions | undefined,
+  policy: Policy | undefined,
+): KvError | undefined {
   const [leaf] = tls ? parseCertificates(tls.clientCert ?? tls.cert) : []
-  if (!policy || !leaf || auth.nodeToken !== null) return
+  if (!policy || !leaf || auth.nodeToken !== null) return undefined
   const names = namesOf(leaf)
   const found = certificateUser(policy, names)
-  if (typeof found !== 'string' && found.owner.has('node')) return
+  if (typeof found !== 'string' && found.owner.has('node')) return undefined
   const name = names.commonName || describeCertificate(leaf)
   const reason = typeof found === 'string' ? found : `"${found.name}" belongs to the user ${found.owner.name}`
-  throw new KvError('BadConfig', `${auth.file} does not grant the role node to this node's certificate "${name}"`, {
+  return new KvError('BadConfig', `${auth.file} does not grant the role node to this node's certificate "${name}"`, {
     hint: `${reason}; list a name of every node certificate under a user with the role node`,
   })
 }
