@@ -10,7 +10,7 @@ import {
   type Settings,
 } from '@base-kv/config/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
-import { limitPerNode, processCount, refuseSharedPorts, settingsOfNode } from './machine-settings.ts'
+import { limitPerNode, nameCollisions, processCount, refuseSharedPorts, settingsOfNode } from './machine-settings.ts'
 import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts'
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { checkRelations, checkTls } from './relations.ts'
@@ -28,12 +28,15 @@ export function loadMachineConfig(options: LoadOptions): [NodeConfig, ...NodeCon
   if (limitBytes !== null) refuseSmallLimit(limitBytes, machine.origin('limits.memoryBytes'))
   const processes = processCount(machine, limitBytes)
   const share = { limitBytes: limitPerNode(machine, limitBytes, processes), processes }
-  const others = Array.from({ length: processes - 1 }, (_, at) => at + 2)
+  const first = configOf(settingsOfNode(machine, 1), share, options)
+  const others = Array.from({ length: processes - 1 }, (_, at) => configOf(settingsOfNode(machine, at + 2), share, {}))
+  const siblings = others.map(({ node, rpc }) => ({ name: node.name, address: rpc.advertise ?? rpc.bind }))
   const nodes: [NodeConfig, ...NodeConfig[]] = [
-    configOf(settingsOfNode(machine, 1), share, options),
-    ...others.map((number) => configOf(settingsOfNode(machine, number), share, {})),
+    siblings.length > 0 ? deepFreeze({ ...first, siblings }) : first,
+    ...others,
   ]
   refuseSharedPorts(machine, nodes)
+  for (const warning of nameCollisions(nodes)) options.onWarning?.(warning)
   return nodes
 }
 

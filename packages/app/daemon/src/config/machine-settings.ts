@@ -2,7 +2,7 @@
  * With `node.processes`, one configuration describes all nodes of a machine. The first keeps the name, ports and data directory
  * that it would have alone, so a single node can grow into several. The settings of the others are derived from it.
  */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, hostname, networkInterfaces, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { formatSize } from '@base-kv/base/internal'
@@ -19,6 +19,7 @@ import { cpuLimitCores } from '../cpu-limit.ts'
 import { OWNER_FILE } from '../data-dir-owner.ts'
 import { LIMIT_BYTES_MIN } from './memory-plan.ts'
 import type { NodeConfig } from './node-config.ts'
+import { derivedAddress, derivedNames } from './node-names.ts'
 
 /** In the first node's data directory. It has a directory for each further node, named by its number. */
 export const OTHER_NODES = 'nodes'
@@ -75,16 +76,16 @@ export function settingsOfNode(machine: Settings, number: number): Settings {
   const name = get<string | null>('node.name') ?? (hostname().split('.')[0] as string)
   const [bind, seeds] = [get<string>('rpc.bind'), get<readonly string[]>('cluster.seeds')]
   const advertise = get<string | null>('rpc.advertise') ?? (isUnspecified(bind) ? ownAddress(name, bind, seeds) : null)
-  const shifted = (address: string | null): string | null =>
-    address?.replace(/\d+$/, (port) => String(Number(port) + number - 1)) ?? null
+  const shifted = (address: string | null): string | null => address && derivedAddress(address, number)
+  const dataDir = join(get('dataDir'), OTHER_NODES, String(number))
   const derived: Record<string, unknown> = {
-    'node.name': number === 1 ? name : `${name}-${number}`,
+    'node.name': number === 1 ? name : furtherName(derivedNames(name, number), dataDir, seeds),
     'node.machine': get('node.machine') ?? name,
     'rpc.bind': shifted(bind),
     'rpc.advertise': shifted(advertise),
     'admin.bind': shifted(get('admin.bind')),
     ...(number > 1 && {
-      dataDir: join(get('dataDir'), OTHER_NODES, String(number)),
+      dataDir,
       'cluster.seeds': seeds.length > 0 ? seeds : [advertise ?? bind],
       'bootstrap.expect': 0,
     }),
@@ -98,6 +99,32 @@ export function settingsOfNode(machine: Settings, number: number): Settings {
     origin: (key) => origin(key === 'bootstrap.expect' && number > 1 ? 'node.processes' : key),
   }
 }
+
+/** A node keeps the name that its directory records. A new one avoids the name of another host, as `db-2` beside `db`. */
+function furtherName(
+  [usual, alternative]: readonly [string, string],
+  dataDir: string,
+  seeds: readonly string[],
+): string {
+  try {
+    const recorded = readFileSync(join(dataDir, OWNER_FILE), 'utf8').trim()
+    if (recorded === usual || recorded === alternative) return recorded
+  } catch {
+    // The directory is new, or the node will report why it is unreadable.
+  }
+  return seeds.some((seed) => hasHostName(seed, usual)) ? alternative : usual
+}
+
+/** Warnings for the further nodes that have kept the name of another host. */
+export const nameCollisions = ([first, ...others]: readonly [NodeConfig, ...NodeConfig[]]): string[] =>
+  others.flatMap(({ node: { name }, cluster, dataDir }, at) => {
+    const seed = cluster.seeds.find((one) => hasHostName(one, name))
+    if (seed === undefined) return []
+    const [, alternative] = derivedNames(first.node.name, at + 2)
+    return `the node ${name} of this machine has the name of the host ${seed}; to rename it, write ${alternative} into ${join(dataDir, OWNER_FILE)} and restart`
+  })
+
+const hasHostName = (address: string, name: string): boolean => `${parseAddress(address).host}.`.startsWith(`${name}.`)
 
 /** @throws KvError BadConfig if one node's RPC port is the admin port of another */
 export function refuseSharedPorts({ origin }: Settings, nodes: readonly NodeConfig[]): void {
@@ -122,7 +149,7 @@ function ownAddress(name: string, bind: string, seeds: readonly string[]): strin
   const { port } = parseAddress(bind)
   const isOwn = (seed: string): boolean => {
     const { host, port: seedPort } = parseAddress(seed)
-    return seedPort === port && (host === name || host.startsWith(`${name}.`) || own.includes(host))
+    return seedPort === port && (hasHostName(seed, name) || own.includes(host))
   }
   return seeds.find(isOwn) ?? `${hostname()}:${port}`
 }

@@ -12,6 +12,8 @@ export interface NodeConfig {
     /** How many nodes the machine runs from this configuration. */
     readonly processes?: number
   }
+  /** @internal The machine's further nodes. Only the first node has them, and its readiness covers them. */
+  readonly siblings?: readonly { readonly name: string; readonly address: string }[]
   readonly cluster: {
     readonly name: string
     /** Addresses used to discover the cluster; may include this node's. Empty for a single-node cluster. */
