@@ -12,9 +12,22 @@ import type { BackupHeader } from './backup-medium.ts'
 
 const VOTERS = 3
 
+/** A node without a machine or a zone shares it with no other node. */
+export interface NodePlace {
+  readonly machine?: string | undefined
+  readonly zone?: string | undefined
+}
+
+interface NodeLoad extends NodePlace {
+  readonly node: string
+  bytes: number
+}
+
 export interface RestoreTarget {
   /** The names of the nodes, in any order. */
   readonly nodes: readonly string[]
+  /** By node name. */
+  readonly places?: ReadonlyMap<string, NodePlace> | undefined
   readonly services: readonly string[]
   /** A time after the old cluster has stopped. It also tells one restore from another. */
   readonly atMs: number
@@ -23,31 +36,32 @@ export interface RestoreTarget {
 export class RestoreLayout {
   /** Above every revision and request position that the old cluster has issued. */
   readonly floor: number
-  readonly #nodes: readonly string[]
+  /** For the empty ranges that take the place of missing keys. */
+  readonly #gapHolders: readonly string[]
   readonly #atMs: number
   readonly #seed: string
   /** By the index of the range in the header. */
   readonly #holders: (readonly string[])[] = []
 
-  constructor(header: BackupHeader, { nodes, services, atMs }: RestoreTarget) {
-    this.#nodes = nodes.toSorted()
+  constructor(header: BackupHeader, { nodes, places, services, atMs }: RestoreTarget) {
+    const loads = nodes.toSorted().map((node): NodeLoad => ({ node, ...places?.get(node), bytes: 0 }))
     this.#atMs = Math.max(atMs, Date.parse(header.takenAt))
     // Nodes that were given different arguments get different epochs, and so do not form one cluster.
     this.#seed = JSON.stringify([
       header.takenAt,
       header.ranges.map(({ id }) => id),
-      this.#nodes,
+      loads.map(({ node, machine, zone }) => (machine || zone ? [node, machine, zone] : node)),
       services.toSorted(),
       atMs,
     ])
     this.floor = revisionFloorAt(this.#atMs)
-    const loads = this.#nodes.map((node) => ({ node, bytes: 0 }))
-    // The largest range first, each to the emptiest nodes.
+    this.#gapHolders = chooseVoters(loads).map(({ node }) => node)
+    // The largest range first.
     for (const [index, { bytes }] of [...header.ranges.entries()].sort(([, a], [, b]) => b.bytes - a.bytes)) {
-      const emptiest = loads.toSorted((a, b) => a.bytes - b.bytes).slice(0, VOTERS)
+      const voters = chooseVoters(loads)
       // A range whose size is not known counts too.
-      for (const load of emptiest) load.bytes += bytes + 1
-      this.#holders[index] = emptiest.map(({ node }) => node)
+      for (const load of voters) load.bytes += bytes + 1
+      this.#holders[index] = voters.map(({ node }) => node)
     }
   }
 
@@ -66,7 +80,7 @@ export class RestoreLayout {
 
   /** @param index of a range in the header; absent for the empty ranges that take the place of missing keys */
   votersOf(service: string, index?: number): StoreId[] {
-    return (this.#holders[index ?? -1] ?? this.#nodes.slice(0, VOTERS)).map((node) => this.storeOf(node, service))
+    return (this.#holders[index ?? -1] ?? this.#gapHolders).map((node) => this.storeOf(node, service))
   }
 
   #hash(...names: readonly string[]): Buffer {
@@ -74,4 +88,21 @@ export class RestoreLayout {
       .update(JSON.stringify([this.#seed, ...names]))
       .digest()
   }
+}
+
+/** As the balancers do, it prefers different machines to different zones. Among equals it takes the emptiest nodes. */
+function chooseVoters(loads: readonly NodeLoad[]): NodeLoad[] {
+  const voters: NodeLoad[] = []
+  const sharing = (one: NodeLoad, domain: keyof NodePlace): number =>
+    voters.filter((voter) => one[domain] !== undefined && voter[domain] === one[domain]).length
+  const bestFirst = (a: NodeLoad, b: NodeLoad): number =>
+    sharing(a, 'machine') - sharing(b, 'machine') || sharing(a, 'zone') - sharing(b, 'zone') || a.bytes - b.bytes
+  for (let count = 0; count < VOTERS; count++)
+    voters.push(
+      ...loads
+        .filter((one) => !voters.includes(one))
+        .sort(bestFirst)
+        .slice(0, 1),
+    )
+  return voters
 }

@@ -105,3 +105,19 @@ test('every node derives the same even layout, and other arguments give another 
   expect(loads.size).toBe(5)
   expect(Math.max(...loads.values()) / Math.min(...loads.values())).toBeLessThan(1.05)
 })
+
+test.each([3, 6])('the voters of a range are in different zones and on different machines, of %i', (machines) => {
+  const ranges = Array.from({ length: 12 }, (_, i) => ({ service: 'kv.store', id: rangeId(1n, BigInt(i)), bytes: 1e9 }))
+  const header = { cluster: 'c', version: '', takenAt: new Date(1e12).toISOString(), overrides: {}, ranges }
+  const nodes = Array.from({ length: 2 * machines }, (_, i) => `n${i}`)
+  const places = new Map(
+    nodes.map((node, i) => [node, { machine: `m${i >> 1}`, zone: machines > 3 ? `z${i >> 2}` : undefined }]),
+  )
+  const layout = new RestoreLayout(header, { nodes, places, services: ['kv.store'], atMs: 2e12 })
+  const domainOf = new Map(
+    [...places].map(([node, { machine, zone }]) => [layout.storeOf(node, 'kv.store'), zone ?? machine]),
+  )
+  const voters = [...ranges.keys(), undefined].map((at) => layout.votersOf('kv.store', at))
+  for (const stores of voters) expect(new Set(stores.map((store) => domainOf.get(store))).size).toBe(3)
+  expect(new Set(voters.flat()).size).toBe(nodes.length)
+})

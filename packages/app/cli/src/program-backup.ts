@@ -45,11 +45,16 @@ export function addBackupCommands(root: Command): void {
 
 function restoreCommand(): Command {
   const restore = addOutputOption(
-    command('restore', 'Restore a backup into the data directory of a node, to start a new cluster'),
+    command('restore', "Restore a backup into this machine's nodes, to start a new cluster"),
   )
     .argument('<dir>', SOURCE)
     .option('--config <file>', 'configuration file of the node, as for `node start`; its dataDir must be empty')
-    .option('--nodes <names>', 'divide the data among these nodes, comma-separated; run the command on each', addNames)
+    .option('--processes <n>', 'as for node start')
+    .option(
+      '--nodes <names>',
+      'divide the data among these nodes, comma-separated, each as NAME[@MACHINE][:ZONE]; run the command on each machine',
+      addNames,
+    )
     .option('--id <seconds>', 'required with --nodes: run `date +%s` once, and give that number on every node')
     .action(async (directory: string, flags) => (await actions()).restore(directory, flags))
   return withExamples(

@@ -5,6 +5,7 @@ import { afterAll, expect, test } from '@jest/globals'
 import { VirtualTime } from '@base-kv/test-kit/internal'
 import { loadMachineConfig } from '../src/config/index.ts'
 import { CpuSpeed } from '../src/cpu-speed.ts'
+import { readNodeList } from '../src/restore/node-list.ts'
 
 const GIB = 2 ** 30
 const dataDir = mkdtempSync(join(tmpdir(), 'base-kv-machine-'))
@@ -75,6 +76,51 @@ test('a lower number is refused while a directory has data, and auto keeps that 
   expect(() => load({ dataDir: used, 'node.name': 'm' })).toThrow('holds the data of node number 40')
   expect(() => load({ dataDir: used, 'node.processes': 39 })).toThrow('node.processes is 39')
   expect(load({ dataDir: used, 'node.processes': 'auto' }, 16 * GIB)).toHaveLength(40)
+})
+
+test('a new node avoids the name of another host, and an existing one keeps it with a warning', () => {
+  const used = join(dataDir, 'db')
+  const seeds = ['db.example.com:7701', 'db-2.example.com:7701', 'db-3:7701']
+  const overrides = {
+    dataDir: used,
+    'node.name': 'db',
+    'node.processes': 4,
+    'cluster.seeds': seeds,
+    'bootstrap.expect': 3,
+  }
+  const warnings: string[] = []
+  const names = () =>
+    loadMachineConfig({ env: {}, overrides, onWarning: (text) => warnings.push(text) }).map(({ node }) => node.name)
+  expect(names()).toEqual(['db', 'db.2', 'db.3', 'db-4'])
+  expect(warnings).toEqual([])
+  for (const name of ['db-2', 'db.4']) {
+    mkdirSync(join(used, 'nodes', name.slice(3)), { recursive: true })
+    writeFileSync(join(used, 'nodes', name.slice(3), 'node-name'), `${name}\n`)
+  }
+  expect(names()).toEqual(['db', 'db-2', 'db.3', 'db.4'])
+  expect(warnings).toEqual([expect.stringContaining('write db.2 into')])
+})
+
+const placesOf = (list: string, processes = 2, onWarning: (text: string) => void = () => {}) =>
+  [...readNodeList(list.split(','), load({ 'node.name': 'a', 'node.processes': processes }), onWarning).values()]
+    .map(({ machine = '', zone = '' }) => `${machine}:${zone}`)
+    .join()
+
+test.each([
+  ['a,b,c', ':,:,:'],
+  ['a:east,a-2,b:west,b-2,c@m:north', 'a:east,a:east,b:west,b:west,m:north'],
+  ['a,db,db.2,db-2,db-2-2,db-3@db-3', ':,db:,db:,db-2:,db-2:,db-3:'],
+])('a restore finds the machines and zones of %s', (list, places) => {
+  expect(placesOf(list)).toBe(places)
+})
+
+test('a restore refuses a list that contradicts the machine, and only warns a single node', () => {
+  expect(() => placesOf('a,a-2,a-3')).toThrow('this machine runs a, a-2')
+  expect(() => placesOf('a,a:east')).toThrow('repeated')
+  expect(() => placesOf('a@')).toThrow('malformed')
+  const warnings: string[] = []
+  placesOf('a,a-2,a-3', 1, (text) => warnings.push(text))
+  expect(warnings).toEqual([expect.stringContaining('--processes')])
 })
 
 test("a processor's speed is that of its best recent probe", () => {

@@ -36,6 +36,7 @@ interface CreateFlags extends Omit<ClientFlags, 'store'> {
 
 interface RestoreFlags extends ClientFlags {
   readonly config?: string
+  readonly processes?: string
   readonly nodes?: readonly string[]
   readonly id?: string
 }
@@ -82,24 +83,32 @@ export async function verify(directory: string, flags: ClientFlags): Promise<voi
 
 export async function restore(directory: string, flags: RestoreFlags): Promise<void> {
   const format = parseFormat(flags.output)
-  const cluster = restoredCluster(flags)
-  const { loadNodeConfig, restoreNode } = await import('@base-kv/daemon/internal')
-  const config = loadNodeConfig({
+  const atMs = restoreTimeMs(flags)
+  const { loadMachineConfig, readNodeList, restoreMachine } = await import('@base-kv/daemon/internal')
+  const local = loadMachineConfig({
     ...(flags.config === undefined ? {} : { file: flags.config }),
     env: process.env,
+    overrides: { 'node.processes': flags.processes },
     memoryLimitBytes: memoryLimitBytes(),
     onWarning: printWarning,
   })
+  const [config] = local
+  const places = readNodeList(flags.nodes ?? [], local, printWarning)
+  const cluster = atMs === undefined ? undefined : { nodes: [...places.keys()], places, atMs }
   let loadedBytes = 0
   const load = (bytes: number): void => void (loadedBytes += bytes)
   const manifest = await interruptibly((signal) =>
-    restoreNode(sourceOf(directory, signal), config, { verify: progress('read', signal), load }, cluster),
+    restoreMachine(sourceOf(directory, signal), local, { verify: progress('read', signal), load }, cluster),
   )
+  const names = local.map(({ node }) => node.name)
+  const [listed, unlisted] = [names.filter((name) => places.has(name)), names.filter((name) => !places.has(name))]
   const outcome = cluster
-    ? `restored the share of ${config.node.name} (${showBytesCount(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
+    ? `restored the share of ${listed.join(', ')} (${showBytesCount(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
     : `restored into ${config.dataDir}; start ${config.node.name}, and the other nodes with empty data directories and bootstrap.expect 0`
   await print(format, summaryOf(manifest, directory, outcome))
   warnOfGaps(manifest)
+  if (cluster && unlisted.length > 0)
+    printWarning(`--nodes omits ${unlisted.join(', ')}, which will start empty and get replicas from the balancers`)
   if (!cluster && config.bootstrap.expect > 1) {
     printWarning(
       `bootstrap.expect is ${config.bootstrap.expect}; set it to 0 on the other nodes before they start, or they may bootstrap an empty cluster`,
@@ -108,17 +117,14 @@ export async function restore(directory: string, flags: RestoreFlags): Promise<v
 }
 
 /** @throws KvError BadRequest */
-function restoredCluster({ nodes, id }: RestoreFlags): { nodes: readonly string[]; atMs: number } | undefined {
+function restoreTimeMs({ nodes, id }: RestoreFlags): number | undefined {
   if (nodes === undefined && id === undefined) return undefined
   if (nodes === undefined || id === undefined) {
     throw new KvError('BadRequest', '--nodes and --id must be given together', {
       hint: 'run `date +%s` once, and give that number as --id on every node',
     })
   }
-  const names = nodes.map((name) => name.trim())
-  if (names.includes('') || new Set(names).size < names.length)
-    throw new KvError('BadRequest', '--nodes has an empty or repeated name', { hint: 'list each node once' })
-  return { nodes: names, atMs: 1_000 * whole(id, '--id', 1, Number.MAX_SAFE_INTEGER) }
+  return 1_000 * whole(id, '--id', 1, Number.MAX_SAFE_INTEGER)
 }
 
 export async function exportKeys(directory: string, flags: SpanFlags): Promise<void> {
