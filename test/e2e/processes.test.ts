@@ -1,5 +1,5 @@
 /** `node start --processes`: several nodes from one file. */
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import type { ClusterHealth } from '@base-kv/health/internal'
@@ -56,6 +56,9 @@ test('one node grows into three, which are restarted, stopped together and not a
   expect(await start().ended).toMatchObject({ code: 78, stderr: expect.stringContaining('start with --processes 3') })
   const check = ['node', 'check', '--config', cluster.writeConfig('n1', settings), '--processes', '3', '-o', 'table']
   expect(await cluster.ok(check)).toMatch(/^n1-3 .*nodes\/3$/m)
+
+  for (const node of ['', 'nodes/2', 'nodes/3']) writeFileSync(join(cluster.dataDir('n1'), node, 'node-name'), 'other')
+  expect(await start('--processes', '3').ended).toMatchObject({ code: 78 })
 })
 
 test('three machines bootstrap with one voter each, and the nodes end with a killed supervisor', async () => {

@@ -7,16 +7,16 @@ export interface Interruption {
   onSignal: () => void
 }
 
+const EXIT_CODES = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
+
 /** Installs the handlers. A signal may arrive twice: from the terminal, and forwarded by npm. */
-export function interruption(): Interruption {
+export function interruption(
+  signals: readonly (keyof typeof EXIT_CODES)[] = ['SIGINT', 'SIGTERM', 'SIGHUP'],
+): Interruption {
   const state: Interruption = { exitCode: null, onSignal: () => {} }
-  for (const [name, code] of [
-    ['SIGINT', 130],
-    ['SIGTERM', 143],
-    ['SIGHUP', 129],
-  ] as const) {
+  for (const name of signals) {
     process.on(name, () => {
-      state.exitCode ??= code
+      state.exitCode ??= EXIT_CODES[name]
       state.onSignal()
     })
   }

@@ -1,7 +1,7 @@
 /** `node start --processes`: runs the nodes of one machine as child processes, restarts them when they end, and stops them. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, KvError, type Log } from '@base-kv/base/internal'
-import type { NodeConfig } from '@base-kv/daemon/internal'
+import { checkNode, type NodeConfig, refuseUnfinishedRestore } from '@base-kv/daemon/internal'
 import { nodeProcess } from '../startup/node-process.ts'
 import { interruption } from './interruption.ts'
 import { showExit } from './node-exit.ts'
@@ -20,17 +20,22 @@ const STOP_WITHIN_MS = 10_000
 
 /**
  * @param nodes in the order of their numbers
- * @returns the exit code, after a signal or when no node can run @throws KvError BadConfig if a port is taken
+ * @returns the exit code, after a signal or when no node can run @throws KvError BadConfig if none may start
  */
 export async function superviseMachine(
-  nodes: readonly NodeConfig[],
+  nodes: readonly [NodeConfig, ...NodeConfig[]],
   file: string | undefined,
   log: Log,
 ): Promise<number> {
-  const interrupted = interruption()
-  await requireFreePorts(nodes)
+  const interrupted = interruption(['SIGINT', 'SIGTERM'])
   const stopping = new AbortController()
   const running = new Map<string, SpawnedNode>()
+  process.on('SIGHUP', () => running.forEach(({ child }) => child.kill('SIGHUP')))
+  // The nodes log the warnings themselves.
+  await checkNode(nodes[0], () => {})
+  // A restore completes the first node last, and may yet rebuild the others.
+  await refuseUnfinishedRestore(nodes[0].dataDir)
+  await requireFreePorts(nodes)
   const keepRunning = async (config: NodeConfig, number: number): Promise<void> => {
     const node = config.node.name
     for (let pauseMs = 0; !stopping.signal.aborted;) {
@@ -43,10 +48,13 @@ export async function superviseMachine(
       )
       if (stopping.signal.aborted) return
       const exit = showExit({ code, signal, at: '' })
-      if (code === errorCodes.BadConfig.exit)
-        return log.error('a node cannot run with its configuration or data, and is not restarted', { node, exit })
       const hasRun = performance.now() - startMs > RESTART_MAX_MS
       pauseMs = Math.min(RESTART_MAX_MS, Math.max(RESTART_MIN_MS, hasRun ? 0 : 2 * pauseMs))
+      if (code === errorCodes.BadConfig.exit) {
+        // While another node runs, ending the service could cost a quorum. The first node's readiness shows the fault.
+        log.error('a node cannot run with its configuration or data', { node, exit })
+        if ([...running.values()].every(({ child }) => child.exitCode === code)) return stopping.abort()
+      }
       log.warn('a node ended and will be restarted', { node, exit, afterMs: pauseMs })
       await sleep(pauseMs, undefined, { signal: stopping.signal }).catch(() => {})
     }

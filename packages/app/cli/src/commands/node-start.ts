@@ -1,5 +1,5 @@
 import { openLog } from '@base-kv/config/internal'
-import { checkNode, loadMachineConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
+import { loadMachineConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
 import { joinLocalCluster } from '../cluster/local-process.ts'
 import { NODE_NUMBER_VARIABLE, superviseMachine } from '../cluster/supervise-machine.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -31,7 +31,5 @@ export async function startNodeCommand({
   }
   const own = nodes.length === 1 ? nodes[0] : nodes[Number(process.env[NODE_NUMBER_VARIABLE]) - 1]
   if (own) return runNode(own, warnings)
-  // The nodes log the warnings themselves.
-  await checkNode(nodes[0], () => {})
   return superviseMachine(nodes, file, openLog(nodes[0].log.level).child({ machine: nodes[0].node.machine }))
 }
