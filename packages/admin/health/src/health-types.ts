@@ -56,7 +56,7 @@ export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommis
 export interface NodeHealth {
   readonly name: string
   readonly address: string
-  /** Its `node.machine`; null if it has none, or has stopped without being drained. */
+  /** Its `node.machine`; null if it has none, or no node remembers it. */
   readonly machine?: string | null
   readonly state: 'up' | 'down'
   readonly lifecycle: NodeLifecycle
@@ -103,6 +103,8 @@ export interface ClusterMember {
   readonly service: string
   readonly node: string
   readonly address: string
+  /** @internal The `node.machine` of its node, if that is known. */
+  readonly machine?: string | undefined
 }
 
 /** Everything that health is computed from. A node collects it from gossip, the CLI by asking every node. */

@@ -16,7 +16,7 @@ import {
 } from './survey.ts'
 
 /** One node by name, or several that are judged together. */
-type Nodes = string | readonly string[]
+export type Nodes = string | readonly string[]
 
 const isAmong = (name: string | null | undefined, nodes: Nodes): boolean =>
   typeof nodes === 'string' ? name === nodes : nodes.includes(name ?? '')

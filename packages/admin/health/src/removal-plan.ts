@@ -7,7 +7,16 @@ import { targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { withoutImpaired } from './impaired-voters.ts'
 import { hasQuorum } from './links.ts'
-import { activeStores, CUT_OFF, NEEDS_LOW_DISK, servicesOf, showObstacle, storesOf, unserved } from './node-checks.ts'
+import {
+  activeStores,
+  CUT_OFF,
+  NEEDS_LOW_DISK,
+  type Nodes,
+  servicesOf,
+  showObstacle,
+  storesOf,
+  unserved,
+} from './node-checks.ts'
 import { allMembers, hasReplica, type ServiceSurvey, spareVoters, withoutLowDisks } from './survey.ts'
 
 /** The members of a range after the removal, by store ID. */
@@ -23,27 +32,27 @@ export interface ReplicaMove {
 export const planRemoval = (observation: ClusterObservation, node: string): ReplicaMove[] =>
   servicesOf(observation, node).flatMap((survey) => planService(observation, survey, node, 'best'))
 
-/** The ranges whose quorum would be at risk if the node's replicas were moved away or dropped. */
-export const decommissionObstacles = (observation: ClusterObservation, node: string): string[] =>
-  servicesOf(observation, node).flatMap((survey) => [
+/** The ranges whose quorum would be at risk if the nodes' replicas were moved away or dropped. */
+export const decommissionObstacles = (observation: ClusterObservation, nodes: Nodes): string[] =>
+  servicesOf(observation, nodes).flatMap((survey) => [
     ...unserved(survey),
     // The balancer may choose any candidate, so assume those with the most broken links.
-    ...planService(observation, survey, node, 'worst').flatMap(({ obstacle }) => obstacle ?? []),
+    ...planService(observation, survey, nodes, 'worst').flatMap(({ obstacle }) => obstacle ?? []),
   ])
 
 function planService(
   observation: ClusterObservation,
   survey: ServiceSurvey,
-  node: string,
+  nodes: Nodes,
   targets: 'best' | 'worst',
 ): ReplicaMove[] {
-  const own = storesOf(observation, node)
+  const own = storesOf(observation, nodes)
   const leaving = new Set(
     allMembers(observation).flatMap(({ id, node: name }) =>
-      name === node || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
+      own.has(id) || observation.lifecycles?.get(name)?.startsWith('decommission') ? id : [],
     ),
   )
-  const active = activeStores(observation, survey, node)
+  const active = activeStores(observation, survey, nodes)
   const roomy = survey.stores.flatMap(({ id, lowSpace }) => (id && !lowSpace && active.includes(id) ? id : []))
   const stalled = survey.stores.flatMap((store) => (diskImpairment(store)?.kind === 'stalled' ? store.id : []))
   const degraded = [...stalled, ...poorlyLinked(survey.stores)]

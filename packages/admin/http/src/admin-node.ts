@@ -28,6 +28,8 @@ export interface AdminNode {
   health(): ClusterHealth
   /** The replicas that this node has yet to receive or catch up on, in words. */
   missingReplicas(): readonly string[]
+  /** On the first node of `node.processes`, the names of the machine's other nodes that are down. Otherwise empty. */
+  missingSiblings(): readonly string[]
   /** Whether this node was removed from the cluster, and holds no replica any more. */
   isDecommissioned(): boolean
   lifecycle(): Lifecycle

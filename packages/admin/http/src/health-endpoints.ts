@@ -25,7 +25,7 @@ export const healthEndpoints = [
     path: '/readyz',
     operationId: 'getReadiness',
     about:
-      'Check that this node has joined the cluster and opened its stores. Returns 503 until then, and once it is decommissioned.',
+      'Check that this node has joined the cluster and opened its stores. Returns 503 until then, and once it is decommissioned. With node.processes, the first node also returns 503 while another node of its machine is down.',
     takes: ['strict'],
     answers: named(
       'Readiness',
@@ -52,6 +52,12 @@ export const healthEndpoints = [
         throw new KvError('TryLater', 'this node is decommissioned', {
           reason: 'decommissioned',
           hint: 'stop it, or return it to service with `base-kv node undrain`',
+        })
+      }
+      const siblings = node.missingSiblings()
+      if (siblings.length > 0) {
+        throw new KvError('TryLater', `other nodes of this machine are down: ${siblings.join(', ')}`, {
+          hint: 'retry; if this persists, see the log of `base-kv node start` on this machine',
         })
       }
       const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))

@@ -30,7 +30,7 @@ const service = record({
 const node = record({
   name: text('Node name'),
   address: text('Advertised gRPC address'),
-  machine: Type.Optional(orNull(text('Its node.machine; null if it has none, or has stopped without being drained'))),
+  machine: Type.Optional(orNull(text('Its node.machine; null if it has none, or no node remembers it'))),
   state: text('up or down'),
   lifecycle: text('active, drained, decommissioning or decommissioned'),
   lowDisk: flag('Whether free disk space is below the limit'),

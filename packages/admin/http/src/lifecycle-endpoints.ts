@@ -6,6 +6,8 @@ import type { Lifecycle, LifecycleProgress, NodeNames } from './lifecycle.ts'
 import { flag, integer, listOf, named, record, requestBody, text, word } from './schema.ts'
 
 const REASONS_MAX = 100
+/** A group of nodes has the first of these that one of them has. */
+const LIFECYCLES = ['active', 'decommissioning', 'decommissioned', 'drained'] as const
 
 const nodeName = text('Node name')
 const serviceName = text('Service name')
@@ -35,10 +37,10 @@ function selected(lifecycle: Lifecycle, { node, machine }: { node?: string; mach
   })
 }
 
-/** The progress of several nodes, as that of one. They are drained only if all of them are. */
+/** The progress of several nodes, as that of one. They are drained, or decommissioned, only if all of them are. */
 function together(each: readonly LifecycleProgress[]): LifecycleProgress {
   const waiting = each.find(({ done }) => !done)
-  const { lifecycle = 'active' } = each.find((one) => one.lifecycle !== 'drained') ?? each[0] ?? {}
+  const lifecycle = LIFECYCLES.find((state) => each.some((one) => one.lifecycle === state)) ?? 'active'
   return {
     node: each.map(({ node }) => node).join(),
     lifecycle,
@@ -60,8 +62,6 @@ const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
     async handle(admin, _given, selection) {
       const lifecycle = admin.lifecycle()
       const nodes = selected(lifecycle, selection)
-      if (action === 'decommission' && (nodes.length > 1 || selection.machine))
-        throw new KvError('BadRequest', 'nodes are decommissioned one at a time', { hint: 'send one name as node' })
       if (action !== 'undrain') await lifecycle[action](...nodes)
       const each = []
       for (const node of nodes)
@@ -73,7 +73,10 @@ const change = (action: 'drain' | 'undrain' | 'decommission', about: string) =>
 export const lifecycleEndpoints = [
   change('drain', 'Move all leaders off one or more nodes and keep them off. Returns 409 if no other node can lead.'),
   change('undrain', 'Return drained nodes to service, or cancel a decommission.'),
-  change('decommission', 'Move all replicas off a live or dead node. Returns 409 if that endangers a quorum.'),
+  change(
+    'decommission',
+    'Move all replicas off one or more live or dead nodes. Returns 409 if that endangers a quorum.',
+  ),
 
   endpoint({
     method: 'GET',
@@ -102,7 +105,11 @@ export const lifecycleEndpoints = [
         },
         {
           hint: text('The next step, if it is not'),
-          alsoStopped: listOf(text('A drained node of the same machine, which was counted as stopped')),
+          alsoStopped: listOf(
+            text(
+              'A node that was counted as stopped, because the same service runs it or it is drained on the same machine',
+            ),
+          ),
         },
       ),
     ),
@@ -130,6 +137,7 @@ export const lifecycleEndpoints = [
         {},
         {
           lost: Type.Array(nodeName, { description: 'The nodes whose data is permanently lost' }),
+          lostMachines: Type.Array(text('Machine name'), { description: 'Adds all nodes of these machines to `lost`' }),
           recreate: Type.Array(serviceName, { description: 'Services whose lost keys are re-created as empty' }),
           retire: Type.Array(serviceName, { description: 'Services that no node hosts any more, to be forgotten' }),
           dryRun: flag('Return the plan and change nothing'),
@@ -173,7 +181,12 @@ export const lifecycleEndpoints = [
         incomplete: listOf(text('A service that still lacks keys or a quorum')),
       }),
     ),
-    handle(admin, _given, { lost = [], recreate = [], retire = [], dryRun = false, acceptDataLoss = false }) {
+    handle(
+      admin,
+      _given,
+      { lost: nodes = [], lostMachines = [], recreate = [], retire = [], dryRun = false, acceptDataLoss = false },
+    ) {
+      const lost = [...new Set([...nodes, ...lostMachines.flatMap((machine) => admin.lifecycle().select({ machine }))])]
       if (dryRun || acceptDataLoss) return admin.lifecycle().recover({ lost, recreate, retire, dryRun })
       throw new KvError('BadRequest', 'recovery may lose writes that only the lost nodes had', {
         hint: 'send "dryRun": true to see the plan, or "acceptDataLoss": true if those nodes will never return',

@@ -12,7 +12,8 @@ export interface Lifecycle {
   drain(...nodes: NodeNames): Promise<void>
   /** Also cancels a decommission. @returns the progress, if the cluster no longer knows the node afterwards */
   undrain(node: string): Promise<LifecycleProgress | void>
-  decommission(node: string): Promise<void>
+  /** Several nodes are judged together. */
+  decommission(...nodes: NodeNames): Promise<void>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */
   stopObstacles(node: string): Promise<string[]>
@@ -38,6 +39,6 @@ export interface LifecycleProgress {
 export interface StopCheck {
   readonly reasons: string[]
   readonly hint?: string
-  /** The other drained nodes of the same machines, which were counted as stopped. */
+  /** The other nodes that were counted as stopped: those of the same `node start`, and drained ones of the same machines. */
   readonly alsoStopped?: string[]
 }

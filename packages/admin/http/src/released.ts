@@ -14,6 +14,7 @@ export interface Lifecycle
 
 type Added =
   | 'isDecommissioned'
+  | 'missingSiblings'
   | 'history'
   | 'enableLevel'
   | 'keys'
@@ -46,6 +47,7 @@ const completeNode = (node: AdminNode): WorkingNode =>
     node,
     {
       isDecommissioned: () => false,
+      missingSiblings: () => [],
       history: () => null,
       channelOf: () => undefined,
       keys: () => fail('Unimplemented', 'this node does not serve keys'),
@@ -59,12 +61,21 @@ const completeNode = (node: AdminNode): WorkingNode =>
   )
 
 const completeLifecycle = (lifecycle: Lifecycle): WorkingLifecycle =>
-  withMembers<WorkingLifecycle>(lifecycle, {
-    select: (selection) => [
-      'node' in selection ? selection.node : fail('Unimplemented', 'this node knows no machines'),
-    ],
-    checkStop: async (node) => ({ reasons: await lifecycle.stopObstacles(node) }),
-  })
+  withMembers<WorkingLifecycle>(
+    lifecycle,
+    {
+      select: (selection) => [
+        'node' in selection ? selection.node : fail('Unimplemented', 'this node knows no machines'),
+      ],
+      checkStop: async (node) => ({ reasons: await lifecycle.stopObstacles(node) }),
+    },
+    {
+      // A released implementation takes one name.
+      async decommission(...nodes) {
+        for (const node of nodes) await lifecycle.decommission(node)
+      },
+    },
+  )
 
 const completeControl = (control: BalancerControl): WorkingControl =>
   withMembers<WorkingControl>(control, {

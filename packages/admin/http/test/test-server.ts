@@ -79,6 +79,7 @@ export function startTestServer({
     idempotentWriter: noCluster,
     keyLevel: () => 1,
     enableLevel: noCluster,
+    missingSiblings: () => [],
     isDecommissioned: () => false,
     history: () => null,
     channelOf: () => undefined,

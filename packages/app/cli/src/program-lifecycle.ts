@@ -28,11 +28,10 @@ export function addLifecycleCommands(
     groups.node.addCommand(addClientOptions(change, { withStore: false, timeout: '2m' }))
   }
 
-  const decommission = command('decommission', 'Permanently move all replicas off a live or dead node')
-    .argument('<name>', 'node name')
+  const decommission = withSelection(command('decommission', 'Permanently move all replicas off live or dead nodes'))
     .option('--no-wait', 'return once the request is accepted')
-    .action(async (name, flags) => (await lifecycle()).changeLifecycle('decommission', [name], flags))
-  withExamples(decommission, 'node decommission n3')
+    .action(async (names, flags) => (await lifecycle()).changeLifecycle('decommission', names, flags))
+  withExamples(decommission, 'node decommission n3', 'node decommission --machine m4')
   groups.node.addCommand(addClientOptions(decommission, { withStore: false, timeout: '1h' }))
 
   const canStop = withSelection(
@@ -50,6 +49,7 @@ export function addLifecycleCommands(
       '--lost <names>',
       'comma-separated nodes whose data is permanently lost; do not list a running node that only has corrupt replicas',
     )
+    .option('--lost-machine <names>', 'comma-separated machines that have permanently lost the data of all their nodes')
     .option(
       '--recreate <services>',
       'in these services, replace each range that has no surviving replica with an empty one',
@@ -62,6 +62,7 @@ export function addLifecycleCommands(
     recover,
     'cluster recover --lost n2,n3 --dry-run',
     'cluster recover --lost n2,n3 --accept-data-loss',
+    'cluster recover --lost-machine m2,m3 --accept-data-loss',
     'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss',
     'cluster recover --retire retain.store --accept-data-loss',
   )

@@ -65,6 +65,29 @@ describe('a machine with one voter of each range', () => {
   })
 })
 
+test('a dead machine is decommissioned as a whole, and the command can be repeated', async () => {
+  const c = await startMachines(['n1', 'n2', 'n3'])
+  expect((await run(c, 'node decommission --machine m1,m2,m3')).stderr).toContain('has no other node to move to')
+  for (const name of ['n1', 'n4']) await c.named(name).stop()
+  await sleep(30_000)
+  expect((await run(c, 'cluster recover --lost m1 --dry-run')).stderr).toContain('--lost-machine m1')
+  await ok(c, 'balancer enable replica-count')
+  for (let round = 0; round < 2; round++) {
+    await sleep(5_000)
+    expect(await ok(c, 'node decommission --machine m1')).toContain('n1, n4 are decommissioned')
+  }
+})
+
+test('a name that two machines have is neither drained nor decommissioned', async () => {
+  const c = new NodeCluster(4, { settings: noBalancers })
+  for (const [at, node] of c.nodes.entries())
+    node.settings = { 'node.machine': `m${(at % 3) + 1}`, ...(at === 3 && { 'node.name': 'n2' }) }
+  await Promise.all(c.nodes.map((node) => node.start()))
+  await sleep(10_000)
+  for (const line of ['drain --machine m1', 'drain --machine m2', 'decommission --machine m1', 'decommission n2'])
+    expect((await run(c, `node ${line}`)).stderr).toContain('several nodes are named n2')
+})
+
 test('the drained nodes of a machine with a majority are not approved one by one', async () => {
   const c = await startMachines(['n1', 'n4', 'n3'])
   await ok(c, 'node can-stop n1')

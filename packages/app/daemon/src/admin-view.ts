@@ -113,6 +113,10 @@ export class AdminView implements AdminNode {
     return this.#serving.monitor.missingReplicas()
   }
 
+  missingSiblings(): readonly string[] {
+    return this.#serving.monitor.missingSiblings()
+  }
+
   isDecommissioned(): boolean {
     return this.#serving.monitor.isDecommissioned
   }

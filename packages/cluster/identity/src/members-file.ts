@@ -12,6 +12,8 @@ export interface MemberStore {
   readonly service: string
   readonly node: string
   readonly address: string
+  /** @internal The `node.machine` of its node, which gossip forgets once the node is down. */
+  readonly machine?: string | undefined
   /** Empty until the store belongs to an epoch. */
   readonly epoch: string
   /** The run last admitted for this store. Null if that process announced no lineage. */

@@ -222,6 +222,14 @@ export class NodeIdentity {
     this.#saveInBackground()
   }
 
+  /** @internal Gossip shows the machine of a member's store, which the handshake does not carry. */
+  learnMachine(store: string, machine: string | undefined): void {
+    const member = this.members.find(({ id }) => id === store)
+    if (!member || member.machine === machine) return
+    this.#state.members = this.members.map((one) => (one === member ? { ...one, machine } : one))
+    this.#saveInBackground()
+  }
+
   /** Drops stores that have left the cluster permanently. */
   forget(stores: readonly string[]): void {
     const gone = this.members.filter(({ id }) => stores.includes(id))
@@ -315,7 +323,7 @@ export class NodeIdentity {
       if (holder && holder !== host && known?.address !== address) remember(this.#blocked, holder, true)
       remember(this.#holders, id, { hostId: host, address, lineage: peer.lineage ?? null })
       const epoch = epochAt(peer, service) || (known?.epoch ?? '')
-      remember(members, id, { id, service, node, address, epoch, lastRun: lineage && latestRun(lineage) })
+      remember(members, id, { ...known, id, service, node, address, epoch, lastRun: lineage && latestRun(lineage) })
       if (epoch !== '' && this.#deps.stores.has(service)) this.#state.epochs[service] ??= epoch
     }
     this.#state.members = [...members.values()]

@@ -335,8 +335,9 @@ function notNamed(observation: ClusterObservation, nodes: readonly string[], wha
   const [problem, step] = nodes.every((node) => isRunning(observation, node))
     ? ['running without their former stores', 'put those store directories back']
     : ['unreachable', 'start those nodes']
+  const hasMachine = observation.members.some(({ node, machine }) => machine && nodes.includes(node))
   return new KvError('BadRequest', `${problem}, but not named as lost: ${nodes.join(', ')}`, {
-    hint: `${step}, because they may hold ${what}, or add them to --lost: ${nodes.join()}`,
+    hint: `${step}, because they may hold ${what}, or add them to --lost: ${nodes.join()}${hasMachine ? '; --lost-machine names all nodes of a machine' : ''}`,
   })
 }
 

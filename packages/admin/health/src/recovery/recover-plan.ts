@@ -83,7 +83,10 @@ export function lostStoresOf(observation: ClusterObservation, name: string): str
   if (matching.size === 0) {
     if (observation.lifecycles?.has(name)) return []
     const known = new Set([...members.map(({ node }) => node), ...referenced.map((id) => nodeOf(observation, id))])
-    throw new KvError('NotFound', `no node named "${name}"`, { hint: `members: ${[...known].sort().join(', ')}` })
+    const hint = observation.members.some(({ machine }) => machine === name)
+      ? `select its nodes with --lost-machine ${name}`
+      : `members: ${[...known].sort().join(', ')}`
+    throw new KvError('NotFound', `no node named "${name}"`, { hint })
   }
   const running = observation.stores.filter(({ id }) => matching.has(id ?? ''))
   const lost = [...matching].filter((id) => !running.some((store) => store.id === id))

@@ -10,6 +10,7 @@ import { table } from '../output/table.ts'
 
 interface RecoverFlags extends ClientFlags {
   readonly lost?: string
+  readonly lostMachine?: string
   readonly recreate?: string
   readonly retire?: string
   readonly dryRun?: boolean
@@ -31,6 +32,7 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
   // Earlier releases reject fields that they do not know.
   const request = {
     lost: flags.lost ? names(flags.lost) : [],
+    ...(flags.lostMachine && { lostMachines: names(flags.lostMachine) }),
     ...(flags.recreate && { recreate: names(flags.recreate) }),
     ...(flags.retire && { retire: names(flags.retire) }),
   }

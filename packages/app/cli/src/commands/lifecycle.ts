@@ -33,7 +33,10 @@ const actions = {
   undrain: { states: ['active'], result: ['is back in service', 'are back in service'] },
   decommission: {
     states: ['decommissioning', 'decommissioned'],
-    result: ['is decommissioned; it can be stopped and its data directory deleted'],
+    result: [
+      'is decommissioned; it can be stopped and its data directory deleted',
+      'are decommissioned; they can be stopped and their data directories deleted',
+    ],
   },
 }
 
@@ -46,16 +49,17 @@ function selectionOf(names: readonly string[], { machine }: LifecycleFlags): Sel
   })
 }
 
-/** Releases up to 0.3.0 take a list for one name, and know no machines. */
+/** Releases up to 0.3.0 take a list for one name, and know no machines. Release 0.4.0 decommissions only one node. */
 function explainEarlierRelease(thrown: unknown, selection: Selection): unknown {
   const { code, message } = toKvError(thrown)
   const isRefused =
     'node' in selection
-      ? selection.node.includes(',') && code === 'NotFound' && message.includes(`"${selection.node}"`)
+      ? selection.node.includes(',') &&
+        (code === 'BadRequest' || (code === 'NotFound' && message.includes(`"${selection.node}"`)))
       : selection.machine !== '' && code === 'BadRequest'
   if (!isRefused) return thrown
   return new KvError('Unimplemented', 'the contacted node runs a release that judges only one node at a time', {
-    hint: 'choose an upgraded node with --endpoints, or stop the nodes one at a time',
+    hint: 'choose an upgraded node with --endpoints, or handle the nodes one at a time',
   })
 }
 
@@ -142,7 +146,7 @@ export async function canStop(names: readonly string[], flags: LifecycleFlags): 
     shown = reason
     await sleep(POLL_MS)
   }
-  const node = showNames(answer.node)
+  const node = showNames(answer.node) + (answer.alsoStopped ? ` (with ${answer.alsoStopped.join(', ')})` : '')
   const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
   await print(format, {
     json: answer,

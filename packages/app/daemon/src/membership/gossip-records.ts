@@ -25,7 +25,7 @@ export interface NodeReport extends OwnFindings {
 export interface LifecycleRequest {
   readonly kind: 'drain' | 'decommission'
   readonly stores: readonly string[]
-  /** The `node.machine` of a drained node, which gossip forgets while the node is stopped. */
+  /** The node's `node.machine`. A removed node is in no member list, and those of release 0.4.0 have no machines. */
   readonly machine?: string | undefined
   /** A recovery has declared the stores lost, so they must not run again. Releases up to 0.4.0 do not record this. */
   readonly lost?: true
@@ -59,7 +59,9 @@ export const encodeReport = ({
 }: NodeReport): Uint8Array =>
   Buffer.from(
     JSON.stringify({
-      absent: absent.slice(-ABSENT_MAX).map(({ id, service, node, address }) => ({ id, service, node, address })),
+      absent: absent
+        .slice(-ABSENT_MAX)
+        .map(({ id, service, node, address, machine }) => ({ id, service, node, address, machine })),
       conflicts: conflicts.slice(-CONFLICTS_MAX),
       bootstrapsAlone,
       epochs,
@@ -198,6 +200,6 @@ function isProblem(value: unknown): value is HealthProblem {
 }
 
 function isMember(value: unknown): value is ClusterMember {
-  const { id, service, node, address } = (value ?? {}) as Record<string, unknown>
-  return [id, service, node, address].every(isText)
+  const { id, service, node, address, machine = '' } = (value ?? {}) as Record<string, unknown>
+  return [id, service, node, address, machine].every(isText)
 }

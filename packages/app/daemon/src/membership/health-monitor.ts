@@ -17,6 +17,7 @@ import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
 import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
+import type { NodeConfig } from '../config/index.ts'
 import type { Roster } from './roster.ts'
 
 /**
@@ -31,6 +32,7 @@ interface HealthMonitorOptions {
   readonly node: string
   /** The node held no replica when it started. */
   readonly startedEmpty: boolean
+  readonly siblings: NonNullable<NodeConfig['siblings']>
 }
 
 interface HealthMonitorDeps {
@@ -111,8 +113,24 @@ export class HealthMonitor {
     return assessHealth(this.observe())
   }
 
+  /** The replicas that this node, or a sibling, has yet to receive or catch up on. */
   missingReplicas(): string[] {
-    return missingReplicas(this.observe(), this.#options.node, this.#isJoining)
+    const observation = this.observe()
+    const ofSiblings = this.#options.siblings.flatMap(({ name }) =>
+      missingReplicas(observation, name, false).map((reason) => `${reason} (${name})`),
+    )
+    return [...missingReplicas(observation, this.#options.node, this.#isJoining), ...ofSiblings]
+  }
+
+  /** The names of the siblings that are unreachable, except those that are being removed. */
+  missingSiblings(): string[] {
+    const { siblings } = this.#options
+    if (siblings.length === 0) return []
+    const { stores, lifecycles } = this.observe()
+    const reachable = new Set(stores.map(({ address }) => address))
+    return siblings.flatMap(({ name, address }) =>
+      reachable.has(address) || lifecycles?.get(name) === 'decommissioning' ? [] : name,
+    )
   }
 
   /** Once no range needs this node, a later failure of another node no longer makes it unready. */

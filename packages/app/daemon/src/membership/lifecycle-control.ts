@@ -38,6 +38,7 @@ import {
   retirements,
 } from './gossip-records.ts'
 import type { HealthMonitor } from './health-monitor.ts'
+import { ambiguousNames, RENAME_HINT, stoppedWith, supervisedNodes } from './related-nodes.ts'
 import type { Roster } from './roster.ts'
 import { judgeStop } from './stop-check.ts'
 
@@ -75,6 +76,7 @@ export class LifecycleControl implements Lifecycle {
   async drain(...nodes: NodeNames): Promise<void> {
     const action = `drain ${nodes.join(', ')}`
     const { observation } = await this.#observeFor(nodes)
+    refuse(action, ambiguousNames(observation, nodes), RENAME_HINT)
     for (const node of nodes) {
       if (observation.lifecycles?.get(node) !== 'decommissioning') continue
       refuse(`drain ${node}`, ['it is being decommissioned'], `cancel that with \`base-kv node undrain ${node}\``)
@@ -85,11 +87,7 @@ export class LifecycleControl implements Lifecycle {
       drainObstacles(observation, nodes),
       repairHint(this.#withRunning(observation), nodes) ?? 'start, undrain or add another node first',
     )
-    const storesOf = (node: string) => allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
-    const machines = this.#deps.roster.machines()
-    await this.#request(
-      new Map(nodes.map((node) => [node, { kind: 'drain', stores: storesOf(node), machine: machines.get(node) }])),
-    )
+    await this.#requestFor(nodes, 'drain', observation)
   }
 
   async undrain(node: string): Promise<LifecycleProgress | void> {
@@ -100,27 +98,37 @@ export class LifecycleControl implements Lifecycle {
     return { node, lifecycle: 'active', leaders: 0, replicas: 0, done: true, waitingFor: '' }
   }
 
-  async decommission(node: string): Promise<void> {
-    const action = `decommission ${node}`
-    const { observation } = await this.#observeFor([node])
-    const own = allMembers(observation).filter((member) => member.node === node)
+  async decommission(...asked: NodeNames): Promise<void> {
+    const action = `decommission ${asked.join(', ')}`
+    const { observation } = await this.#observeFor(asked)
+    refuse(action, ambiguousNames(observation, asked), RENAME_HINT)
+    for (const [first, further] of supervisedNodes(observation.members)) {
+      const staying = further.filter(
+        (node) => !asked.includes(node) && observation.lifecycles?.get(node) !== 'decommissioning',
+      )
+      if (!asked.includes(first) || staying.length === 0) continue
+      const hint = `remove all nodes of the machine with \`base-kv node decommission --machine ${observation.machines?.get(first)}\``
+      refuse(action, [`the service and data directory of ${first} also hold ${staying.join(', ')}`], hint)
+    }
+    const members = allMembers(observation)
     const lost = lostStores(this.#deps.overlay.choices())
-    // The node is already removed and forgotten, or a recovery has decommissioned it.
-    if (own.every(({ id }) => lost.has(id))) return
+    // The others are already removed and forgotten, or a recovery has decommissioned them.
+    const nodes = asked.filter((name) => members.some(({ node, id }) => node === name && !lost.has(id)))
+    if (nodes.length === 0) return
     this.#requireSupport(action, () => true)
     refuse(
       action,
-      decommissionObstacles(observation, node),
-      repairHint(this.#withRunning(observation), node) ?? 'add or undrain other nodes first; see `base-kv status`',
+      decommissionObstacles(observation, nodes),
+      repairHint(this.#withRunning(observation), nodes) ?? 'add or undrain other nodes first; see `base-kv status`',
     )
     // A node without replicas needs no balancer.
-    const isEmpty = assessHealth(observation).nodes.find(({ name }) => name === node)?.replicas === 0
-    for (const { service } of isEmpty ? [] : own) {
+    const empty = assessHealth(observation).nodes.flatMap(({ name, replicas }) => (replicas === 0 ? name : []))
+    for (const { service } of members.filter(({ node }) => nodes.includes(node) && !empty.includes(node))) {
       if (observation.votersPerRange?.get(service) !== null) continue
       const hint = `run \`base-kv balancer enable replica-count --service ${service}\``
       refuse(action, [`the replica-count balancer of ${service} is disabled`], hint)
     }
-    await this.#request(new Map([[node, { kind: 'decommission', stores: own.map(({ id }) => id) }]]))
+    await this.#requestFor(nodes, 'decommission', observation)
   }
 
   progress(name: string): LifecycleProgress {
@@ -160,9 +168,10 @@ export class LifecycleControl implements Lifecycle {
   async checkStop(...nodes: NodeNames): Promise<StopCheck> {
     const { observation: answers, connected } = await this.#observeFor(nodes)
     const machines = this.#deps.roster.machines()
+    const supervised = stoppedWith(nodes, answers.members)
     const drained = [...machines].flatMap(([node, machine]) => {
       const isSibling = !nodes.includes(node) && nodes.some((asked) => machines.get(asked) === machine)
-      return isSibling && answers.lifecycles?.get(node) === 'drained' ? node : []
+      return isSibling && !supervised.includes(node) && answers.lifecycles?.get(node) === 'drained' ? node : []
     })
     const withRunning = this.#withRunning(answers)
     const live = this.#deps.overlay.landscape().stores.flatMap((one) => (one.live ? one.descriptor : []))
@@ -170,7 +179,7 @@ export class LifecycleControl implements Lifecycle {
     for (const { id } of answers.stores) running.delete(id)
     const silent = allMembers(withRunning).filter(({ id }) => running.has(id))
     const withLive = { ...answers, stores: [...answers.stores, ...live.filter(({ id }) => running.has(id))] }
-    return judgeStop(nodes, drained.sort(), { answers, withRunning, withLive, silent })
+    return judgeStop(nodes, { supervised, drained: drained.sort() }, { answers, withRunning, withLive, silent })
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {
@@ -204,13 +213,15 @@ export class LifecycleControl implements Lifecycle {
     const { overlay, roster } = this.#deps
     const members = roster.members()
     const needed = new Set(members.flatMap(({ id, service }) => (incomplete.includes(service) ? id : [])))
+    const machines = roster.machines(members)
     const earlier = lifecycleRequests(overlay.choices())
     const requests = lost.flatMap(({ node, stores: all }): [string, LifecycleRequest][] => {
       const stores = all.filter((id) => !needed.has(id))
       const before = earlier.get(node)
       if (stores.length === 0) return []
       if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
-      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), lost: true }]]
+      const machine = machines.get(node)
+      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), machine, lost: true }]]
     })
     return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
@@ -244,12 +255,11 @@ export class LifecycleControl implements Lifecycle {
 
   /** @throws KvError NotFound if there are none */
   #nodesOf(machine: string): string[] {
-    const machines = this.#deps.roster.machines()
-    const nodes = [...machines].flatMap(([node, one]) => (one === machine ? node : []))
-    if (nodes.length > 0) return nodes.sort()
-    const known = [...new Set(machines.values())].sort()
-    const hint = known.length > 0 ? `machines: ${known.join(', ')}` : 'no running node has the setting node.machine'
-    throw new KvError('NotFound', `no running or drained node is on a machine named "${machine}"`, { hint })
+    const nodes = this.#deps.roster.nodesOn(machine)
+    if (nodes.length > 0) return nodes
+    const known = [...new Set(this.#deps.roster.machines().values())].sort()
+    const hint = known.length > 0 ? `machines: ${known.join(', ')}` : 'no node has the setting node.machine'
+    throw new KvError('NotFound', `no node is on a machine named "${machine}"`, { hint })
   }
 
   /** Opens one client for each service that has a reachable store. */
@@ -281,6 +291,19 @@ export class LifecycleControl implements Lifecycle {
     const outdated = this.#deps.roster.nodesWithoutLifecycle().filter(isNeeded)
     const reasons = outdated.map((node) => `${node} runs a release without this feature`)
     refuse(action, reasons, 'upgrade it first; SIGTERM hands over its leaders in every release')
+  }
+
+  #requestFor(
+    nodes: readonly string[],
+    kind: LifecycleRequest['kind'],
+    observation: ClusterObservation,
+  ): Promise<void> {
+    const storesOf = (node: string): string[] =>
+      allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
+    const machines = this.#deps.roster.machines()
+    return this.#request(
+      new Map(nodes.map((node) => [node, { kind, stores: storesOf(node), machine: machines.get(node) }])),
+    )
   }
 
   async #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {

@@ -2,6 +2,7 @@
 import type { Log, Timers } from '@base-kv/base/internal'
 import { type ClusterMember, isFullyServed, surveyServices } from '@base-kv/health/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
+import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
 import { encodeReport, type OwnFindings } from './gossip-records.ts'
@@ -71,6 +72,7 @@ export class Membership {
     for (const { descriptor } of stores.filter((store) => store.live)) {
       const id = descriptor.id ?? ''
       live.add(id)
+      identity.learnMachine(id, descriptor.attributes?.[MACHINE_ATTRIBUTE])
       if (descriptor.epochConfirmed) identity.learnEpoch(id, descriptor.epoch ?? '')
       if (descriptor.leaving === 'forGood') this.#departing.add(id)
       else if (descriptor.leaving === 'no') this.#departing.delete(id)

@@ -83,16 +83,33 @@ export class Roster {
     return lifecycles
   }
 
-  /** The machine of each node that names one, and that runs, has just stopped or is drained. */
+  /** The machine of each node that names one, whether or not it runs. */
   machines(members = this.members()): Map<string, string> {
     const machines = new Map(
       [...lifecycleRequests(this.#overlay.choices())].map(([node, { machine = '' }]) => [node, machine]),
     )
+    for (const { node, machine } of members) if (machine) machines.set(node, machine)
     // A running process comes last, and so replaces what an earlier one of its name published.
     for (const { descriptor } of this.#overlay.landscape().stores.toSorted((a, b) => Number(a.live) - Number(b.live)))
       machines.set(descriptor.node ?? '', descriptor.attributes?.[MACHINE_ATTRIBUTE] ?? '')
     const names = new Set(members.map(({ node }) => node))
     return new Map([...machines].filter(([node, machine]) => machine !== '' && names.has(node)))
+  }
+
+  /** The sorted names of a machine's nodes. If all have been removed, those names, so that their removal can be repeated. */
+  nodesOn(machine: string): string[] {
+    const remembered = [...this.machines()].flatMap(([node, one]) => (one === machine ? node : []))
+    // Two machines may each run a node of one name.
+    const running = liveMembers(this.#overlay.landscape().stores).flatMap((one) =>
+      one.machine === machine ? one.node : [],
+    )
+    if (remembered.length + running.length > 0) return [...new Set([...remembered, ...running])].sort()
+    const names = new Set(this.members().map(({ node }) => node))
+    return [...lifecycleRequests(this.#overlay.choices())]
+      .flatMap(([node, request]) =>
+        request.kind === 'decommission' && request.machine === machine && !names.has(node) ? node : [],
+      )
+      .sort()
   }
 
   /** Live nodes that publish no report, and therefore ignore drain and decommission requests. */
@@ -137,6 +154,8 @@ function accessDifferences(reports: readonly (NodeReport & { readonly node: stri
 }
 
 const liveMembers = (stores: readonly LandscapeStore[]): ClusterMember[] =>
-  stores.flatMap(({ live, descriptor: { id, name, node, address } }) =>
-    live && id ? { id, service: name ?? '', node: node ?? '', address: address ?? '' } : [],
+  stores.flatMap(({ live, descriptor: { id, name, node, address, attributes } }) =>
+    live && id
+      ? { id, service: name ?? '', node: node ?? '', address: address ?? '', machine: attributes?.[MACHINE_ATTRIBUTE] }
+      : [],
   )

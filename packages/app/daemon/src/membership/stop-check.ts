@@ -9,6 +9,7 @@ import {
   stopObstacles,
 } from '@base-kv/health/internal'
 import type { StopCheck } from '@base-kv/http/internal'
+import { ambiguousNames, RENAME_HINT } from './related-nodes.ts'
 
 export interface StopEvidence {
   /** From the nodes that answered the check. */
@@ -23,19 +24,38 @@ export interface StopEvidence {
 
 const SPREAD_STEP = 'move a voter; `base-kv balancer why` shows whether the balancers will'
 
-/** @param drained the other drained nodes of the same machines, which count as stopped */
-export function judgeStop(asked: readonly string[], drained: readonly string[], evidence: StopEvidence): StopCheck {
-  const check = judge(asked, drained, evidence)
-  if (drained.length === 0 || check.reasons.length === 0 || stopObstacles(evidence.answers, asked).length > 0)
-    return { ...check, ...(drained.length > 0 && { alsoStopped: [...drained] }) }
-  const names = drained.join(', ')
-  const hint = `drained nodes of the same machine count as stopped: ${names}; undrain them to stop ${asked.join(', ')} alone, or ${SPREAD_STEP}`
-  return { reasons: check.reasons, hint, alsoStopped: [...drained] }
+/** The nodes that count as stopped, although the caller has not named them. */
+export interface AlsoStopped {
+  /** One `node start` runs them together with a named node. */
+  readonly supervised: readonly string[]
+  /** The remaining drained nodes of the same machines. */
+  readonly drained: readonly string[]
 }
 
-function judge(asked: readonly string[], drained: readonly string[], evidence: StopEvidence): StopCheck {
+export function judgeStop(
+  asked: readonly string[],
+  { supervised, drained }: AlsoStopped,
+  evidence: StopEvidence,
+): StopCheck {
+  const stopping = [...asked, ...supervised]
+  const alsoStopped = [...supervised, ...drained].sort()
+  const check = { ...judge(asked, alsoStopped, evidence), ...(alsoStopped.length > 0 && { alsoStopped }) }
+  if (check.reasons.length === 0) return check
+  const [ambiguity] = ambiguousNames(evidence.answers, stopping)
+  if (ambiguity) return { ...check, hint: `${ambiguity}, and all count as stopped; ${RENAME_HINT}` }
+  const maySpare = (nodes: readonly string[]): boolean => stopObstacles(evidence.answers, nodes).length === 0
+  if (drained.length > 0 && maySpare(stopping)) {
+    const hint = `drained nodes of the same machine count as stopped: ${drained.join(', ')}; undrain them to stop ${stopping.join(', ')} alone, or ${SPREAD_STEP}`
+    return { ...check, hint }
+  }
+  if (supervised.length === 0 || !maySpare(asked)) return check
+  const step = repairHint(evidence.withRunning, stopping) ?? SPREAD_STEP
+  return { ...check, hint: `stopping the service also stops ${supervised.join(', ')}; ${step}` }
+}
+
+function judge(asked: readonly string[], others: readonly string[], evidence: StopEvidence): StopCheck {
   const { answers, withRunning, withLive } = evidence
-  const nodes = [...asked, ...drained]
+  const nodes = [...asked, ...others]
   const reasons = stopObstacles(answers, nodes)
   // Without a node that did not answer, a range can seem to refuse writes already, so that the stop would change nothing.
   const hidden = stopObstacles(withLive, nodes).filter((reason) => reason.includes(NEEDS_LOW_DISK))

@@ -65,7 +65,7 @@ export function startBackgroundWork(
   stopSteps.add('balancers', () => balancing.stop())
   const history = nodeHistory(host, { overlay, gateway, stores, peers, membership })
   const monitor = new HealthMonitor(
-    { node: config.node.name, startedEmpty },
+    { node: config.node.name, startedEmpty, siblings: config.siblings ?? [] },
     {
       overlay,
       peers,

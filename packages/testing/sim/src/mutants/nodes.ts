@@ -109,7 +109,7 @@ export const nodesMutants: readonly Mutant[] = [
       {
         package: 'daemon',
         file: 'membership/stop-check.ts',
-        find: 'const nodes = [...asked, ...drained]',
+        find: 'const nodes = [...asked, ...others]',
         replace: 'const nodes = asked',
       },
     ],
