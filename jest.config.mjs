@@ -44,6 +44,7 @@ const concurrent = [
   'http-nginx',
   'install-methods',
   'kill-points',
+  'machines',
   'lost-service',
   'mixed-brokers',
   'mixed-snapshots',

@@ -88,7 +88,7 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('test/e2e', ['formats', 'released-api', 'released-cli', 'rolling-upgrade', 'peer-encodings'], '.long'),
   ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
-  ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),
+  ...filesIn('test/e2e', ['kill-points', 'chaos', 'machines'], '.long'),
   ...filesIn('packages/testing/sim/test', ['nodes'], '.long'),
   // Third-party clients.
   ...filesIn('test/e2e', ['grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
