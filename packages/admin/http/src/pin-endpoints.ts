@@ -4,6 +4,7 @@ import { KvError } from '@base-kv/base/internal'
 import { effectiveRoute, storeOf } from '@base-kv/landscape/internal'
 import type { PinBook, PinTarget } from '@base-kv/steering/internal'
 import type { AdminNode } from './admin-node.ts'
+import { awaitRoute } from './await-route.ts'
 import { rangeNamed } from './balancer-names.ts'
 import { DEFAULT_STORE, endpoint, isOn } from './endpoint.ts'
 import { landscapeOf } from './landscape-endpoints.ts'
@@ -71,6 +72,7 @@ export const pinEndpoints = [
     answers: changed,
     async handle(node, { store_name = DEFAULT_STORE }, { kind, range: name, all = false, durationMs }) {
       checkSelection(name, all, kind)
+      await awaitRoute(node, store_name)
       const landscape = landscapeOf(node, store_name)
       const id = name === undefined ? undefined : rangeNamed(landscape, name)
       const entries = effectiveRoute(landscape).filter(({ range }) => all || range.id === id)

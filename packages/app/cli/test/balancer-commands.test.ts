@@ -1,6 +1,6 @@
 /** What-if, pins, why and the load generator against a scripted cluster. */
 import { expect } from '@jest/globals'
-import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import { ok, preSplit, run } from './simulated-cli.ts'
 
@@ -68,6 +68,22 @@ test('manual changes are pinned, and only an unpinned split is merged', async ()
   await ok(c, `balancer unpin --range ${pins[1]!.range}`)
   await untilAllNodes<Load>(c, 'the split is undone', '/store/load', ({ ranges }) => ranges.length === 2)
   expect((await c.ranges())[1]!.id).toBe(pins[2]!.range)
+})
+
+test('a pin covers a split or a transfer that has just completed', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await c.client.put('a', 'b')
+  for (const [at, key] of ['g', 'n', 't'].entries()) {
+    await ok(c, `range split --key ${key} --pin-for 0`)
+    expect(JSON.parse(await ok(c, 'balancer pin --all --kind split'))).toEqual({ count: at + 1 })
+  }
+  const { rightId } = await c.client.split({ key: 'x', pinMs: 0 })
+  await ok(c, `balancer pin --range ${rightId} --kind split`)
+  const { name } = c.follower((await c.leaderOf('x')).node)
+  await ok(c, `range transfer --key x --to ${name} --pin-for 0`)
+  await ok(c, `balancer pin --range ${rightId} --kind leader`)
+  await sleep(2_000)
+  expect(JSON.parse(await ok(c, 'balancer pins'))).toContainEqual(expect.objectContaining({ node: name }))
 })
 
 test('rules and durations take units over HTTP, and a blank value is refused', async () => {
