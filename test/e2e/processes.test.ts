@@ -74,8 +74,13 @@ test('three machines bootstrap with one voter each, and the nodes end with a kil
     const health: ClusterHealth = await (await fetch(`http://${cluster.adminAddress('n2')}/cluster/health`)).json()
     return health.nodes.length === 6 && health.machineFaultTolerance === 1
   })
+  const decommission = (node: string) => cluster.run(['node', 'decommission', node, '--no-wait'])
+  expect((await decommission('n1')).stderr).toContain('node decommission --machine n1')
   const orphans = ['n1', 'n1-2'].map((node) => identify(pidsOf(first!, node)[0]!))
   first!.child.kill('SIGKILL')
   await until('its nodes end', () => !orphans.some(isAlive))
   await until('a write', () => cluster.ok(['put', 'k', 'v']))
+  // Scripts for release 0.4.0 remove a dead machine one node at a time.
+  for (const node of ['n1', 'n1-2'])
+    await until(`the removal of ${node}`, async () => (await decommission(node)).code === 0)
 })

@@ -102,7 +102,10 @@ export class LifecycleControl implements Lifecycle {
     const action = `decommission ${asked.join(', ')}`
     const { observation } = await this.#observeFor(asked)
     refuse(action, ambiguousNames(observation, asked), RENAME_HINT)
-    for (const [first, further] of supervisedNodes(observation.members)) {
+    // The nodes of a dead machine may be removed one at a time.
+    const running = new Set(this.#withRunning(observation).stores.map(({ id }) => id))
+    const affected = observation.members.filter(({ id, node }) => running.has(id) || asked.includes(node))
+    for (const [first, further] of supervisedNodes(affected)) {
       const staying = further.filter(
         (node) => !asked.includes(node) && observation.lifecycles?.get(node) !== 'decommissioning',
       )
