@@ -107,12 +107,14 @@ function longestOutage({ isLive, host, sinceMs, outage }: StoreRecord, nowMs: nu
   return counts ? { fromMs: sinceMs, forMs } : before
 }
 
-/** Including the outage or the uptime that has just ended. One long outage is no series, and does not count. */
+/** Including the outage or the uptime that has just ended. One long outage is no series, so it counts only in part. */
 function downtimeUntil(record: StoreRecord, nowMs: number): Outage | undefined {
   const { isLive, host, sinceMs } = record
   const [before, lastedMs] = [recentDowntime(record, nowMs), nowMs - sinceMs]
-  if (!isLive && (host === null || lastedMs >= OUTAGE_MAX_MS)) return before
-  const forMs = Math.round((before?.forMs ?? 0) + (isLive ? -UPTIME_CREDIT : 1) * lastedMs)
+  if (host === null) return undefined
+  const forMs = Math.round(
+    (before?.forMs ?? 0) + (isLive ? -UPTIME_CREDIT * lastedMs : Math.min(lastedMs, OUTAGE_MAX_MS / 2)),
+  )
   return forMs > 0 ? { fromMs: before?.fromMs ?? sinceMs, forMs } : undefined
 }
 
