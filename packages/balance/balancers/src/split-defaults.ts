@@ -4,7 +4,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, supportsFewRanges, supportsLargeRanges } from '@base-kv/landscape/internal'
-import { rangeUsage, type View } from '@base-kv/runtime/internal'
+import { rangeUsage, spareBytes, type View } from '@base-kv/runtime/internal'
 import { isDecommissioning } from './eligible.ts'
 
 /** The lowest default size limit. */
@@ -21,6 +21,8 @@ const LARGE_BYTES = 16 * 1_073_741_824
 /** Where every store holds a range, a split only bounds what a failed copy must repeat. */
 const UNSPREAD_BYTES = 2 * 1_073_741_824
 const UNSPREAD_RANGES = 3
+/** A follower that needs a snapshot holds the range twice, so a range takes at most this share of any store's spare space. */
+const SPARE_SHARE_MAX = 0.5
 
 export interface MergeLimit {
   readonly rule: string
@@ -42,6 +44,8 @@ interface SizeLimit {
 
 export class SplitDefaults {
   readonly #stores: readonly StoreId[]
+  /** Also those that are down and may return. */
+  readonly #knownStores: readonly StoreId[]
   readonly #bytesPerStore: number
   /** The limit for every range of a store with much data; 0 if the stores have little. */
   readonly #largeLimit: number
@@ -49,7 +53,11 @@ export class SplitDefaults {
   readonly #unspreadLimit: number
 
   constructor(view: View) {
-    this.#stores = view.landscape.stores.filter((store) => !isDecommissioning(store, view)).map(({ id }) => id)
+    const { landscape, health } = view
+    const stores = landscape.stores.filter((store) => !isDecommissioning(store, view))
+    const down = [...health].flatMap(([id, { isLive }]) => (isLive || landscape.retired?.includes(id) ? [] : id))
+    this.#stores = stores.map(({ id }) => id)
+    this.#knownStores = [...this.#stores, ...down]
     let [bytes, measured, replicas] = [0, 0, 0]
     for (const { range } of rangeUsage(view.landscape).values()) {
       const { statistics, config } = range
@@ -65,7 +73,12 @@ export class SplitDefaults {
     const isLarge = limit > SMALL_BYTES && supportsLargeRanges(view.landscape.stores)
     this.#largeLimit = isLarge ? Math.min(LARGE_BYTES, limit) : 0
     const unspread = Math.min(LARGE_BYTES, Math.max(UNSPREAD_BYTES, Math.round(heldBytes / UNSPREAD_RANGES)))
-    this.#unspreadLimit = supportsFewRanges(view.landscape.stores) ? unspread : 0
+    const fitting = Math.max(
+      SMALL_BYTES,
+      this.#largeLimit,
+      Math.round(SPARE_SHARE_MAX * Math.min(...stores.map(spareBytes))),
+    )
+    this.#unspreadLimit = supportsFewRanges(landscape.stores) ? Math.min(unspread, fitting) : 0
   }
 
   /** The size limit in bytes, and the reason for it. */
@@ -73,7 +86,7 @@ export class SplitDefaults {
     if (this.#unspreadLimit === 0 || this.#hasSpareStore(range)) return this.#spreadLimit(range)
     return {
       limit: this.#unspreadLimit,
-      basis: 'a third of the data, from 2 to 16 GiB, because every node holds the range',
+      basis: 'where every node holds the range, a third of the data from 2 to 16 GiB, or less if disk space is short',
     }
   }
 
@@ -96,7 +109,7 @@ export class SplitDefaults {
 
   /** False while a member is being replaced, so that ranges do not grow just before they are copied. */
   #isEverywhere({ config: { voters, learners } }: RangeDescriptor): boolean {
-    return this.#unspreadLimit > 0 && this.#stores.every((id) => voters.includes(id) || learners.includes(id))
+    return this.#unspreadLimit > 0 && this.#knownStores.every((id) => voters.includes(id) || learners.includes(id))
   }
 
   #spreadLimit(range: RangeDescriptor): SizeLimit {

@@ -15,6 +15,7 @@ function middleOf({ start, end }: ModelRange): string {
 function start(ranges = 1, rules: Record<string, number> = {}) {
   const model = new ModelCluster(3)
   model.addRanges(ranges, () => [1, 2, 3])
+  for (const store of model.stores.values()) store.diskBytes = 1_000 * GB
   const evaluators = [
     balancer('range-split', rules, VIEW),
     balancer('range-merge', {}, { ...VIEW, hasDefaultSplits: !rules.maxSizePerRange }),
@@ -119,4 +120,22 @@ test('when a node joins, large ranges are split before any is copied', () => {
   model.nowMs = joinedMs + 10_000
   expect(model.ranges).toHaveLength(32)
   expect(replicas.look(model).moves).not.toEqual([])
+})
+
+test('ranges stay small enough for a second copy on the fullest disk', () => {
+  const { model, balance } = start()
+  model.ranges[0]!.size = 1.5 * GIB
+  Object.assign(model.stores.get(3)!, { diskBytes: 3 * GIB, free: 0.45 })
+  for (let i = 0; i < 6; i++) balance()
+  expect(model.ranges).toHaveLength(4)
+})
+
+test('the outage of one of four nodes causes no merges', () => {
+  const { model, balance, counts } = start(32)
+  model.addStore(4)
+  for (const range of model.ranges) range.size = 200 * MIB
+  balance()
+  model.kill(4)
+  for (let i = 0; i < 3; i++) balance()
+  expect(counts).toEqual({ split: 0, merge: 0 })
 })

@@ -91,6 +91,7 @@ describe('splits', () => {
     [3, 4, { maxSizePerRange: 64 * 2 ** 20 }, 64],
   ])('the size limit of %d nodes with %d ranges of 100 MiB and rules %j is %d MiB', (stores, ranges, set, limitMiB) => {
     const model = cluster(stores, ranges)
+    for (const store of model.stores.values()) store.diskBytes = 1e12
     for (const range of model.ranges) Object.assign(range, { size: 100 * 2 ** 20, middleKey: `${range.start}0` })
     expect(first(balancer('range-split', set), model)).toMatchObject({
       rule: 'maxSizePerRange',

@@ -106,7 +106,7 @@ export class Headroom {
 }
 
 /** The bytes that a store can take and still be well clear of giving replicas up again. */
-function spareBytes({ statistics }: StoreDescriptor): number {
+export function spareBytes({ statistics }: StoreDescriptor): number {
   const total = statistics['disk.total']
   if (total === 0) return Number.POSITIVE_INFINITY
   return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))

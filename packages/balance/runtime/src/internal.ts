@@ -20,7 +20,7 @@ export { explain, type Explanation, type RangeExplanation } from './explain.ts'
 export { balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'
 export { FactoryRegistry, type FoundFactory } from './factory-registry.ts'
-export { FREE_SHARE_TO_TAKE, Headroom } from './headroom.ts'
+export { FREE_SHARE_TO_TAKE, Headroom, spareBytes } from './headroom.ts'
 export {
   type Configured,
   disabledMovesOf,
