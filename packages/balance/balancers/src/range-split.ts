@@ -67,7 +67,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: '64 MiB to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, is at least 2 GiB where every node holds every range, and requires feature level 2 or higher.',
+      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, is at least 2 GiB where every node holds every range and has ample disk space, and requires feature level 2 or higher.',
   },
   {
     key: 'maxLoadPerRange',
@@ -229,7 +229,8 @@ class SplitPlan {
     const size = { ...this.#compare('maxSizePerRange', dataSize ?? 0), ...(byDefault && { limit: byDefault.limit }) }
     const basis = byDefault?.basis ?? 'maxSizePerRange'
     if (size.limit === 0) return null
-    if (dataSize === undefined || sizeEstimated)
+    // An estimate with a middle key comes from the sample of a range that has just been split.
+    if (dataSize === undefined || (sizeEstimated && !(byDefault && range.middleKey && dataSize > size.limit)))
       return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
     const reason = `the range holds ${formatSize(dataSize)} and splits above ${formatSize(size.limit)} (${basis})`
     if (dataSize <= size.limit) return { ...size, status: 'ok', reason }

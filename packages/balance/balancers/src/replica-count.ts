@@ -4,7 +4,7 @@
  */
 import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
-import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
+import { notNegative, oddFrom1, type RangeUsage, rangeUsage, wholeFrom } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
 import { newestStoreAgeMs } from './eligible.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
@@ -81,11 +81,12 @@ function awaitSplits(plan: ReplicaPlan): void {
   const waitMs = SPLITS_FIRST_MS - newestStoreAgeMs(view)
   if (!splitSizeBytes || waitMs <= 0) return
   const defaults = new SplitDefaults(view)
-  const isTooLarge = ({ range }: RouteEntry): boolean =>
+  const isTooLarge = ({ range, leader }: RangeUsage): boolean =>
     levelOf(range) > FIRST_LEVEL &&
-    range.middleKey !== undefined &&
+    (range.middleKey !== undefined || leader === null) &&
     (range.statistics.dataSize ?? 0) > Math.max(splitSizeBytes, defaults.sizeLimit(range).limit)
-  if (!plan.movable().some(isTooLarge)) return
+  // The right half of a split has no leader at first.
+  if (![...rangeUsage(view.landscape).values()].some(isTooLarge)) return
   plan.uncertainty ??= 'large ranges are split first'
   findings.wakeIn(waitMs)
 }

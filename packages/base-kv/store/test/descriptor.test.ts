@@ -216,3 +216,16 @@ test('a small half of a split reports about its size before it is scanned', asyn
   await node.store.measure(5_000)
   expect(Math.abs(estimate / 4e6 - 1)).toBeLessThan(0.25)
 })
+
+test('a large range can be halved four times in a row without waiting for a scan', async () => {
+  const c = await startStores(1)
+  const [node] = c.nodes as [StoreNode]
+  for (let from = 1_000; from < 2_100; from += 100)
+    await Promise.all(Array.from({ length: 100 }, (_, i) => put(c, `a${from + i}`, 'v'.repeat(33_000))))
+  await node.store.measure(5_000)
+  for (const parts of [2, 4, 8, 16]) {
+    await splitAt(c, described(node, 'a').middleKey!)
+    expect(Math.abs((parts * described(node, 'a').statistics.dataSize!) / 36e6 - 1)).toBeLessThan(0.2)
+    await node.store.measure(0)
+  }
+})

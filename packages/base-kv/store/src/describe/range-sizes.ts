@@ -21,6 +21,10 @@ import { scanSize, type SizeScan } from './size-scan.ts'
 
 const SCAN_INTERVAL_MIN_MS = 2_000
 const RETRY_AFTER_ERROR_MS = 60_000
+/** A sample of this many pairs has a standard error of 25%. */
+const ROUGH_PAIRS_MIN = 16
+/** A scan discards such a sample and can take minutes, so it waits this long for further splits that need the sample. */
+const ROUGH_FOR_MS = 10_000
 const DRIFT_MAX = 0.2
 /** Ranges up to this size are counted after their changes. They have a budget of their own, split evenly. */
 const SMALL_KEYS = 1_000
@@ -84,7 +88,10 @@ export class RangeSizes {
     const sample = this.#preciseSample(range)
     if (sample) return { dataSize: sample.bytes, keys: sample.keys }
     const measured = this.#current(range)
-    if (measured === null) return {}
+    if (measured === null) {
+      const rough = this.#roughSample(range)
+      return rough ? { dataSize: rough.bytes, keys: rough.keys, sizeEstimated: 1 } : {}
+    }
     const { bytes, keys, counters, counted, growth, isComplete } = measured
     const dataSize = Math.round(bytes + growth * (counters.bytes - counted.bytes))
     return {
@@ -96,7 +103,7 @@ export class RangeSizes {
 
   /** The descriptor field with the key that halves the range's bytes, if one is known. */
   middleOf(range: RangeId): { readonly middleKey?: Uint8Array } {
-    const middleKey = (this.#preciseSample(range) ?? this.#current(range))?.middleKey
+    const middleKey = (this.#preciseSample(range) ?? this.#current(range) ?? this.#roughSample(range))?.middleKey
     return middleKey ? { middleKey } : {}
   }
 
@@ -124,6 +131,14 @@ export class RangeSizes {
     return sample?.isPrecise ? sample : null
   }
 
+  /** What is left of a large range's sample after a few splits. */
+  #roughSample(range: RangeId): SizeSample | null {
+    const sample = this.#data(range)?.sample
+    return sample?.isComplete && sample.isImprovable && sample.bytes >= ROUGH_PAIRS_MIN * sample.thresholdBytes
+      ? sample
+      : null
+  }
+
   /** The last measurement, unless a split, merge or snapshot has invalidated it. */
   #current(range: RangeId): Measured | null {
     const measured = this.#tracked.get(range)?.measured
@@ -146,7 +161,7 @@ export class RangeSizes {
       }
       const tracked = this.#tracked.get(id) ?? {
         measured: null,
-        nextScanMs: nowMs,
+        nextScanMs: nowMs + (this.#roughSample(id) ? ROUGH_FOR_MS : 0),
         trustedUntilMs: nowMs,
         operations: 0,
       }
