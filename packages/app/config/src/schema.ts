@@ -285,7 +285,7 @@ export const schema: readonly SettingSpec[] = [
   },
   {
     key: 'storage.copyBytesPerSecond',
-    type: { kind: 'bytes', min: MIB, max: 128 * MIB },
+    type: { kind: 'bytes', min: 4 * MIB, max: 128 * MIB },
     default: 8 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives replicas that move for balance or for a decommission. ' +
@@ -294,7 +294,7 @@ export const schema: readonly SettingSpec[] = [
   },
   {
     key: 'storage.repairBytesPerSecond',
-    type: { kind: 'bytes', min: MIB, max: 128 * MIB },
+    type: { kind: 'bytes', min: 4 * MIB, max: 128 * MIB },
     default: 40 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives the replicas of ranges that lack a working voter. ' +

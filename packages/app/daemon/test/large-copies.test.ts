@@ -1,9 +1,19 @@
 /** Copies of large ranges on complete nodes. The sizes, the rate and the time limits are scaled down together. */
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { limits } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
-import { type ClusterNode, type NodeCluster, sleep, splitAt, startNodes, test, withBalancers } from '@base-kv/sim/nodes'
-import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
+import {
+  changeReplicas,
+  type ClusterNode,
+  noBalancers,
+  type NodeCluster,
+  sleep,
+  splitAt,
+  startNodes,
+  test,
+  withBalancers,
+} from '@base-kv/sim/nodes'
+import { defaultSnapshotPace, SnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
 
 const [RANGES, RANGE_BYTES, VALUE_BYTES] = [12, 256 * 1024, 8 * 1024]
 const COPY_S = 8
@@ -67,4 +77,23 @@ test.each([
   expect(first.at(-1)?.leftMs).toBeLessThan(first[0]!.leftMs!)
   await sleep(10_000)
   expect((await node.admin.request<ClusterHealth>('/cluster/health')).json.copies).toBeUndefined()
+})
+
+test.each([
+  ['works', false],
+  ['is down', true],
+  ['has a hung disk', true],
+])('while a voter %s, the chunks for a new member are urgent on both sides: %s', async (state, isUrgent) => {
+  const c = await startNodes(3, { settings: noBalancers })
+  const leader = await c.leader()
+  const [sick, other] = c.others(leader) as [ClusterNode, ClusterNode]
+  const added = await c.add().start()
+  using _ = state === 'has a hung disk' ? sick.disk.hold('data') : null
+  if (state === 'is down') sick.crash()
+  await c.client.put('key', 'value')
+  await sleep(10_000)
+  using take = jest.spyOn(SnapshotPace.prototype, 'take')
+  await changeReplicas(c, [leader, other, added])
+  expect(new Set(take.mock.contexts).size).toBe(2)
+  expect(new Set(take.mock.calls.map((call) => call[1]))).toEqual(new Set([isUrgent]))
 })

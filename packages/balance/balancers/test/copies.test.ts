@@ -43,6 +43,17 @@ describe('the admission of copies', () => {
     expect(copiesTo(4)).toContain(range)
   })
 
+  test('a repair does not wait for a decommission', () => {
+    const { model, bench, nodes, copiesTo } = start(4, 24, SLOW)
+    const range = model.ranges.at(-3)!
+    range.voters = [1, 2, 9]
+    model.stores.get(3)!.leaving = 'forGood'
+    nodes.changed(range)
+    nodes.says(3)
+    bench.pass(3 * MINUTE_MS)
+    expect(copiesTo(4)).toContain(range)
+  })
+
   test('leaders that start nothing do not keep the slots from another', () => {
     const { bench, nodes, copiesTo } = start(4, 12, SLOW, (i) => firstThree(i < 6 ? 0 : 1))
     nodes.controller(1).overrides(new Map([[className('ReplicaCnt'), { disable: true, rules: {} }]]))

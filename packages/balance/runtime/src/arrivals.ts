@@ -1,7 +1,7 @@
 /** Remembers the replicas that stores have just received, because their reports of free space do not show them yet. */
 import type { RangeId, StoreId } from '@base-kv/base/internal'
 import type { Landscape } from '@base-kv/landscape/internal'
-import { copiesInFlight, type Members, newMembers } from './copies.ts'
+import { copiedBytes, copiesInFlight, type Members, newMembers } from './copies.ts'
 import { rangeUsage } from './range-usage.ts'
 
 /** A store has flushed a new replica, measured its disk and gossiped the result within this time. */
@@ -24,10 +24,11 @@ export function observeArrivals(before: Arrivals | undefined, landscape: Landsca
   const members = new Map<RangeId, Members>()
   const recent = (before?.recent ?? []).filter(({ atMs }) => atMs === null || nowMs - atMs < SPACE_REPORTED_MS)
   for (const [id, { range }] of rangeUsage(landscape)) {
-    const [known = range.config, bytes] = [before?.members.get(id), range.statistics.dataSize]
+    const known = before?.members.get(id) ?? range.config
     members.set(id, range.config)
-    if (known === range.config || !bytes) continue
-    for (const store of newMembers(known, range.config)) recent.push({ range: id, store, bytes, atMs: null })
+    if (known === range.config) continue
+    for (const store of newMembers(known, range.config))
+      recent.push({ range: id, store, bytes: copiedBytes(range, landscape), atMs: null })
   }
   const hasEnded = ({ range, store }: Arrival): boolean =>
     !copiesInFlight(landscape).some((copy) => copy.range.id === range && copy.receivers.includes(store))

@@ -1,6 +1,14 @@
 /** Which stores are receiving the data of a range, and which would if a command were executed. */
 import type { RangeId, StoreId } from '@base-kv/base/internal'
-import type { ClusterConfig, Command, Landscape, RangeDescriptor, StoreDescriptor } from '@base-kv/landscape/internal'
+import {
+  type ClusterConfig,
+  type Command,
+  impairmentLimits,
+  type Landscape,
+  type RangeDescriptor,
+  type StoreDescriptor,
+  storeOf,
+} from '@base-kv/landscape/internal'
 import { rangeUsage, type RangeUsage } from './range-usage.ts'
 
 export type Members = Pick<ClusterConfig, 'voters' | 'learners'>
@@ -26,7 +34,7 @@ export function copyOf(command: Command, landscape: Landscape): Copy | null {
   const own = usages.get(command.range)
   const [usage, target] =
     command.kind === 'merge' ? [usages.get(command.right.range), own?.range.config] : [own, command]
-  return usage && target ? copyTo(usage, target, newMembers(usage.range.config, target)) : null
+  return usage && target ? copyTo(usage, target, newMembers(usage.range.config, target), landscape) : null
 }
 
 const inFlight = new WeakMap<Landscape, readonly Copy[]>()
@@ -49,14 +57,40 @@ function findCopies(landscape: Landscape): Copy[] {
       // A store that is low on space refuses snapshots.
       return store !== undefined && !store.lowSpace && !heldBy(store).has(id)
     })
-    const copy = copyTo(usage, target, receivers)
+    const copy = copyTo(usage, target, receivers, landscape)
     if (copy) copies.push(copy)
   }
   return copies
 }
 
-const copyTo = ({ range, leader }: RangeUsage, target: Members, receivers: readonly StoreId[]): Copy | null =>
-  receivers.length > 0 ? { range, target, sender: leader, receivers, bytes: range.statistics.dataSize ?? 0 } : null
+function copyTo(
+  { range, leader }: RangeUsage,
+  target: Members,
+  receivers: readonly StoreId[],
+  landscape: Landscape,
+): Copy | null {
+  return receivers.length > 0
+    ? { range, target, sender: leader, receivers, bytes: copiedBytes(range, landscape) }
+    : null
+}
+
+/** A range that has not reported its size yet may be as large as any other. */
+export const copiedBytes = ({ statistics }: RangeDescriptor, landscape: Landscape): number =>
+  statistics.dataSize ?? largestRangeBytes(landscape)
+
+export function largestRangeBytes(landscape: Landscape): number {
+  let largest = 0
+  for (const { range } of rangeUsage(landscape).values()) largest = Math.max(largest, range.statistics.dataSize ?? 0)
+  return largest
+}
+
+/** Whether learners have long lacked their data, and receive none. Unlike the move of a voter, that has no time limit. */
+export function isStuck({ range, receivers }: Copy, landscape: Landscape): boolean {
+  const receivesNothing = (store: StoreId): boolean =>
+    range.lags?.some((lag) => lag.store === store && lag.ms >= impairmentLimits.lagMsMax) === true &&
+    !storeOf(landscape, store)?.ranges.find(({ id }) => id === range.id)?.statistics.copyBytesPerSecond
+  return range.target === undefined && receivers.every(receivesNothing)
+}
 
 const held = new WeakMap<StoreDescriptor, ReadonlySet<RangeId>>()
 

@@ -1,7 +1,7 @@
 /**
  * The one check that every copy passes, whichever balancer proposes it and whether it is for a voter, a learner or a merge.
- * The receivers must have the disk space, and they and the sender must each have a free slot. Repairs come first, and do not wait
- * for the slots of other copies.
+ * The receivers must have the disk space, and they and the sender must each have a free slot. More urgent copies come first, and do not wait
+ * for the slots of less urgent ones.
  *
  * Every node admits the same proposals in the same order, including those that other nodes execute. The leaders thus share a
  * receiver's slots without asking it.
@@ -10,10 +10,9 @@ import { formatSize, limits, type StoreId } from '@base-kv/base/internal'
 import { storeOf } from '@base-kv/landscape/internal'
 import { type Arrivals, observeArrivals, SPACE_REPORTED_MS } from './arrivals.ts'
 import type { Finding, Move, View } from './balancer.ts'
-import { copiesInFlight, type Copy, copyOf } from './copies.ts'
+import { copiesInFlight, type Copy, copyOf, isStuck, largestRangeBytes } from './copies.ts'
 import { Headroom } from './headroom.ts'
-import { rangeUsage } from './range-usage.ts'
-import type { StoreFitness } from './store-fitness.ts'
+import type { StoreFitness, Urgency } from './store-fitness.ts'
 
 /** Of each store, for receiving and again for sending. A range that moves to another copyset is sent three times. */
 const COPY_SLOTS = 3
@@ -54,18 +53,17 @@ type CopyView = Pick<View, 'landscape' | 'nodes' | 'local' | 'nowMs'> & { readon
 export function admitCopies(moves: readonly Move[], view: CopyView, fitness: () => StoreFitness): CopyVerdicts {
   const { landscape, local, nowMs, copies: before } = view
   const arrivals = observeArrivals(before?.arrivals, landscape, nowMs)
-  const isRepair = ({ range: { config }, target }: Copy): boolean =>
-    target.voters.length > config.voters.length || fitness().replacesVoter(config, target)
+  const urgencyOf = ({ range, target }: Copy): Urgency => fitness().urgencyOf(range.config, target)
   const proposals = moves.flatMap((move) => {
     const copy = copyOf(move.command, landscape)
-    return copy ? { move, copy, isRepair: isRepair(copy) } : []
+    return copy ? { move, copy, urgency: urgencyOf(copy) } : []
   })
   const [obstacles, admittedMs] = [new Map<Move, Finding>(), new Map<string, number>()]
   let capacity: Capacity | undefined
-  for (const proposal of proposals.toSorted((a, b) => Number(b.isRepair) - Number(a.isRepair))) {
+  for (const proposal of proposals.toSorted((a, b) => b.urgency - a.urgency)) {
     const { move, copy } = proposal
-    capacity ??= new Capacity(view, arrivals, isRepair)
-    const obstacle = capacity.obstacle(copy, proposal.isRepair)
+    capacity ??= new Capacity(view, arrivals, urgencyOf)
+    const obstacle = capacity.obstacle(copy, proposal.urgency)
     if (obstacle) {
       obstacles.set(move, obstacle)
       continue
@@ -76,7 +74,7 @@ export function admitCopies(moves: readonly Move[], view: CopyView, fitness: () 
     const waitMs = sinceMs + AGREEMENT_MS - nowMs
     if (waitMs > 0 && capacity.isTight(copy)) obstacles.set(move, { ...AWAITS_AGREEMENT, waitMs })
     capacity.reserveSpace(copy)
-    if (move.command.store === local || nowMs - sinceMs < YIELD_MAX_MS) capacity.occupySlots(copy, proposal.isRepair)
+    if (move.command.store === local || nowMs - sinceMs < YIELD_MAX_MS) capacity.occupySlots(copy, proposal.urgency)
   }
   const waits = [
     ...[...admittedMs.values()].flatMap((sinceMs) => [sinceMs + AGREEMENT_MS - nowMs, sinceMs + YIELD_MAX_MS - nowMs]),
@@ -96,18 +94,19 @@ class Capacity {
   readonly #view: CopyView
   readonly #headroom: Headroom
   readonly #racingBytes: number
-  readonly #used = new Map<`${StoreId} ${Direction}`, { readonly all: number; readonly repairs: number }>()
+  /** The slots that copies of at least each urgency use. */
+  readonly #used = new Map<`${StoreId} ${Direction} ${number}`, number>()
 
-  constructor(view: CopyView, { recent }: Arrivals, isRepair: (copy: Copy) => boolean) {
+  constructor(view: CopyView, { recent }: Arrivals, urgencyOf: (copy: Copy) => Urgency) {
     this.#view = view
     this.#headroom = new Headroom(view)
-    const sizes = [...rangeUsage(view.landscape).values()].map(({ range }) => range.statistics.dataSize ?? 0)
-    this.#racingBytes = RACING_COPIES * sizes.reduce((most, size) => Math.max(most, size), 0)
+    this.#racingBytes = RACING_COPIES * largestRangeBytes(view.landscape)
     for (const { store, bytes, atMs } of recent) if (atMs !== null) this.#headroom.add(store, bytes)
-    for (const copy of copiesInFlight(view.landscape)) this.occupySlots(copy, isRepair(copy))
+    for (const copy of copiesInFlight(view.landscape))
+      if (!isStuck(copy, view.landscape)) this.occupySlots(copy, urgencyOf(copy))
   }
 
-  obstacle(copy: Copy, isRepair: boolean): Finding | null {
+  obstacle(copy: Copy, urgency: Urgency): Finding | null {
     const nameOf = (store: StoreId): string => storeOf(this.#view.landscape, store)?.node ?? `store ${store}`
     const full = this.#headroom.lackingSpace(copy.receivers, copy.bytes)
     if (full !== undefined) {
@@ -115,7 +114,7 @@ class Capacity {
       return { status: 'blocked', rule: 'diskFreeBytes', reason }
     }
     for (const { store, direction, slots } of slotsOf(copy)) {
-      const measured = this.#used.get(`${store} ${direction}`)?.[isRepair ? 'repairs' : 'all'] ?? 0
+      const measured = this.#used.get(`${store} ${direction} ${urgency}`) ?? 0
       if (measured === 0 || Math.round(measured + slots) <= COPY_SLOTS) continue
       const reason = `${nameOf(store)} ${direction} other copies first`
       return { status: 'waiting', rule: 'copySlots', measured, limit: COPY_SLOTS, reason }
@@ -131,10 +130,12 @@ class Capacity {
     for (const store of receivers) this.#headroom.add(store, bytes)
   }
 
-  occupySlots(copy: Copy, isRepair: boolean): void {
+  occupySlots(copy: Copy, urgency: Urgency): void {
     for (const { store, direction, slots } of slotsOf(copy)) {
-      const { all = 0, repairs = 0 } = this.#used.get(`${store} ${direction}`) ?? {}
-      this.#used.set(`${store} ${direction}`, { all: all + slots, repairs: repairs + (isRepair ? slots : 0) })
+      for (let level = 0; level <= urgency; level++) {
+        const key = `${store} ${direction} ${level}` as const
+        this.#used.set(key, (this.#used.get(key) ?? 0) + slots)
+      }
     }
   }
 }

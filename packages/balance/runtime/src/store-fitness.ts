@@ -3,6 +3,9 @@ import type { StoreId } from '@base-kv/base/internal'
 import { type ClusterConfig, type Command, storeOf } from '@base-kv/landscape/internal'
 import type { BalancerFactory, StoreView, UnfitStores } from './factory.ts'
 
+export const Urgency = { balance: 0, decommission: 1, repair: 2 } as const
+export type Urgency = (typeof Urgency)[keyof typeof Urgency]
+
 export class StoreFitness {
   readonly #view: StoreView
   readonly #unfit: readonly UnfitStores[]
@@ -25,9 +28,17 @@ export class StoreFitness {
     )
   }
 
-  /** Whether the target adds a voter to a range that has an unfit one. */
-  replacesVoter({ voters }: ClusterConfig, target: Pick<ClusterConfig, 'voters'>): boolean {
-    return target.voters.some((id) => !voters.includes(id)) && voters.some((id) => this.#isUnfit(id, 'toHost'))
+  /** Of the copies that give a range these voters. */
+  urgencyOf({ voters }: ClusterConfig, target: Pick<ClusterConfig, 'voters'>): Urgency {
+    if (target.voters.every((id) => voters.includes(id))) return Urgency.balance
+    const { landscape } = this.#view
+    const isOnlyLeaving = (id: StoreId): boolean => {
+      const store = storeOf(landscape, id)
+      return store !== undefined && (store.leaving === 'forGood' || landscape.retired?.includes(id) === true)
+    }
+    const unfit = voters.filter((id) => this.#isUnfit(id, 'toHost'))
+    if (target.voters.length > voters.length || !unfit.every(isOnlyLeaving)) return Urgency.repair
+    return unfit.length > 0 ? Urgency.decommission : Urgency.balance
   }
 
   /** Whether the command gives work to an unfit store. */

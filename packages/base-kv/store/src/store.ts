@@ -359,7 +359,8 @@ export class Store {
     }
     const asked = requestFromWire(request)
     const { snapshots } = range.driver
-    if (!asked.resume || !snapshots.outgoing.has(asked.resume.view)) makeRoomForView(this.#context.ranges.values())
+    if (!asked.resume || !snapshots.outgoing.has(asked.resume.view))
+      makeRoomForView(this.#context.ranges.values(), snapshots.isUrgent)
     const pace: ChunkPace = (bytes, isUrgent) => this.#context.snapshotPace.take(bytes, isUrgent)
     return snapshotToChunks(snapshots.send(asked), pace, () => snapshots.isUrgent)
   }

@@ -77,8 +77,10 @@ export class ReplicaSnapshots {
 
   #isShortOfVoters(): boolean {
     const { config, progress } = this.#context.status()
-    if ((this.#context.target?.voters.length ?? 0) > config.voters.length) return true
-    return progress.some((peer) => peer.voter && (peer.state !== 'replicate' || peer.silentMs > this.#context.aliveMs))
+    const { target, host, aliveMs } = this.#context
+    if ((target?.voters.length ?? 0) > config.voters.length) return true
+    if (config.voters.some((voter) => host.stalledVoter?.([voter]) ?? host.voterLowOnSpace([voter]))) return true
+    return progress.some(({ voter, state, silentMs }) => voter && (state !== 'replicate' || silentMs > aliveMs))
   }
 
   /** Whether a snapshot is being received or installed. */

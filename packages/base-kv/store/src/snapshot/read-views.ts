@@ -2,9 +2,11 @@
 import { KvError, limits } from '@base-kv/base/internal'
 import type { Range } from '@base-kv/range/internal'
 
-/** Makes room for one more view, evicting the longest idle one if needed. @throws KvError TryLater */
-export function makeRoomForView(ranges: Iterable<Range>): void {
-  const outs = [...ranges].map(({ driver }) => driver.snapshots.outgoing)
+/** Makes room for one more view, evicting the longest idle one if needed. An urgent snapshot competes only with other urgent ones. @throws KvError TryLater */
+export function makeRoomForView(ranges: Iterable<Range>, isUrgent = false): void {
+  const outs = [...ranges].flatMap(({ driver: { snapshots } }) =>
+    snapshots.outgoing.count > 0 && (!isUrgent || snapshots.isUrgent) ? snapshots.outgoing : [],
+  )
   const open = outs.reduce((sum, { count }) => sum + count, 0)
   if (open < limits.readViewsMax) return
   const idle = outs.filter(({ idleSinceMs }) => idleSinceMs !== null)
