@@ -4,9 +4,8 @@ import type { RouteEntry } from '@base-kv/landscape/internal'
 import type { Evidence } from '@base-kv/runtime/internal'
 import type { Copyset } from './copyset-layout.ts'
 import { copysetModes, type Copysets } from './copysets.ts'
-import type { Purpose } from './criteria.ts'
 import { leastOf } from './least.ts'
-import type { Relocation, Weighing } from './placement.ts'
+import type { Purpose, Relocation, Weighing } from './placement-types.ts'
 import { CHANGE_MAX_MS, MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
 /** When a sixth store joins five, about 1.6 strays remain for each voter that it still lacks. */

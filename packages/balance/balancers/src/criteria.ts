@@ -6,10 +6,7 @@ import type { RangeId, StoreId } from '@base-kv/base/internal'
 import { FLUCTUATING, isNearlyEven } from './fluctuation.ts'
 import { leastStore } from './least.ts'
 import type { Members } from './move-targets.ts'
-import type { Giver, Placement, Relocation, Swap, Weighing } from './placement.ts'
-
-/** The criteria for whose sake voters move. */
-export type Purpose = 'domains' | 'diskSpace' | 'copyset' | Weighing | 'count'
+import type { Giver, PlacementFacts, Purpose, Relocation, Swap, Weighing } from './placement-types.ts'
 
 /** A range that needs a voter, with the members that it keeps. */
 export interface Vacancy extends Members {
@@ -22,11 +19,11 @@ interface Criterion {
   /** Whether its veto also applies to moves for the same or a higher priority. */
   readonly isStrict?: true
   /** Orders the stores that could fill a vacancy. The lowest rank wins. */
-  rank?(placement: Placement, store: StoreId, vacancy: Vacancy): number
+  rank?(placement: PlacementFacts, store: StoreId, vacancy: Vacancy): number
   /** Why the move would harm this criterion; null if it would not. */
-  veto?(placement: Placement, giver: Giver, move: Relocation): string | null
+  veto?(placement: PlacementFacts, giver: Giver, move: Relocation): string | null
   /** The move that would help this criterion most, preferably one without a veto. @param free the stores without a voter */
-  imbalance?(placement: Placement, giver: Giver, free: readonly StoreId[]): Swap | undefined
+  imbalance?(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined
 }
 
 const criteria: readonly Criterion[] = [
@@ -101,11 +98,15 @@ const criteria: readonly Criterion[] = [
 ]
 
 /** The best of these stores for a new voter. */
-export const bestStore = (placement: Placement, stores: readonly StoreId[], vacancy: Vacancy): StoreId | undefined =>
+export const bestStore = (
+  placement: PlacementFacts,
+  stores: readonly StoreId[],
+  vacancy: Vacancy,
+): StoreId | undefined =>
   leastStore(stores, (store) => criteria.map((criterion) => criterion.rank?.(placement, store, vacancy) ?? 0))
 
 /** Why a move for the sake of `purpose` is forbidden; null if it is not. */
-export function firstVeto(placement: Placement, giver: Giver, move: Relocation, purpose: Purpose): string | null {
+export function firstVeto(placement: PlacementFacts, giver: Giver, move: Relocation, purpose: Purpose): string | null {
   let outranks = true
   for (const criterion of criteria) {
     outranks &&= criterion.name !== purpose
@@ -116,7 +117,10 @@ export function firstVeto(placement: Placement, giver: Giver, move: Relocation, 
 }
 
 /** The highest priority in which a range's voters are unbalanced, and the move that would help most. */
-export function firstImbalance(placement: Placement, giver: Giver): (Swap & { readonly purpose: Purpose }) | undefined {
+export function firstImbalance(
+  placement: PlacementFacts,
+  giver: Giver,
+): (Swap & { readonly purpose: Purpose }) | undefined {
   const free = placement.stores.filter((id) => !giver.voters.includes(id))
   for (const criterion of criteria) {
     const swap = criterion.imbalance?.(placement, giver, free)
@@ -125,7 +129,7 @@ export function firstImbalance(placement: Placement, giver: Giver): (Swap & { re
   return undefined
 }
 
-function sharedDomain(placement: Placement, giver: Giver, free: readonly StoreId[]): Swap | undefined {
+function sharedDomain(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {
   const [{ domains }, { voters }] = [placement, giver]
   for (const from of domains.isShared ? voters : []) {
     const better = free.filter((id) => domains.change(voters, from, id) < 0)
@@ -135,7 +139,7 @@ function sharedDomain(placement: Placement, giver: Giver, free: readonly StoreId
   return undefined
 }
 
-function crowdedDisk(placement: Placement, giver: Giver, free: readonly StoreId[]): Swap | undefined {
+function crowdedDisk(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {
   const { headroom } = placement
   const from = giver.voters.find((id) => headroom.isCrowded(id))
   const to = from && (placement.relief(giver, from) ?? leastStore(free, (id) => [headroom.fill(id)]))
@@ -167,7 +171,7 @@ function weighed(by: Weighing, noun: string): Criterion {
   }
 }
 
-function unevenCount(placement: Placement, giver: Giver, free: readonly StoreId[]): Swap | undefined {
+function unevenCount(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {
   const from = leastStore(giver.voters, (id) => [-placement.votersOf(id)])
   if (!from) return undefined
   const emptier = free.filter((id) => placement.votersOf(from) - placement.votersOf(id) > 1)

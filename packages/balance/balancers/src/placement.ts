@@ -26,7 +26,7 @@ import {
   type View,
 } from '@base-kv/runtime/internal'
 import { Copysets } from './copysets.ts'
-import { bestStore, firstVeto, type Purpose } from './criteria.ts'
+import { bestStore, firstVeto } from './criteria.ts'
 import { Distribution, type Quantity } from './distribution.ts'
 import {
   capacityProblem,
@@ -42,6 +42,15 @@ import { compareText, leastOf, leastStore } from './least.ts'
 import { COPY_POLICY } from './load-gate.ts'
 import { futureMembers, type Members, type MoveTargets } from './move-targets.ts'
 import { OutageWaits } from './outage-wait.ts'
+import {
+  type Giver,
+  type PlacementFacts,
+  type Purpose,
+  type Relocation,
+  type Swap,
+  weighings,
+  type Weights,
+} from './placement-types.ts'
 import { coreShareOf, diskWeights, speedWeights } from './store-weights.ts'
 
 const LOAD = { rule: 'replicaLoad', noun: 'the load on replicas', tolerance: 0.25, floor: 200, inner: 0.4 }
@@ -57,37 +66,7 @@ const BYTES = {
 /** A fifth of a core. Where disk sizes call for unequal shares of the data, smaller differences in load give way to them. */
 const LOAD_FLOOR_BESIDE_DISKS = 10_000
 
-/** In order of priority. */
-export const weighings = ['load', 'bytes'] as const
-export type Weighing = (typeof weighings)[number]
-type Weights = Readonly<Record<Weighing | 'pastLoad', number>>
-
-/** One replica moves from one store to another. */
-export interface Swap {
-  readonly from: StoreId
-  readonly to: StoreId
-  readonly why: Evidence
-}
-
-/** Several voters of a range move at once. */
-export interface Relocation {
-  /** The voters afterwards. */
-  readonly voters: readonly StoreId[]
-  readonly from: readonly StoreId[]
-  readonly to: readonly StoreId[]
-}
-
-/** A range that may move one of its voters. */
-export interface Giver {
-  readonly range: RangeId
-  readonly voters: readonly StoreId[]
-  /** Voters that must not move. */
-  readonly stay: readonly StoreId[]
-  /** Stores that recently failed to take this range. */
-  readonly avoided: readonly StoreId[]
-}
-
-export class Placement {
+export class Placement implements PlacementFacts {
   readonly load: Distribution
   /** The load over the last day, which lower priorities must not unbalance either. */
   readonly pastLoad: Distribution

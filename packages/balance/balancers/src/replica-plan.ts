@@ -7,8 +7,9 @@ import { Findings, isStable } from './findings.ts'
 import { COPY_POLICY, heldBack, justified, LoadGate } from './load-gate.ts'
 import { type Members, type MoveTargets, moveTargets } from './move-targets.ts'
 import type { Payoff } from './payoff.ts'
-import { type Giver, Placement } from './placement.ts'
+import { Placement } from './placement.ts'
 import type { PlacementState } from './placement-state.ts'
+import type { Giver } from './placement-types.ts'
 
 /** After a membership change, a range is not rebalanced for this long. */
 export const COOL_DOWN_MS = 30_000

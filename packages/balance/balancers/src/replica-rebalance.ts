@@ -17,7 +17,7 @@ import {
 import { firstImbalance } from './criteria.ts'
 import { isSteady, rebalanceProblem } from './eligible.ts'
 import { heldBack } from './load-gate.ts'
-import { type Swap, type Weighing, weighings } from './placement.ts'
+import { type Swap, type Weighing, weighings } from './placement-types.ts'
 import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
 export function rebalance(plan: ReplicaPlan): void {
