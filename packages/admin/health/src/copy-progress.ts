@@ -14,7 +14,7 @@ export function copiesIn({ name: service, stores, ranges }: ServiceSurvey): Copy
       const leftMs =
         totalBytes === null || bytesPerSecond === 0
           ? null
-          : Math.round((1_000 * (totalBytes - copiedBytes)) / bytesPerSecond)
+          : 1_000 * Math.max(1, Math.round((totalBytes - copiedBytes) / bytesPerSecond))
       copies.push({ service, range: id ?? '', node: node ?? '', copiedBytes, totalBytes, bytesPerSecond, leftMs })
     }
   }

@@ -40,7 +40,7 @@ export function Copies({ health: { copies } }: { health: ClusterHealth }) {
                 <td class="number">{bytes(copiedBytes)}</td>
                 <td class="number">{bytes(totalBytes)}</td>
                 <td class="number">{bytes(bytesPerSecond)}/s</td>
-                <td class="number">{leftMs === null ? '–' : duration(Math.max(1_000, leftMs))}</td>
+                <td class="number">{leftMs === null ? '–' : duration(leftMs)}</td>
               </tr>
             ))}
           </tbody>

@@ -30,7 +30,7 @@ export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHea
   }
   for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {
     const amount = formatSize(copiedBytes) + (totalBytes === null ? '' : ` of ${formatSize(totalBytes)}`)
-    const left = leftMs === null ? '' : `, about ${showTime(Math.max(1_000, leftMs))} left`
+    const left = leftMs === null ? '' : `, about ${showTime(leftMs).replace('.0s', 's')} left`
     const progress = `${amount} at ${formatSize(bytesPerSecond)}/s${left}`
     lines.push(labelled('  info: ', `${service}: copying range ${shortRangeId(range)} to ${node}: ${progress}`))
   }
