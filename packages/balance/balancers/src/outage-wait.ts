@@ -12,6 +12,8 @@ const WAIT_MS_PER_GIB = 30_000
 const OUTAGE_FACTOR = 2
 /** A second voter on a machine does not help against the loss of another machine. */
 const SHARED_MACHINE_WAIT_MS = 30 * 60_000
+/** The nodes of a machine start within this time of each other. */
+const MACHINE_START_MS = 60_000
 
 export interface OutageWait {
   readonly limit: number
@@ -36,7 +38,11 @@ export class OutageWaits {
     const { rules, defaultedRules, health } = this.#view
     const least = { limit: rules.replaceDeadAfterMs as number, reason: 'and may still return' }
     if (!defaultedRules?.has('replaceDeadAfterMs')) return least
-    const single = this.#ofSingleOutage(store, sharesMachine, least)
+    const machineWaitMs = sharesMachine ? this.#machineWaitMs(store) : 0
+    const downMs = health.get(store)?.forMs ?? 0
+    if (machineWaitMs > 0 && Number.isFinite(machineWaitMs) && downMs < SHARED_MACHINE_WAIT_MS)
+      return { limit: downMs + machineWaitMs, reason: 'and its machine has only just started' }
+    const single = this.#ofSingleOutage(store, machineWaitMs > 0, least)
     const downtimeMs = health.get(store)?.downtimeMs ?? 0
     const limit = Math.max(0, Math.max(OUTAGE_MAX_MS, single.limit) - downtimeMs)
     return limit < single.limit
@@ -44,9 +50,9 @@ export class OutageWaits {
       : single
   }
 
-  #ofSingleOutage(store: StoreId, sharesMachine: boolean, least: OutageWait): OutageWait {
+  #ofSingleOutage(store: StoreId, awaitsMachine: boolean, least: OutageWait): OutageWait {
     const { health } = this.#view
-    if (sharesMachine && !this.#hasLiveSibling(store))
+    if (awaitsMachine)
       return { limit: SHARED_MACHINE_WAIT_MS, reason: 'and its replacement would share a machine with another voter' }
     const forData = least.limit + Math.floor((this.#bytes.get(store) ?? 0) / 2 ** 30) * WAIT_MS_PER_GIB
     const forReturn = OUTAGE_FACTOR * (health.get(store)?.outageMs ?? 0)
@@ -57,10 +63,16 @@ export class OutageWaits {
       : least
   }
 
-  /** If so, the machine is running, and voters shared it before. */
-  #hasLiveSibling(store: StoreId): boolean {
+  /**
+   * The time until another store of the same machine has run for long enough to show that only this store has failed. Voters
+   * shared the machine before in that case. Infinity if no such store is live.
+   */
+  #machineWaitMs(store: StoreId): number {
     const { health, landscape } = this.#view
     const machine = health.get(store)?.machine
-    return machine !== undefined && landscape.stores.some(({ attributes }) => attributes[MACHINE_ATTRIBUTE] === machine)
+    const siblings = landscape.stores.filter(
+      ({ attributes }) => machine !== undefined && attributes[MACHINE_ATTRIBUTE] === machine,
+    )
+    return Math.min(...siblings.map(({ id }) => MACHINE_START_MS - (health.get(id)?.forMs ?? 0)))
   }
 }

@@ -120,6 +120,25 @@ describe('a node that restarts', () => {
     expect(crashes(30, MINUTE_MS, 4 * MINUTE_MS).bench.done).toEqual([])
   })
 
+  test('keeps them while its machine reboots, although its sibling starts first', () => {
+    const { model, bench, nodes } = start(6, 8, {}, (i) => (i % 2 === 0 ? [1, 3, 5] : [2, 4, 6]))
+    const hardware = (n: number) => ({ ...DISK, machine: `m${Math.ceil(n / 2)}` })
+    for (const n of [...model.stores.keys()]) {
+      nodes.kill(n)
+      nodes.start(n, undefined, hardware(n))
+      bench.pass(11 * MINUTE_MS)
+    }
+    for (const minutes of [6, 4, 4, 4]) {
+      for (const n of [1, 2]) nodes.kill(n)
+      bench.pass(minutes * MINUTE_MS)
+      for (const n of [1, 2]) {
+        nodes.start(n, undefined, hardware(n))
+        bench.pass(10_000)
+      }
+    }
+    expect(bench.done).toEqual([])
+  })
+
   test('gives replicas to a new node', () => {
     const { model, bench, nodes } = start(3, 8)
     for (const n of [1, 2, 3, 1, 2, 3]) {
