@@ -1,6 +1,6 @@
 /** Decides from the cluster's state whether a move is for health, whichever balancer proposes it. */
 import type { StoreId } from '@base-kv/base/internal'
-import { type ClusterConfig, type Command, storeOf } from '@base-kv/landscape/internal'
+import { type ClusterConfig, type Command, diskImpairment, storeOf } from '@base-kv/landscape/internal'
 import type { BalancerFactory, StoreView, UnfitStores } from './factory.ts'
 
 export const Urgency = { balance: 0, decommission: 1, repair: 2 } as const
@@ -34,7 +34,8 @@ export class StoreFitness {
     const { landscape } = this.#view
     const isOnlyLeaving = (id: StoreId): boolean => {
       const store = storeOf(landscape, id)
-      return store !== undefined && (store.leaving === 'forGood' || landscape.retired?.includes(id) === true)
+      if (!store || store.lowSpace || diskImpairment(store)?.kind === 'stalled') return false
+      return store.leaving === 'forGood' || landscape.retired?.includes(id) === true
     }
     const unfit = voters.filter((id) => this.#isUnfit(id, 'toHost'))
     if (target.voters.length > voters.length || !unfit.every(isOnlyLeaving)) return Urgency.repair
