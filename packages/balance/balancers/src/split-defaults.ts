@@ -51,6 +51,8 @@ export class SplitDefaults {
   readonly #largeLimit: number
   /** The limit for a range that every store holds; 0 while an older release runs. */
   readonly #unspreadLimit: number
+  /** The same with half the spare space. Merges go by it, so that changes in free space do not undo them. */
+  readonly #lastingLimit: number
 
   constructor(view: View) {
     const { landscape, health } = view
@@ -73,12 +75,13 @@ export class SplitDefaults {
     const isLarge = limit > SMALL_BYTES && supportsLargeRanges(view.landscape.stores)
     this.#largeLimit = isLarge ? Math.min(LARGE_BYTES, limit) : 0
     const unspread = Math.min(LARGE_BYTES, Math.max(UNSPREAD_BYTES, Math.round(heldBytes / UNSPREAD_RANGES)))
-    const fitting = Math.max(
-      SMALL_BYTES,
-      this.#largeLimit,
-      Math.round(SPARE_SHARE_MAX * Math.min(...stores.map(spareBytes))),
-    )
-    this.#unspreadLimit = supportsFewRanges(landscape.stores) ? Math.min(unspread, fitting) : 0
+    const spare = Math.min(...stores.map(spareBytes))
+    const fitting = (share: number): number =>
+      supportsFewRanges(landscape.stores)
+        ? Math.min(unspread, Math.max(SMALL_BYTES, this.#largeLimit, Math.round(share * spare)))
+        : 0
+    this.#unspreadLimit = fitting(SPARE_SHARE_MAX)
+    this.#lastingLimit = fitting(SPARE_SHARE_MAX / 2)
   }
 
   /** The size limit in bytes, and the reason for it. */
@@ -92,13 +95,13 @@ export class SplitDefaults {
 
   /** The size up to which a cold range absorbs its neighbour, where the size limit has grown; otherwise null. */
   coldMergeLimit(left: RangeDescriptor): MergeLimit | null {
-    if (this.#isEverywhere(left)) return mergeLimit(this.#unspreadLimit, '* 3 / 4')
+    if (this.#isEverywhere(left)) return mergeLimit(this.#lastingLimit, '* 3 / 4')
     return this.#largeLimit > 0 ? mergeLimit(this.#largeLimit, '/ 2') : null
   }
 
   /** The same for ranges with load. @param isCostly whether their nodes are saturated, and the merge copies nothing */
   warmMergeLimit(left: RangeDescriptor, isCostly: boolean): MergeLimit {
-    const limit = isCostly && this.#isEverywhere(left) ? this.#unspreadLimit : this.#spreadLimit(left).limit
+    const limit = isCostly && this.#isEverywhere(left) ? this.#lastingLimit : this.#spreadLimit(left).limit
     return mergeLimit(limit, isCostly ? '* 3 / 4' : '/ 4')
   }
 

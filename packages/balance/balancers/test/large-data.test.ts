@@ -139,3 +139,13 @@ test('the outage of one of four nodes causes no merges', () => {
   for (let i = 0; i < 3; i++) balance()
   expect(counts).toEqual({ split: 0, merge: 0 })
 })
+
+test('changes in free space do not repeat splits and merges', () => {
+  const { model, balance, counts } = start()
+  model.ranges[0]!.size = 1_400 * MIB
+  for (const free of [0.23, 0.3, 0.3, 0.3, 0.23]) {
+    Object.assign(model.stores.get(3)!, { diskBytes: 20 * GIB, free })
+    balance()
+  }
+  expect(counts).toEqual({ split: 1, merge: 0 })
+})
