@@ -180,3 +180,20 @@ test('a survivor that missed the end of the bootstrap is recovered if it holds a
   await put(c, 'a', 'new')
   expect([await get(c, 'a'), await get(c, 'z')]).toEqual(['new', 'kept'])
 })
+
+test('a store lists a replica while it recovers it, so that no other store reclaims its keys', async () => {
+  const c = await startStores(3)
+  const { node, right } = await splitInTwo(c)
+  for (const other of c.others(node)) other.crash()
+  await sleep(20_000)
+  let recovered
+  {
+    using _ = node.disk.hold('log')
+    recovered = node.store.recover(right)
+    await until('the replica is closed', () => node.store.range(right) === undefined)
+    await sleep(100)
+    expect(node.store.describe().ranges.map(({ id }) => id)).toContain(right)
+  }
+  await recovered
+  expect(node.store.describe().ranges).toHaveLength(2)
+})

@@ -26,13 +26,15 @@ export type Chosen = { readonly place: RangePlace } & (
 
 export interface Replicas {
   readonly ranges: ReadonlyMap<RangeId, Range>
+  /** Closed for a recovery. If they were left out, a recovery on another store would take their keys for lost. */
+  readonly reopening: ReadonlySet<Range>
   readonly corrupt: ReadonlyMap<RangeId, FoundRange>
   readonly index: { find(key: Uint8Array): Range | undefined }
 }
 
 /** @returns one page, and whether another follows */
 export function chooseRanges(
-  { ranges, corrupt, index }: Replicas,
+  { ranges, reopening, corrupt, index }: Replicas,
   { keys = [], ids = [], after = null, limit = Infinity }: RangeChoice,
 ): { readonly chosen: readonly Chosen[]; readonly more: boolean } {
   if (keys.length > 0 || ids.length > 0) {
@@ -42,14 +44,14 @@ export function chooseRanges(
       if (range) selected.set(range.id, ofRange(range))
     }
     for (const id of ids) {
-      const range = ranges.get(id)
+      const range = ranges.get(id) ?? [...reopening].find((one) => one.id === id)
       const found = corrupt.get(id)
       if (range) selected.set(id, ofRange(range))
       else if (found) selected.set(id, ofFound(found))
     }
     return { chosen: [...selected.values()].slice(0, limit), more: selected.size > limit }
   }
-  const all = [...[...ranges.values()].map(ofRange), ...[...corrupt.values()].map(ofFound)]
+  const all = [...[...ranges.values(), ...reopening].map(ofRange), ...[...corrupt.values()].map(ofFound)]
   const remaining = after ? all.filter(({ place }) => comparePlaces(place, after) > 0) : all
   remaining.sort((a, b) => comparePlaces(a.place, b.place))
   return { chosen: remaining.slice(0, limit), more: remaining.length > limit }
