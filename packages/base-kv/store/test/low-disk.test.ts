@@ -1,4 +1,4 @@
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { KvCommand } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
@@ -16,6 +16,7 @@ import {
   test,
 } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
+import { SpaceGuard } from '../src/replicas/space-guard.ts'
 import { peerMessageType } from '../src/transport/peer-messages.ts'
 
 const LARGE = 'v'.repeat(500_000)
@@ -129,4 +130,20 @@ test('a leader hands over each time that its disk becomes nearly full', async ()
     await sleep(3_000)
     await lead(c, '', first)
   }
+})
+
+test('writes resume soon although the notice that the followers have space again was lost', async () => {
+  const { leader, first, second } = await startThree()
+  // The handshakes after the start clear all notices.
+  await sleep(3_000)
+  for (const node of [first, second]) node.disk.fill('low')
+  await until('writes are refused', async () => (await putAt(leader, 'new', 'v'))?.code === 'NoSpace')
+  {
+    using _ = jest.spyOn(SpaceGuard.prototype, 'onNotice').mockImplementation(() => {})
+    for (const node of [first, second]) node.disk.repair()
+    await sleep(7_000)
+    expect(await putAt(leader, 'new', 'v')).toMatchObject({ code: 'NoSpace' })
+  }
+  await sleep(7_000)
+  expect(await putAt(leader, 'new', 'v')).toBeNull()
 })

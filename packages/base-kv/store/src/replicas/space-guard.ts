@@ -23,6 +23,8 @@ export class SpaceGuard {
   readonly #catchUpMs = new WeakMap<Range, Map<StoreId, number>>()
   #announced: number = SpaceState.enough
   #announcedMs = Number.NEGATIVE_INFINITY
+  /** When this store last announced a shortage. */
+  #shortMs = Number.NEGATIVE_INFINITY
   /** Bytes still accepted while space is critical: writes in flight must commit, or they would block later deletes. */
   #allowanceBytes: number = limits.requestBytesMax
 
@@ -32,7 +34,10 @@ export class SpaceGuard {
 
   tick(nowMs: number): void {
     const { electionTimeoutMs } = this.#context
-    const isDue = this.#announced !== SpaceState.enough && nowMs - this.#announcedMs >= REPEAT_AFTER * electionTimeoutMs
+    // The notice that a shortage has ended can be lost too, so it is repeated until the earlier ones have expired.
+    const isRepeated =
+      this.#announced !== SpaceState.enough || nowMs - this.#shortMs <= EXPIRE_AFTER * electionTimeoutMs
+    const isDue = isRepeated && nowMs - this.#announcedMs >= REPEAT_AFTER * electionTimeoutMs
     if (isDue || this.#state !== this.#announced) this.#announce()
   }
 
@@ -105,6 +110,7 @@ export class SpaceGuard {
     if (state === SpaceState.enough) this.#allowanceBytes = limits.requestBytesMax
     this.#announced = state
     this.#announcedMs = deps.clock.monotonicMs()
+    if (state !== SpaceState.enough) this.#shortMs = this.#announcedMs
     for (const to of this.#context.reachable()) this.#context.send(to, 'spaceNotice', { space: state })
   }
 }
