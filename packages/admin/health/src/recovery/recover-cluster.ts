@@ -337,7 +337,7 @@ function notNamed(observation: ClusterObservation, nodes: readonly string[], wha
     : ['unreachable', 'start those nodes']
   const hasMachine = observation.members.some(({ node, machine }) => machine && nodes.includes(node))
   return new KvError('BadRequest', `${problem}, but not named as lost: ${nodes.join(', ')}`, {
-    hint: `${step}, because they may hold ${what}, or add them to --lost: ${nodes.join()}${hasMachine ? '; --lost-machine names all nodes of a machine' : ''}`,
+    hint: `${step}, because they may hold ${what}, ${hasMachine ? 'name their machine in --lost-machine, ' : ''}or add them to --lost: ${nodes.join()}`,
   })
 }
 
