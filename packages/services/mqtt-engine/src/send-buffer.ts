@@ -1,13 +1,13 @@
 /**
- * Writes one client's messages in order, as its socket, its Receive Maximum and the packet identifiers have room. It also
+ * Writes one client's messages as its socket, its Receive Maximum and the packet identifiers have room. It also
  * keeps the exchanges of the messages that are not from the session's queue.
  */
 import { randomInt } from 'node:crypto'
-import { SlidingList } from '@base-kv/base/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from './host.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { bufferedBytes } from './message-limits.ts'
+import { SendOrder } from './send-order.ts'
 import { UnreleasedTopics } from './unreleased-topics.ts'
 
 const ID_MAX = 65_535
@@ -47,7 +47,13 @@ export const isExpired = ({ messageExpiry }: Packet): boolean => Boolean(message
 
 export class SendBuffer {
   readonly #deps: SendBufferDeps
-  readonly #waiting = new SlidingList<LinkPacket>()
+  readonly #waiting = new SendOrder({
+    isSocketFull: () => this.#isSocketFull,
+    trySend: (packet) => this.#trySend(packet),
+  })
+  #waitingCount = 0
+  /** The packet that `add` is trying to send. Only a packet that has to wait is counted. */
+  #added: LinkPacket | null = null
   /** The identifiers of the waiting packets that have one. */
   readonly #unwritten = new Set<number>()
   #bytes = 0
@@ -77,7 +83,7 @@ export class SendBuffer {
   }
 
   get backlog(): Backlog {
-    return { inFlight: this.#receiving.size, buffered: this.#waiting.length }
+    return { inFlight: this.#receiving.size, buffered: this.#waitingCount }
   }
 
   /** The number of unacknowledged messages that are not from the queue. */
@@ -108,8 +114,11 @@ export class SendBuffer {
 
   add(packet: LinkPacket): void {
     if (this.#deps.link.client.closed) return
-    if (this.#waiting.length === 0 && this.#tryWrite(packet)) return
-    this.#waiting.push(packet)
+    this.#waiting.push((this.#added = packet))
+    this.#flush()
+    if (!this.#added) return
+    this.#added = null
+    this.#waitingCount++
     this.#bytes += bufferedBytes(packet)
     if (packet.messageId) this.#unwritten.add(packet.messageId)
   }
@@ -126,7 +135,8 @@ export class SendBuffer {
   completed(messageId: number): void {
     this.#end(messageId)
     this.#receiving.delete(messageId)
-    this.#unreleased.completed(messageId)
+    const topic = this.#unreleased.completed(messageId)
+    if (topic !== undefined) this.#waiting.unblock(topic)
     this.#flush()
   }
 
@@ -143,9 +153,8 @@ export class SendBuffer {
 
   /** Call it when the connection has closed. @returns the jobs that another member can take, oldest first */
   close(): LivePacket[] {
-    const jobs = [...this.#exchanges.values(), ...this.#waiting.slice(0)].flatMap(({ job }) => job ?? [])
-    this.#waiting.clear()
-    this.#bytes = 0
+    const jobs = [...this.#exchanges.values(), ...this.#waiting.clear()].flatMap(({ job }) => job ?? [])
+    this.#bytes = this.#waitingCount = 0
     this.#drained()
     return jobs
   }
@@ -157,19 +166,28 @@ export class SendBuffer {
   }
 
   get #hasRoom(): boolean {
-    return this.#deps.link.client.closed || (this.#waiting.length === 0 && this.#retainedInFlight < RETAINED_WINDOW)
+    return (
+      this.#deps.link.client.closed || (this.#waiting.hasRoomForRetained && this.#retainedInFlight < RETAINED_WINDOW)
+    )
   }
 
   #flush(): void {
-    for (
-      let first;
-      (first = this.#waiting.at(0)) && (this.#dropsExpired(first) || this.#tryWrite(this.#lowered(first)));
-    ) {
-      // A failed write closes the connection, which empties the list.
-      if (this.#waiting.shift()) this.#bytes -= bufferedBytes(first)
-      this.#unwritten.delete(first.messageId ?? 0)
-    }
+    this.#waiting.flush()
     if (this.#whenRoom.length > 0 && this.#hasRoom) for (const resolve of this.#whenRoom.splice(0)) resolve()
+  }
+
+  #trySend(packet: LinkPacket): boolean {
+    if (packet === this.#added) {
+      if (this.#tryWrite(packet)) this.#added = null
+      return !this.#added
+    }
+    if (!this.#dropsExpired(packet) && !this.#tryWrite(this.#lowered(packet))) return false
+    // A failed write closes the connection, which resets the counts.
+    if (this.#deps.link.client.closed) return true
+    this.#waitingCount--
+    this.#bytes -= bufferedBytes(packet)
+    this.#unwritten.delete(packet.messageId ?? 0)
+    return true
   }
 
   /** The client may have lowered its subscription while a clean session's message waited [MQTT-3.8.4-6]. */
@@ -218,7 +236,7 @@ export class SendBuffer {
     // Lets the rest of a page join.
     await Promise.resolve()
     let count = 0
-    for (let at = 0, packet; (packet = this.#waiting.at(at)); at++) {
+    for (let at = 0, packet; (packet = this.#waiting.windowed.at(at)); at++) {
       if (!packet.qos || packet.messageId) continue
       // A recorded message no longer expires once the client has left.
       const room = this.#deps.link.receiveMax + (packet.messageExpiry ? 0 : RECORDED_AHEAD) - this.#exchanges.size

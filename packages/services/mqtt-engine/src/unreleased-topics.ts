@@ -4,7 +4,7 @@
  */
 import type { LivePacket } from './packet.ts'
 
-const isRetained = ({ retain, properties }: LivePacket): boolean =>
+export const isRetained = ({ retain, properties }: LivePacket): boolean =>
   Boolean(retain) || properties?.retainedVersion !== undefined
 
 export class UnreleasedTopics {
@@ -24,9 +24,11 @@ export class UnreleasedTopics {
     this.#lastIds.set(topic, messageId)
   }
 
-  completed(messageId: number): void {
+  /** @returns the topic, if the message was a retained one at QoS 2 */
+  completed(messageId: number): string | undefined {
     const topic = this.#topics.get(messageId)
     this.#topics.delete(messageId)
     if (topic !== undefined && this.#lastIds.get(topic) === messageId) this.#lastIds.delete(topic)
+    return topic
   }
 }
