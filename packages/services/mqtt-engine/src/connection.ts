@@ -92,6 +92,7 @@ export class Connection {
       ? null
       : {
           queue: new StoredQueue(owned, { inboxes, throttle }),
+          attached: session.queue,
           record: new ExchangeRecord(owned, { inboxes, link: this.link }),
         }
     this.#outbound = new Outbound(this.link, stored, this.#deps)

@@ -17,6 +17,7 @@ import type { RetainedMessages } from './retained-messages.ts'
 import { RetainedSender } from './retained-sender.ts'
 import { RetainedVersions } from './retained-versions.ts'
 import { type Backlog, SendBuffer } from './send-buffer.ts'
+import type { AttachedQueue } from './session-life.ts'
 import type { StoredQueue } from './stored-queue.ts'
 import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
@@ -37,6 +38,7 @@ export interface OutboundDeps {
 /** Where a persistent session keeps its deliveries. */
 export interface StoredDeliveries {
   readonly queue: StoredQueue
+  readonly attached: AttachedQueue
   readonly record: ExchangeRecord
 }
 
@@ -75,6 +77,7 @@ export class Outbound {
       record,
       isTaken,
       expired,
+      allWritten: () => this.sender?.roomGrew(),
       grantedQos,
     }))
     this.sender =
@@ -86,7 +89,8 @@ export class Outbound {
         grantedQos,
         prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
         send: (packet) => buffer.add(packet),
-        receiveMax: () => link.receiveMax - buffer.unqueuedInFlight,
+        isUnwritten: (id) => buffer.isUnwritten(id),
+        receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet, false)),
       })
     this.retained = new RetainedSender({
@@ -213,8 +217,7 @@ export class Outbound {
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
       if (qos > 0 && this.sender) {
-        if (hasOverflowed(packet, client.id)) this.sender.addOverflow(packet)
-        return this.sender.wake()
+        return this.sender.published(hasOverflowed(packet, client.id) ? packet : null)
       }
       if (this.#isRetransmission(packet)) return
     }

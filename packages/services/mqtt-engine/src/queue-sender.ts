@@ -1,14 +1,17 @@
 /**
  * Sends a persistent session its QoS 1 and 2 messages in queue order. A live message only signals that the queue has
  * grown, so it cannot overtake the backlog, and missing it loses nothing.
+ *
+ * A message is taken from the queue only when the client's window has room for it. Usually a write does that. If the backlog
+ * exceeds the window, QoS 1 messages come from the read-ahead instead, and are marked as sent afterwards.
  */
-import type { v1 } from '@base-kv/protocol/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
-import type { LivePacket, Packet } from './packet.ts'
-import { fromBytes } from './packet-bytes.ts'
-import { bufferedBytes } from './message-limits.ts'
-import type { QueueEntry, StoredQueue } from './stored-queue.ts'
+import { Overflow } from './overflow.ts'
+import type { Packet } from './packet.ts'
+import { needsNoWrite, ReadAhead } from './read-ahead.ts'
+import type { AttachedQueue } from './session-life.ts'
+import { type Fetched, fetchedOf, type QueueEntry, type StoredQueue } from './stored-queue.ts'
 import { retryWhileOpen } from './retry.ts'
 
 /** Sent and not yet acknowledged. */
@@ -18,13 +21,14 @@ const WINDOW_BYTES = 8 * 1024 * 1024
 const ACK_DELAY_MS = 100
 /** This many are written without delay, because they occupy the queue. */
 const ACK_BATCH = 128
-/** Memory for messages that found the queue full. */
-const OVERFLOW_BYTES = 16 * 1024 * 1024
+/** How long messages from the read-ahead may stay unmarked. Most are acknowledged by then, and need no mark. */
+const MARK_DELAY_MS = 1_000
 
 export interface QueueSenderDeps {
   readonly broker: Host
   readonly link: Link
   readonly queue: StoredQueue
+  readonly attached: AttachedQueue
   readonly record: ExchangeRecord
   /** The highest QoS of the subscriptions that match the message now, if any does. */
   grantedQos(packet: Packet): number | undefined
@@ -32,28 +36,17 @@ export interface QueueSenderDeps {
   prepare(packet: Packet, isResent: boolean): Packet | null
   send(packet: Packet): void
   sendUnqueued(packet: Packet): void
-  /** What the Receive Maximum leaves for queued messages. The others stay in the queue, where they can expire. */
+  isUnwritten(messageId: number): boolean
+  /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
 }
 
 interface InFlight extends QueueEntry {
   readonly bytes: number
   packet: Packet
+  /** The store has its packet identifier. */
+  isMarked: boolean
 }
-
-interface Fetched extends QueueEntry {
-  readonly bytes: number
-  readonly isResent: boolean
-  readonly stored: LivePacket
-}
-
-const fetchedOf = ({ sequence, messageId, packet, dup }: v1.Delivery.$Properties): Fetched => ({
-  sequence: sequence ?? 0,
-  messageId: messageId ?? 0,
-  bytes: packet?.length ?? 0,
-  isResent: Boolean(dup),
-  stored: fromBytes(packet ?? new Uint8Array(0)),
-})
 
 export class QueueSender {
   readonly #deps: QueueSenderDeps
@@ -62,10 +55,12 @@ export class QueueSender {
   readonly #remove: QueueEntry[] = []
   /** PUBRELs to send, in PUBREC order [MQTT-4.6.0-4]. Null: the message is not in the queue. */
   readonly #release = new Map<number, InFlight | null>()
-  /** By origin broker, in publishing order. */
-  readonly #overflow = new Map<string | undefined, Packet[]>()
-  #overflowBytes = 0
-  #next = 0
+  readonly #overflow = new Overflow()
+  readonly #ahead: ReadAhead
+  /** The sequence number of the next message to send. */
+  #next: number
+  /** The end of the queue, as estimated from the live messages. A round that reaches the end corrects it. */
+  #end: number
   #mayHaveMore = false
   #hasReadAll = true
   #isPaused = true
@@ -73,14 +68,16 @@ export class QueueSender {
   #ackTimer: NodeJS.Timeout | undefined
   #round: Promise<void> | null = null
   #hasFailed = false
-  /**
-   * Whether to read beyond the limit of an MQTT 3 client, which is too small to be worth a write per round. The send buffer
-   * holds the rest. The store takes them for sent, so this stops at messages whose QoS or expiry that would freeze.
-   */
-  #readsAhead = false
+  #markTimer: NodeJS.Timeout | undefined
+  /** The current round takes messages from the queue, so the read-ahead must not. */
+  #isTaking = false
+  #isSendingAhead = false
 
   constructor(deps: QueueSenderDeps) {
-    this.#deps = deps
+    const { link, queue, attached } = (this.#deps = deps)
+    this.#ahead = new ReadAhead({ link, queue, pageRead: () => this.#schedule() })
+    this.#next = attached.start
+    this.#end = attached.end
   }
 
   /** Resolves when the current round, if any, has ended. Never rejects. */
@@ -121,13 +118,11 @@ export class QueueSender {
     this.wake()
   }
 
-  /** Holds a message that found the queue full until the messages before it are sent. */
-  addOverflow(packet: Packet): void {
-    if (this.#overflowBytes > OVERFLOW_BYTES) return
-    this.#overflowBytes += bufferedBytes(packet)
-    const held = this.#overflow.get(packet.brokerId)
-    if (held) held.push(packet)
-    else this.#overflow.set(packet.brokerId, [packet])
+  /** Call it for each live message above QoS 0. @param unqueued the message, if it was not added to the queue */
+  published(unqueued: Packet | null): void {
+    if (unqueued) this.#overflow.add(unqueued)
+    else this.#end++
+    this.wake()
   }
 
   /** The last packet that was sent of the queued message with this identifier. */
@@ -169,28 +164,49 @@ export class QueueSender {
     this.#schedule()
   }
 
-  /** Stops sending and stores the remaining acknowledgements. */
+  /** Stops sending and stores the remaining acknowledgements and marks. */
   async finish(): Promise<void> {
     this.pause()
     clearTimeout(this.#ackTimer)
     const remove = this.#remove.splice(0)
     const release = [...this.#release.values()].flatMap((one) => one ?? [])
     this.#release.clear()
-    if (remove.length + release.length === 0) return
     // If this fails, the messages are redelivered.
-    await this.#deps.queue.advance({ remove, release, from: 0, limit: 0 }).catch(() => {})
+    await Promise.allSettled([
+      this.#markSent(),
+      remove.length + release.length > 0 && this.#deps.queue.advance({ remove, release, from: 0, limit: 0 }),
+    ])
   }
 
+  /** The number of messages that the client can be sent now. */
   get #room(): number {
     if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    const window = this.#readsAhead ? WINDOW_MESSAGES : Math.min(WINDOW_MESSAGES, this.#deps.receiveMax())
-    return Math.max(0, window - this.#inFlight.size)
+    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size)
+  }
+
+  /** With a larger window, one write delivers as much as a read. */
+  get #readsAhead(): boolean {
+    return this.#deps.link.receiveMax < WINDOW_MESSAGES
+  }
+
+  get #firstAhead(): Fetched | undefined {
+    const { first } = this.#ahead
+    return first && !this.#inFlight.has(first.messageId) ? first : undefined
+  }
+
+  /** The number of messages that the next round should take. */
+  get #limit(): number {
+    return this.#firstAhead || this.#ahead.isAwaited ? 0 : this.#room
   }
 
   #schedule(): void {
-    if (this.#round || this.#hasFailed || this.#deps.link.client.closed) return
+    const { link } = this.#deps
+    if (this.#hasFailed || link.client.closed) return
+    if (this.#readsAhead && !this.#isTaking) this.#ahead.fill(this.#end, link.receiveMax)
+    if (!this.#isSendingAhead && this.#maySendAhead) void this.#sendAhead()
+    if (this.#round) return
     this.#areAcksDue ||= this.#remove.length >= ACK_BATCH
-    if (this.#room > 0 || this.#release.size > 0 || this.#areAcksDue) this.#round = this.#run()
+    if (this.#limit > 0 || this.#release.size > 0 || this.#areAcksDue) this.#round = this.#run()
     else if (this.#remove.length > 0) {
       this.#ackTimer ??= setTimeout(() => {
         this.#areAcksDue = true
@@ -199,15 +215,53 @@ export class QueueSender {
     }
   }
 
+  /** A failure repeats the messages whose acknowledgements are not stored, so their number is bounded too. */
+  get #maySendAhead(): boolean {
+    if (!this.#firstAhead || this.#isTaking || this.#deps.link.client.closed) return false
+    return this.#room > 0 && this.#inFlight.size + this.#remove.length < WINDOW_MESSAGES
+  }
+
+  async #sendAhead(): Promise<void> {
+    this.#isSendingAhead = true
+    // Lets the rest of a socket read make room.
+    await Promise.resolve()
+    try {
+      for (let one; this.#maySendAhead && (one = this.#firstAhead);) {
+        this.#ahead.removeFirst()
+        this.#next = one.sequence + 1
+        this.#send(one)
+        this.#markTimer ??= setTimeout(() => void this.#markSent().catch(this.#fail), MARK_DELAY_MS)
+      }
+    } catch (thrown) {
+      this.#fail(thrown)
+    }
+    this.#isSendingAhead = false
+    this.#schedule()
+  }
+
+  async #markSent(): Promise<void> {
+    const { link, queue, isUnwritten } = this.#deps
+    clearTimeout(this.#markTimer)
+    this.#markTimer = undefined
+    const sent = [...this.#inFlight.values()].filter(({ isMarked, messageId }) => !isMarked && !isUnwritten(messageId))
+    if (sent.length > 0) await retryWhileOpen(link.client, () => queue.markSent(sent))
+    for (const one of sent) one.isMarked = true
+  }
+
+  readonly #fail = (thrown: unknown): void => {
+    this.#hasFailed = true
+    this.#deps.link.fail(thrown)
+  }
+
   async #run(): Promise<void> {
     // Lets the rest of a frame of live messages, or of a socket read, join this round.
     await Promise.resolve()
     try {
       await this.#advance()
     } catch (thrown) {
-      this.#hasFailed = true
-      this.#deps.link.fail(thrown)
+      this.#fail(thrown)
     }
+    this.#isTaking = false
     this.#round = null
     this.#schedule()
   }
@@ -216,17 +270,20 @@ export class QueueSender {
     const { link, queue, record } = this.#deps
     const releases = [...this.#release]
     const release = releases.flatMap(([, one]) => one ?? [])
-    const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#room }
-    const overflowed = [...this.#overflow.values()].flatMap((held) => held.slice(-1))
+    const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#limit }
+    // The read-ahead has taken over since the round was scheduled.
+    if (round.limit + round.remove.length + releases.length === 0 && !this.#areAcksDue) return
+    const [overflowed, endBefore] = [this.#overflow.newest, this.#end]
     this.#release.clear()
     clearTimeout(this.#ackTimer)
     this.#ackTimer = undefined
     this.#areAcksDue = false
-    if (round.limit > 0) this.#mayHaveMore = false
+    this.#isTaking = round.limit > 0
+    if (this.#isTaking) this.#mayHaveMore = false
     const recorded = release.length < releases.length ? record.save() : null
     const { deliveries, next, isEnd } = await retryWhileOpen(link.client, () => queue.advance(round))
     if (recorded) await recorded
-    const fetched = (deliveries ?? []).map(fetchedOf)
+    const fetched = (deliveries ?? []).map((one) => fetchedOf(one))
     // A subscription can change during the write too.
     while (!link.client.closed && fetched.some(this.#isAboveGrant)) await this.#lowerQos(fetched)
     if (link.client.closed) return
@@ -238,8 +295,10 @@ export class QueueSender {
     if (round.limit === 0) return
     this.#next = next ?? 0
     this.#hasReadAll = Boolean(isEnd)
-    if (fetched.length > 0 && !link.requestedSession)
-      this.#readsAhead = fetched.every(({ stored }) => stored.qos === 1 && !stored.messageExpiry)
+    if (isEnd) this.#end += this.#next - endBefore
+    // Live messages were missed, so the backlog can have any size.
+    else if (this.#end <= this.#next) this.#end = this.#next + fetched.length + 1
+    this.#ahead.delivered(fetched, this.#next)
     for (const one of fetched) this.#send(one)
     if (isEnd) for (const last of overflowed) this.#sendOverflowUpTo(last)
     else this.#mayHaveMore = true
@@ -258,33 +317,32 @@ export class QueueSender {
     await Promise.all(fetched.filter(this.#isAboveGrant).map(lower))
   }
 
-  #send({ sequence, messageId, bytes, isResent, stored }: Fetched): void {
+  #send({ sequence, messageId, origin, bytes, isResent, stored }: Fetched): void {
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
     this.#sendOverflowUpTo(stored)
     const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
     if (packet) {
       packet.messageId = messageId
-      packet.dup = packet !== stored && isResent && packet.qos !== 0
+      packet.dup = packet !== stored && packet.qos !== 0 && (isResent || this.#mayLackMark(sequence, stored))
       this.#deps.send(packet)
     }
     // The client may hold the identifier of a message that it can no longer be sent.
     const mustRelease = !packet && isResent && stored.qos === 2
-    if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId })
-    const one = { sequence, messageId, bytes, packet: packet ?? stored }
+    if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId, origin })
+    const one = { sequence, messageId, origin, bytes, packet: packet ?? stored, isMarked: !origin }
     this.#inFlight.set(messageId, one)
     this.#inFlightBytes += bytes
     if (mustRelease) this.#release.set(messageId, one)
   }
 
-  #sendOverflowUpTo({ brokerId, brokerCounter = 0 }: Packet): void {
-    const held = this.#overflow.get(brokerId)
-    if (!held) return
-    const later = held.findIndex((one) => (one.brokerCounter ?? 0) > brokerCounter)
-    if (later < 0) this.#overflow.delete(brokerId)
-    for (const packet of later < 0 ? held : held.splice(0, later)) {
-      this.#overflowBytes -= bufferedBytes(packet)
-      this.#deps.sendUnqueued(packet)
-    }
+  /** Whether a failed broker may have sent the message from its read-ahead [MQTT-3.3.1-1]. */
+  #mayLackMark(sequence: number, stored: Packet): boolean {
+    const { wasInterrupted, end } = this.#deps.attached
+    return wasInterrupted && sequence < end && this.#readsAhead && needsNoWrite({ stored })
+  }
+
+  #sendOverflowUpTo(last: Packet): void {
+    for (const packet of this.#overflow.takeUpTo(last)) this.#deps.sendUnqueued(packet)
   }
 }

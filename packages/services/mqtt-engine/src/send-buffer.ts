@@ -26,6 +26,8 @@ export interface SendBufferDeps {
   grantedQos(packet: Packet): number | undefined
   /** A message with an identifier has expired while it waited here. */
   expired(messageId: number): void
+  /** `hasUnwritten` has become false. */
+  allWritten(): void
 }
 
 export interface Backlog {
@@ -89,6 +91,11 @@ export class SendBuffer {
   /** The number of unacknowledged messages that are not from the queue. */
   get unqueuedInFlight(): number {
     return this.#exchanges.size
+  }
+
+  /** Whether any packet waits that already has its identifier. */
+  get hasUnwritten(): boolean {
+    return this.#unwritten.size > 0
   }
 
   /** Whether the packet with this identifier has yet to be sent on this connection. */
@@ -186,7 +193,7 @@ export class SendBuffer {
     if (this.#deps.link.client.closed) return true
     this.#waitingCount--
     this.#bytes -= bufferedBytes(packet)
-    this.#unwritten.delete(packet.messageId ?? 0)
+    if (this.#unwritten.delete(packet.messageId ?? 0) && !this.hasUnwritten) this.#deps.allWritten()
     return true
   }
 

@@ -24,6 +24,16 @@ const UNTIL_DISCONNECT = 0xffff_ffff
  */
 const DEAD_BROKER_GRACE_SECONDS = 600
 
+/** A session's queue at the moment when a connection takes it over. */
+export interface AttachedQueue {
+  /** The sequence numbers of its messages are at least `start`, and below `end`. */
+  readonly start: number
+  readonly end: number
+  readonly capacity: number
+  /** The previous connection did not release the session, so it may have sent messages without storing that. */
+  readonly wasInterrupted: boolean
+}
+
 export interface AttachedSession {
   readonly owned: OwnedSession
   /** It has no queue and no stored subscriptions. */
@@ -31,6 +41,7 @@ export interface AttachedSession {
   /** Session Present in CONNACK. */
   readonly wasPresent: boolean
   readonly subscriptions: readonly v1.Subscription.$Properties[]
+  readonly queue: AttachedQueue
   /** See exchange-record.ts. */
   readonly exchanges: readonly LinkPacket[]
 }
@@ -100,12 +111,18 @@ export class SessionLife {
     })
     const wasPresent = Boolean(session?.version?.mod)
     const owned = { tenant: options.tenant, client, version: session?.version ?? null }
-    if (!wasPresent) return { owned, isClean, wasPresent, subscriptions: [], exchanges: [] }
+    const queue: AttachedQueue = {
+      start: session?.qos12?.start ?? 0,
+      end: session?.qos12?.next ?? 0,
+      capacity: session?.queueMax ?? 0,
+      wasInterrupted: wasPresent && !found.session?.detachedMs,
+    }
+    if (!wasPresent) return { owned, queue, isClean, wasPresent, subscriptions: [], exchanges: [] }
     const subscriptions =
       (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
     // Repairs a subscription whose broker crashed between its two writes.
     sessions.addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
-    return { owned, isClean, wasPresent, subscriptions, exchanges: await readExchanges(owned, state.inboxes) }
+    return { owned, queue, isClean, wasPresent, subscriptions, exchanges: await readExchanges(owned, state.inboxes) }
   }
 
   /** Call it before `release`. If that fails, `releaseOrphans` needs the time and the interval, which DISCONNECT may set. */

@@ -1,15 +1,39 @@
 /** One round of acknowledgements and deliveries: a single write at level 2, one write per message at level 1. */
 import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { stateLimits } from '@base-kv/topics/internal'
 import { checkOwned, type OwnedSession } from './owned-session.ts'
-import type { Packet } from './packet.ts'
-import { toBytes } from './packet-bytes.ts'
+import type { LivePacket, Packet } from './packet.ts'
+import { fromBytes, toBytes } from './packet-bytes.ts'
 import type { Throttle } from './throttle.ts'
 
 export interface QueueEntry {
   readonly sequence: number
   readonly messageId: number
+  /** Identifies a message that was read before the store had a packet identifier for it. */
+  readonly origin?: { readonly broker: string; readonly brokerCounter: number } | undefined
 }
+
+export interface Fetched extends QueueEntry {
+  readonly bytes: number
+  readonly isResent: boolean
+  readonly stored: LivePacket
+}
+
+export const fetchedOf = (
+  { sequence, messageId, packet, dup }: v1.Delivery.$Properties,
+  origin?: QueueEntry['origin'],
+): Fetched => ({
+  sequence: sequence ?? 0,
+  messageId: messageId ?? 0,
+  origin,
+  bytes: packet?.length ?? 0,
+  isResent: Boolean(dup),
+  stored: fromBytes(packet ?? new Uint8Array(0)),
+})
+
+/** The packet identifier that the store gives a message, unless an earlier message still has it. */
+const usualId = (sequence: number): number => (sequence % QUEUED_ID_MAX) + 1
 
 export interface Round {
   readonly remove: readonly QueueEntry[]
@@ -54,6 +78,24 @@ export class StoredQueue {
     return this.#advanceAtLevel1(round)
   }
 
+  /** Reads a page without changing the queue. @throws SessionLost */
+  async peek(from: number): Promise<Fetched[]> {
+    const request = { ...this.#owned, limit: stateLimits.itemsMax, after: from > 0 ? from - 1 : null }
+    const { messages } = this.#check(await this.#throttle.run(() => this.#inboxes.fetch(request)))
+    return (messages ?? []).map(({ sequence = 0, packet = null, messageId, broker, brokerCounter }) => {
+      const dup = messageId != null
+      const origin = broker && !dup ? { broker, brokerCounter: brokerCounter ?? 0 } : undefined
+      return fetchedOf({ sequence, packet, dup, messageId: messageId ?? usualId(sequence ?? 0) }, origin)
+    })
+  }
+
+  /** Stores the packet identifiers with which messages from `peek` were sent. Safe to repeat. @throws SessionLost */
+  async markSent(entries: readonly QueueEntry[]): Promise<void> {
+    const mark = ({ messageId, origin }: QueueEntry): Promise<v1.MessageReply.$Properties> =>
+      this.#throttle.run(() => this.#inboxes.update({ ...this.#owned, ...origin, messageId, ownId: true }))
+    for (const reply of await Promise.all(entries.map(mark))) this.#check(reply)
+  }
+
   /** Replaces the packet of a message that has its identifier. @throws SessionLost */
   async replace(messageId: number, packet: Packet): Promise<void> {
     this.#check(await this.#inboxes.update({ ...this.#owned, messageId, packet: toBytes(packet) }))
@@ -62,7 +104,7 @@ export class StoredQueue {
   async #advanceAtLevel1({ remove, release, from, limit }: Round): Promise<v1.DeliverReply.$Properties> {
     const [owned, inboxes] = [this.#owned, this.#inboxes]
     const replies = await Promise.all([
-      ...remove.map(({ messageId }) => inboxes.acknowledge({ ...owned, messageId })),
+      ...remove.map(({ messageId, origin }) => inboxes.acknowledge({ ...owned, ...(origin ?? { messageId }) })),
       ...release.map(({ messageId }) => inboxes.update({ ...owned, messageId, packet: PUBREL })),
     ])
     for (const reply of replies) this.#check(reply)
@@ -75,7 +117,7 @@ export class StoredQueue {
       const reply = await inboxes.update({
         ...owned,
         ...origin,
-        messageId: (sequence % QUEUED_ID_MAX) + 1,
+        messageId: usualId(sequence),
         ownId: true,
       })
       return { sequence, packet, messageId: this.#check(reply).message?.messageId ?? 0 }
