@@ -5,9 +5,8 @@ import type { Inboxes } from '@base-kv/broker-state/internal'
 import type { Link } from './host.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError, violation } from './reasons.ts'
-import type { BatchGate } from './batch-gate.ts'
 import { ExchangeRecord } from './exchange-record.ts'
-import { Inbound } from './inbound.ts'
+import { Inbound, type InboundDeps } from './inbound.ts'
 import { Outbound, type OutboundDeps } from './outbound.ts'
 import { checkOwned, SessionLost } from './owned-session.ts'
 import { LocalReceipts, StoredReceipts } from './receipts.ts'
@@ -24,9 +23,8 @@ const RETAINED_MS = 5_000
 /** PINGRESP and PUBREL packets that may wait for a client that does not read. More than it has identifiers. */
 const REPLIES_MAX = 100_000
 
-export interface ConnectionDeps extends OutboundDeps {
+export interface ConnectionDeps extends InboundDeps, OutboundDeps {
   readonly inboxes: Inboxes
-  readonly publishGate: BatchGate
   readonly throttle: Throttle
 }
 
@@ -56,7 +54,7 @@ export class Connection {
     const { broker } = deps
     this.link = link
     this.#deps = deps
-    this.#inbound = new Inbound(broker, link, deps.publishGate)
+    this.#inbound = new Inbound(link, deps)
     link.intercept({
       packet: (packet) => {
         if (this.#hasDisconnected) return
@@ -72,6 +70,7 @@ export class Connection {
       malformed: (error) => this.#refuse(error),
       closed: (will) => {
         this.#outbound?.close()
+        deps.backpressure.wake(link.client.id)
         this.#closed.resolve(this.#hasWill ? will : null)
       },
     })

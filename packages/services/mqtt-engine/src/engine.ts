@@ -1,5 +1,6 @@
 /** Puts the engine of one broker together. docs/internals/mqtt.md describes the path of a message. */
 import type { BrokerState } from '@base-kv/broker-state/internal'
+import { Backpressure } from './backpressure.ts'
 import { BatchGate } from './batch-gate.ts'
 import { Connections } from './connections.ts'
 import { Departures } from './departures.ts'
@@ -71,6 +72,7 @@ export class Engine {
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
+      backpressure: new Backpressure(broker),
       throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),

@@ -3,6 +3,7 @@
  * request runs alone. A message is acknowledged only after it is stored for all its persistent subscribers.
  */
 import type { Host, Link } from './host.ts'
+import type { Backpressure } from './backpressure.ts'
 import type { BatchGate } from './batch-gate.ts'
 import { checkMessage, sizeOf, takeBatch } from './message-limits.ts'
 import { type Done, type LinkPacket, type Packet, publishIds } from './packet.ts'
@@ -19,6 +20,12 @@ export interface InboundSession {
   verify(isRequired: boolean): Promise<void>
   changeSubscriptions(packet: Packet): Promise<void>
   disconnect(): Promise<void>
+}
+
+export interface InboundDeps {
+  readonly broker: Host
+  readonly publishGate: BatchGate
+  readonly backpressure: Backpressure
 }
 
 interface Request {
@@ -41,14 +48,16 @@ export class Inbound {
   readonly #broker: Host
   readonly #link: Link
   readonly #gate: BatchGate
+  readonly #backpressure: Backpressure
   readonly #waiting: Request[] = []
   #waitingBytes = 0
   readonly #unreleased = new Set<number>()
   #session: InboundSession | null = null
   #running: Promise<void> | null = null
 
-  constructor(broker: Host, link: Link, gate: BatchGate) {
-    this.#gate = gate
+  constructor(link: Link, { broker, publishGate, backpressure }: InboundDeps) {
+    this.#gate = publishGate
+    this.#backpressure = backpressure
     this.#broker = broker
     this.#link = link
   }
@@ -77,6 +86,11 @@ export class Inbound {
     return this.#waiting.length > WAITING_PACKETS || this.#waitingBytes > WAITING_BYTES
   }
 
+  /** Backpressure applies only if a QoS 1 or 2 message waits. */
+  get #isHeld(): boolean {
+    return this.#backpressure.isHeld(this.#link) && this.#waiting.some((one) => isPublish(one) && one.reply)
+  }
+
   #schedule(): void {
     const session = this.#session
     // Deferred so that all packets of one socket read join the batch.
@@ -86,6 +100,7 @@ export class Inbound {
   async #run(session: InboundSession): Promise<void> {
     try {
       for (let first; (first = this.#waiting[0]);) {
+        if (isBatched(first) && this.#isHeld) await this.#backpressure.wait(this.#link)
         let batch = isBatched(first) ? [] : this.#waiting.splice(0, 1)
         if (isBatched(first)) await this.#gate.run(() => this.#publish((batch = this.#nextBatch()), session))
         else if (first.packet.cmd === 'disconnect') await session.disconnect()

@@ -7,6 +7,7 @@ import {
   type SeenTokens,
 } from '@base-kv/broker-state/internal'
 import { checkAcknowledgement } from './acknowledgements.ts'
+import type { Backpressure } from './backpressure.ts'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
 import { bufferedBytes } from './message-limits.ts'
@@ -19,17 +20,21 @@ import { RetainedVersions } from './retained-versions.ts'
 import { type Backlog, SendBuffer } from './send-buffer.ts'
 import type { AttachedQueue } from './session-life.ts'
 import type { StoredQueue } from './stored-queue.ts'
+import { SubscriberPace } from './subscriber-pace.ts'
 import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
 /** Publishers whose live QoS 2 messages are deduplicated. */
 const PUBLISHERS_MAX = 1_024
 /** Above this, no live message is accepted for the client. The queue and retained messages have windows instead. */
 export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
+/** Above this, the client lags. The rest is for the batches that its publishers have in flight. */
+const LAGGING_BYTES = UNSENT_BYTES_MAX / 4
 /** Topics whose retained version a persistent session remembers. */
 const SESSION_TOPICS = 2_048
 
 export interface OutboundDeps {
   readonly broker: Host
+  readonly backpressure: Backpressure
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
   readonly liveVersions: RetainedVersions
@@ -52,6 +57,7 @@ export class Outbound {
   readonly #deps: OutboundDeps
   readonly #link: Link
   readonly #buffer: SendBuffer
+  readonly #pace: SubscriberPace
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
@@ -80,6 +86,11 @@ export class Outbound {
       allWritten: () => this.sender?.roomGrew(),
       grantedQos,
     }))
+    this.#pace = new SubscriberPace({
+      backpressure: deps.backpressure,
+      isLagging: () => buffer.bytes > LAGGING_BYTES || Boolean(this.sender?.isHalfFull),
+      isIdle: () => buffer.backlog.inFlight === 0,
+    })
     this.sender =
       stored &&
       new QueueSender({
@@ -91,6 +102,7 @@ export class Outbound {
         send: (packet) => buffer.add(packet),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
+        waited: (ms) => this.#pace.credit(ms),
         sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet, false)),
       })
     this.retained = new RetainedSender({
@@ -139,6 +151,7 @@ export class Outbound {
   }
 
   close(): void {
+    this.#pace.release()
     const held = (this.#held?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
     this.#held = null
     this.unfinishedJobs = [...this.#buffer.close(), ...held, ...this.unfinishedJobs]
@@ -187,6 +200,7 @@ export class Outbound {
     const isQueued = this.sender?.acknowledge(messageId, isFinal)
     if (isFinal) this.#buffer.completed(messageId)
     else this.#buffer.received(messageId)
+    if (isFinal && sent) this.#pace.completed()
     if (isQueued) return null
     if (isFinal) {
       this.sender?.roomGrew()
@@ -216,6 +230,7 @@ export class Outbound {
       const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
+      if (qos > 0) this.#pace.arrived(packet)
       if (qos > 0 && this.sender) {
         return this.sender.published(hasOverflowed(packet, client.id) ? packet : null)
       }

@@ -47,6 +47,8 @@ export interface LivePacket extends Packet {
     readonly connection?: { readonly openedMs: number; readonly isClean: boolean }
     /** In the copy for a clean group member: the incarnation of its route. */
     readonly membership?: number
+    /** In the copy for a group member, which has no `clientId`: the publisher. */
+    readonly publisher?: string
   }
   /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.3.0 queue at the publisher's QoS. */
   isGranted?: boolean
