@@ -7,14 +7,15 @@
 import { setImmediate } from 'node:timers/promises'
 import type { TokenVerifier } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
-import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { Reason, reasonError, type Rights } from '@base-kv/mqtt-engine/internal'
 import type { CertificateNames } from '@base-kv/rpc/internal'
 import type { CaState } from './client-cas.ts'
 import { DECOY_HASH } from './password-hash.ts'
 import { PasswordChecks } from './password-checks.ts'
+import { Principals } from './principals.ts'
 import type { Permissions, ServerClient } from './server/server-types.ts'
 import { TopicSet } from './topic-set.ts'
-import type { Proof, Users } from './users.ts'
+import type { Account, Proof, Users } from './users.ts'
 
 const VERIFY_AGAIN = 'a CA was removed; connect again to have the client certificate verified'
 /** Checking a certificate verifies signatures, so the event loop runs after this many. */
@@ -24,6 +25,7 @@ interface Login {
   readonly proof: Proof
   /** The verified name. Undefined for an anonymous client. */
   readonly name: string | undefined
+  readonly accounts: readonly Account[]
   readonly publish: TopicSet
   readonly subscribe: TopicSet
 }
@@ -46,9 +48,12 @@ export class Access implements Permissions {
   readonly #open = new Set<ServerClient>()
   /** Null: every client may use every topic. */
   #users: Users | null
+  #principals: Principals | null
+  #rulesChanged = (): void => {}
 
   constructor(users: Users | null, deps: AccessDeps) {
     this.#users = users
+    this.#principals = users && new Principals(users, null)
     this.#deps = deps
     deps.tokens.setIssuers(users?.identities?.issuers ?? [])
   }
@@ -77,9 +82,28 @@ export class Access implements Permissions {
     return topics !== undefined && topics.hasFilter(filter) && !(isShared && topics.deniesPartOf(filter))
   }
 
+  principalOf(client: ServerClient): string | undefined {
+    const login = this.#logins.get(client)
+    return login && this.#principals?.of(login.name, login.accounts)
+  }
+
+  rightsOf(clientId: string, principal: string): Rights | null {
+    return this.#principals?.rightsOf(clientId, principal) ?? null
+  }
+
+  rulesVersion(): number {
+    return this.#principals?.version ?? 0
+  }
+
+  onRulesChanged(run: () => void): void {
+    this.#rulesChanged = run
+  }
+
   /** Applies new users to open connections too, and reports the clients that lost something. */
   setUsers(users: Users): void {
     this.#users = users
+    this.#principals = new Principals(users, this.#principals)
+    this.#rulesChanged()
     this.#deps.tokens.setIssuers(users.identities?.issuers ?? [])
     for (const client of [...this.#open]) {
       const before = this.#logins.get(client)
@@ -177,5 +201,5 @@ function loginOf(users: Users, proof: Proof, clientId: string): Login | Error {
       { user: name, clientId },
       accounts.flatMap(({ deny }) => deny[action]),
     )
-  return { proof, name, publish: topics('publish'), subscribe: topics('subscribe') }
+  return { proof, name, accounts, publish: topics('publish'), subscribe: topics('subscribe') }
 }

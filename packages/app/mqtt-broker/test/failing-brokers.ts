@@ -1,6 +1,6 @@
 /** Simulated brokers that can be killed and paused, on stores whose wall clock follows the simulation. */
 import { sleep } from '@base-kv/sim/stores'
-import type { ServerOptions } from '../src/server/server-types.ts'
+import type { Permissions, ServerOptions } from '../src/server/server-types.ts'
 import { type Broker, startServices } from './servers.ts'
 
 export { tenant } from '../../../services/mqtt-engine/test/stores.ts'
@@ -27,8 +27,8 @@ export async function startCluster(level = 3) {
     Object.defineProperty(time, 'nowMs', { get: () => Date.now() })
   }
 
-  async function broker(options: Partial<ServerOptions> = {}): Promise<FailingBroker> {
-    const one = await services.broker({ heartbeatMs: HEARTBEAT_MS, ...options })
+  async function broker(options: Partial<ServerOptions> = {}, permissions?: Permissions): Promise<FailingBroker> {
+    const one = await services.broker({ heartbeatMs: HEARTBEAT_MS, ...options }, permissions)
     return Object.assign(one, controlsOf(one))
   }
 

@@ -29,15 +29,19 @@ export async function startServices(level = 3) {
   const stores = await startMqttStores(level)
   let count = 0
 
-  /** Everything is permitted until the test changes `permissions`. */
-  async function broker(options: Partial<ServerOptions> = {}) {
+  /** Everything is permitted until the test changes `permissions`, unless it gives its own. */
+  async function broker(options: Partial<ServerOptions> = {}, given?: Permissions) {
     const { state, mq, faults, calls } = stores.access()
     const [errors, discarded]: [string[], number[]] = [[], []]
-    const permissions: Permissions = {
+    const permissions: Permissions = given ?? {
       authenticate: async () => {},
       mayPublish: () => true,
       maySubscribe: () => true,
       mayReceive: () => true,
+      principalOf: () => undefined,
+      rightsOf: () => null,
+      rulesVersion: () => 0,
+      onRulesChanged() {},
     }
     const events: ServerEvents = {
       connectArrived() {},

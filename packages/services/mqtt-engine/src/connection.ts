@@ -1,7 +1,7 @@
 /** One client connection: dispatches its packets, and checks that it still owns its session. */
 import type { Readable } from 'node:stream'
 import { withResolvers } from '@base-kv/base/internal'
-import type { Inboxes } from '@base-kv/broker-state/internal'
+import { type Inboxes, publishedTopic } from '@base-kv/broker-state/internal'
 import type { Link } from './host.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError, violation } from './reasons.ts'
@@ -102,6 +102,14 @@ export class Connection {
     if (this.#isRestored || !this.#session) return null
     this.#isRestored = true
     return this.#session
+  }
+
+  /** Call it before `start` if the client has lost a group, so that its denied jobs do not wait for its window. */
+  async passOnDeniedJobs(): Promise<void> {
+    const { broker, jobs } = this.#deps
+    const isDenied = (topic: string): boolean =>
+      broker.access?.mayReceive(this.link.client, publishedTopic(topic)) === false
+    if (this.#session) await jobs.clearDenied(this.#session.owned, { isDenied })
   }
 
   /** Called after CONNACK. Resolves when the first page of the backlog is sent. */

@@ -8,7 +8,6 @@ import { CLEAN_EXPIRY_SECONDS } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { Connection, type ConnectionDeps } from './connection.ts'
 import type { Host, Link } from './host.ts'
-import type { JobHandover } from './job-handover.ts'
 import { hasSameOwner, SessionLost } from './owned-session.ts'
 import type { Client, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError } from './reasons.ts'
@@ -32,7 +31,6 @@ export interface ConnectionsDeps extends ConnectionDeps {
   readonly life: SessionLife
   readonly wills: Wills
   readonly notices: TakeoverNotices
-  readonly jobs: JobHandover
   /** A failure may have left a will or an attached session behind. */
   requestScan(): void
   /** The client's session was attached or released. */

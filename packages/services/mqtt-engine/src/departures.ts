@@ -1,4 +1,4 @@
-/** Clears up after group members that could not leave by themselves, or whose messages were still on their way. */
+/** Clears up after group members that could not leave by themselves, that have lost access, or whose messages were still on their way. */
 import {
   allPages,
   type BrokerState,
@@ -15,6 +15,7 @@ import type { JobHandover } from './job-handover.ts'
 import { type MemberStates, membershipOfRoute } from './member-states.ts'
 import type { LivePacket } from './packet.ts'
 import type { Sessions } from './sessions.ts'
+import { allowsAll, isDenied, rightsOf } from './subscriber-rights.ts'
 import type { TakeoverNotices } from './takeover-notices.ts'
 
 export interface DeparturesDeps {
@@ -40,6 +41,8 @@ export class Departures implements GroupUpkeep {
   readonly #checks = new Map<string, Promise<void>>()
   /** The expired sessions, and the clean ones of dead brokers, that the last scan has dealt with. Their records stay for an hour. */
   #cleared = new Set<string>()
+  /** The offline sessions that the last scan found to have all permissions for their groups. */
+  #permitted = new Set<string>()
 
   constructor(deps: DeparturesDeps) {
     this.#deps = deps
@@ -69,8 +72,9 @@ export class Departures implements GroupUpkeep {
 
   /** @returns null if another broker does this work */
   beginScan(): DeparturesScan | null {
-    const { detector } = this.#deps
+    const { broker, detector } = this.#deps
     if (!detector.isCoordinator) return null
+    const [rulesVersion, permitted] = [broker.access?.rulesVersion(), new Set<string>()]
     const [before, cleared, ofDeadBrokers] = [this.#cleared, new Set<string>(), new Set<string>()]
     return {
       visit: async ({ client, session }) => {
@@ -79,9 +83,18 @@ export class Departures implements GroupUpkeep {
         if (isCleanSession(session)) {
           if (detector.isDead(session.broker ?? '')) (before.has(key) ? cleared : ofDeadBrokers).add(key)
         } else if (mayHaveExpired(session) && (before.has(key) || (await this.#clearExpired(client)))) cleared.add(key)
+        else if (
+          rulesVersion &&
+          session.qos12?.count &&
+          (session.detachedMs || detector.isDead(session.broker ?? ''))
+        ) {
+          const state = `${rulesVersion} ${session.stamp} ${key}`
+          if (this.#permitted.has(state) || (await this.#passOnDenied(client))) permitted.add(state)
+        }
       },
       finish: async () => {
         this.#cleared = cleared
+        this.#permitted = permitted
         // Only the routes record the memberships of a clean session.
         if (ofDeadBrokers.size > 0) await this.#removeOfDeadBrokers()
         for (const key of ofDeadBrokers) cleared.add(key)
@@ -98,6 +111,20 @@ export class Departures implements GroupUpkeep {
     await Promise.all(members.map((one) => this.#checkGroup(one, ({ receiver }) => receiver === client)))
     await jobs.afterExpiry(client, expired)
     return true
+  }
+
+  /** @returns true if the client has all permissions for its groups, so that it can have no denied jobs */
+  async #passOnDenied(client: string): Promise<boolean> {
+    const { broker, sessions, jobs, detector } = this.#deps
+    const { session, subscriptions } = await sessions.read(client)
+    const shared = (subscriptions ?? []).filter(({ filter }) => membershipOf(client, filter ?? ''))
+    const rights = rightsOf(broker, client, shared[0]?.options)
+    if (!session || !rights || allowsAll(rights, shared)) return true
+    // A client that has just returned passes them on itself.
+    if (!session.detachedMs && !detector.isDead(session.broker ?? '')) return false
+    const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
+    await jobs.clearDenied(owned, { isDenied: (topic) => isDenied(rights, shared, topic) })
+    return false
   }
 
   async #removeOfDeadBrokers(): Promise<void> {

@@ -1,7 +1,7 @@
 /** The last two steps of publishing: adding messages to queues, and emitting them to all brokers. */
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { EmitOrder } from './emit-order.ts'
-import { enqueue, type Enqueued } from './enqueue.ts'
+import { enqueue, type Enqueued, type Route } from './enqueue.ts'
 import type { Host } from './host.ts'
 import { MESSAGE_BYTES_MAX } from './message-limits.ts'
 import type { Done, LivePacket } from './packet.ts'
@@ -9,6 +9,9 @@ import type { Done, LivePacket } from './packet.ts'
 export interface Dispatched extends Enqueued {
   readonly packet: LivePacket
   readonly bytes: number
+  routes: readonly Route[]
+  /** The clients whose routes were denied. If one is connected, its own broker has the last word. */
+  withheld?: readonly string[]
   error?: Error
 }
 
@@ -34,10 +37,10 @@ export class Dispatcher {
     return this.#order.after(stored)
   }
 
-  emit({ packet, id, bytes, overflowed }: Dispatched, done: Done): void {
-    if (id || overflowed.length > 0) {
+  emit({ packet, id, bytes, overflowed, withheld = [] }: Dispatched, done: Done): void {
+    if (id || overflowed.length + withheld.length > 0) {
       let room = MESSAGE_BYTES_MAX - bytes
-      const listed = overflowed.filter((name) => (room -= 2 * name.length + 4) >= 0)
+      const listed = [...overflowed, ...withheld].filter((name) => (room -= 2 * name.length + 4) >= 0)
       packet.properties = { ...packet.properties, publishId: id, overflowed: listed }
     }
     this.#broker.mq.emit(packet, done)

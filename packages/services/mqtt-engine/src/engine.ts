@@ -13,6 +13,7 @@ import { MemberStates } from './member-states.ts'
 import { OrphanScan } from './orphan-scan.ts'
 import type { Client, Done, Packet } from './packet.ts'
 import { Publisher } from './publisher.ts'
+import { QueueScreen } from './queue-screen.ts'
 import type { RetainedMessages } from './retained-messages.ts'
 import { RetainedOrder } from './retained-order.ts'
 import { RetainedVersions } from './retained-versions.ts'
@@ -52,8 +53,9 @@ export class Engine {
     const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
     const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
     const dispatcher = new Dispatcher(broker, { tenant, state })
-    const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members })
-    const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
+    const screen = new QueueScreen({ broker, sessions, jobs: { clearDenied: (...all) => jobs.clearDenied(...all) } })
+    const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
+    const jobs: JobHandover = new JobHandover({ broker, tenant, state, groups, isLeaving })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
     const life = new SessionLife(broker.id, { state, sessions, detector, jobs })
@@ -91,6 +93,7 @@ export class Engine {
       dispatcher,
       retained: new RetainedOrder(broker, { tenant, ...deps }),
       groups,
+      screen,
       isSharing: () => deps.isSharing(),
     })
   }
@@ -98,6 +101,11 @@ export class Engine {
   /** Calls back when the message is stored for all its persistent subscribers, and emitted. */
   publish(packet: Packet, client: Client | null, done: Done): void {
     this.#publisher.publish(packet, client, done)
+  }
+
+  /** Offline members of groups may now hold jobs that they may not receive. */
+  rulesChanged(): void {
+    this.#scan.request()
   }
 
   /** Another broker has announced a connection with this client ID, which may be older than the one here. */

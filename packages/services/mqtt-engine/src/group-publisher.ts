@@ -10,6 +10,7 @@ import { inOrderOfPreference, type Job, MemberChoice } from './member-choice.ts'
 import { type MemberStates, membershipOfRoute, Rank } from './member-states.ts'
 import { keptPacket } from './packet-bytes.ts'
 import type { LivePacket } from './packet.ts'
+import type { QueueScreen } from './queue-screen.ts'
 import { publisherName } from './receipts.ts'
 import { Reason, refusal } from './reasons.ts'
 import { isPermanent } from './retry.ts'
@@ -25,6 +26,10 @@ export interface SharedMessage extends Waiting {
   readonly id?: PublishId | undefined
   /** Null if they have not been looked up. */
   readonly routes: readonly Route[] | null
+  /** The job can stay where it is, so it goes only to a member that has room for it and may receive it. */
+  readonly mustFit?: boolean
+  /** Set when a member has been given a copy. */
+  isAssigned?: boolean
   error?: Error
 }
 
@@ -33,6 +38,7 @@ export interface GroupPublisherDeps {
   readonly state: BrokerState
   readonly dispatcher: Dispatcher
   readonly members: MemberStates
+  readonly screen: QueueScreen
 }
 
 interface GroupJob extends Job {
@@ -62,15 +68,17 @@ export class GroupPublisher {
   }
 
   async #share(batch: readonly SharedMessage[]): Promise<undefined> {
-    const choice = new MemberChoice(this.#deps.members)
+    const choice = new MemberChoice(this.#broker, this.#deps.members)
     const emitted: Promise<void>[] = []
     for (let jobs = await this.#jobsOf(batch); jobs.length > 0;) {
       await choice.prepare(jobs)
       const copies: Copy[] = []
       for (const job of jobs) {
         const member = await choice.take(job)
-        if (member) copies.push(this.#copyFor(member, job))
+        if (member) copies.push(this.#copyFor(member, job, choice.optionsOf(member)))
       }
+      // The screen waits for the jobs that it passes on, so those must not wait for it.
+      await this.#deps.screen.apply(copies.filter(({ job }) => !job.mustFit))
       await this.#deps.dispatcher.store(copies)
       jobs = []
       for (const copy of copies) {
@@ -78,7 +86,7 @@ export class GroupPublisher {
         if (stale.length > 0) void this.#deps.members.removeIfGone(member)
         if (error) job.message.error = error
         else if (stale.length > 0 || (overflowed.length > 0 && choice.refused(member, job))) jobs.push(job)
-        else emitted.push(this.#emit(copy))
+        else if (!job.mustFit || overflowed.length === 0) emitted.push(this.#emit(copy))
       }
     }
     void Promise.all(emitted).then(() => {
@@ -113,7 +121,7 @@ export class GroupPublisher {
     return (await Promise.all(batch.map(jobsOf))).flat()
   }
 
-  #copyFor(member: Route, job: GroupJob): Copy {
+  #copyFor(member: Route, job: GroupJob, options: Uint8Array | null): Copy {
     const { packet: original, id, bytes } = job.message
     const membership = membershipOfRoute(member)
     const qos = Math.min(job.qos, member.qos ?? 0)
@@ -125,10 +133,11 @@ export class GroupPublisher {
       retain,
       brokerId: this.#broker.id,
     })
-    const { forwarded, expirySeconds } = properties ?? {}
+    const { forwarded, expirySeconds, refusedBy } = properties ?? {}
     if (forwarded ?? expirySeconds) packet.properties = { forwarded, expirySeconds }
     if (qos > 0 && brokerOf(member)) packet.properties = { ...packet.properties, membership: member.incarnation ?? 0 }
     if (qos > 0 && original.clientId) packet.properties = { ...packet.properties, publisher: original.clientId }
+    if (refusedBy) packet.properties = { ...packet.properties, refusedBy }
     if (messageExpiry) packet.messageExpiry = messageExpiry
     const isQueued = qos > 0 && brokerOf(member) === ''
     return {
@@ -138,7 +147,7 @@ export class GroupPublisher {
       bytes,
       // The member may get further copies through other groups or a subscription of its own.
       id: id && { ...id, publisher: publisherName(`${id.publisher} ${groupName(member)}`) },
-      routes: isQueued ? [{ receiver: membership.client, filter: privateFilter(membership), qos }] : [],
+      routes: isQueued ? [{ receiver: membership.client, filter: privateFilter(membership), qos, options }] : [],
       stale: [],
       overflowed: [],
     }
@@ -148,6 +157,7 @@ export class GroupPublisher {
     return new Promise((resolve) => {
       this.#deps.dispatcher.emit(copy, (error) => {
         if (error) copy.job.message.error = error
+        else copy.job.message.isAssigned = true
         resolve()
       })
     })
@@ -160,7 +170,9 @@ function jobFor(members: readonly Route[], message: SharedMessage): GroupJob {
   const job = (key: string | undefined, sufficient: Rank): GroupJob => {
     return {
       message,
+      topic: packet.topic ?? '',
       qos: packet.qos ?? 0,
+      mustFit: Boolean(message.mustFit),
       candidates: inOrderOfPreference(fitting.length > 0 ? fitting : members, key),
       sufficient,
     }

@@ -12,6 +12,28 @@ export interface Emitter {
   onGap?(run: () => void): unknown
 }
 
+/** What one client may receive under the host's current rules. */
+export interface Rights {
+  readonly topics: {
+    hasTopic(topic: string): boolean
+    /** Whether the client may subscribe to the filter. */
+    hasFilter(filter: string): boolean
+    deniesPartOf(filter: string): boolean
+  }
+  /** The client had the same rules when its subscription was stored. */
+  readonly areAsAtLogin: boolean
+  /** Messages may have been queued under other rules. */
+  readonly haveChanged: boolean
+}
+
+export interface AccessRules {
+  /** Rises when the rules change. It is 0 if there are none. */
+  rulesVersion(): number
+  /** Returns the same object until the rules change, as memory permits. @param principal from a stored subscription */
+  rightsOf(clientId: string, principal: string): Rights | null
+  mayReceive(client: Client, topic: string): boolean
+}
+
 export interface Host {
   readonly id: string
   readonly mq: Emitter
@@ -22,6 +44,8 @@ export interface Host {
   readonly incomingMax: number
   /** Packets that may follow CONNECT before the client is authenticated. */
   readonly earlyPacketsMax: number
+  /** Absent if only `authorizeForward` can tell what a client may receive. */
+  readonly access?: AccessRules
   /** The next `brokerCounter`. It must also rise across restarts. */
   nextNumber(): number
   /** @param client null for a will that is published after its connection has gone */

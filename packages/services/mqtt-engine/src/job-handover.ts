@@ -1,6 +1,6 @@
 /**
- * Gives the unfinished messages of a shared subscription's member to another member when its session ends. A job is passed
- * on before it is removed, so a failure can repeat it but not lose it.
+ * Gives the unfinished messages of a shared subscription's member to another member when its session ends, or when it
+ * may no longer receive them. A job is passed on before it is removed, so a failure can repeat it but not lose it.
  */
 import {
   type BrokerState,
@@ -12,7 +12,7 @@ import {
 import { v1 } from '@base-kv/protocol/internal'
 import { type Route, topicMatcher } from './enqueue.ts'
 import { brokerOf } from './group-members.ts'
-import type { GroupPublisher } from './group-publisher.ts'
+import type { GroupPublisher, SharedMessage } from './group-publisher.ts'
 import type { Host } from './host.ts'
 import { membershipOfRoute } from './member-states.ts'
 import { sizeOf } from './message-limits.ts'
@@ -39,9 +39,23 @@ export interface JobHandoverDeps {
   isLeaving(client: string): boolean
 }
 
-/** A QoS 2 message that may have been sent must not go to another member [MQTT-4.8.2-5]. A PUBREL keeps its identifier. */
-const isTransferable = ({ topic, qos, messageId }: v1.QueuedMessage.$Properties, packet: LivePacket): boolean =>
-  isMembersTopic(topic ?? '') && packet.cmd !== 'pubrel' && (messageId == null || (packet.qos ?? qos) === 1)
+export interface Denial {
+  /** @param topic as it is queued */
+  isDenied(topic: string): boolean
+  /** Also removes the denied messages that no other member takes, and those that are not jobs. */
+  readonly discardsRest?: boolean
+  /** The sequence number after which to start. */
+  readonly after?: number | null
+}
+
+/** A QoS 2 message that may have been sent must be completed with its client [MQTT-4.8.2-5]. */
+const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePacket[] =>
+  messages.flatMap(({ packet: bytes, qos, messageId }) => {
+    const packet = bytes?.length ? fromBytes<LivePacket>(bytes) : {}
+    return packet.cmd !== 'pubrel' && (messageId == null || (packet.qos ?? qos) === 1) ? packet : []
+  })
+
+const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMembersTopic(topic ?? '')
 
 export class JobHandover {
   readonly #deps: JobHandoverDeps
@@ -88,23 +102,46 @@ export class JobHandover {
       await this.#emptyQueue({ tenant: this.#deps.tenant, client, version: session.version ?? null })
   }
 
+  /** For a job that a connected member cannot be sent. */
+  afterRefusal(client: string, job: LivePacket): Promise<void> {
+    return this.#passOn(client, [job], () => {})
+  }
+
+  /** Moves the denied jobs of a queue to the members that can take them. @returns the last sequence number examined */
+  async clearDenied(owned: OwnedSession, { isDenied, discardsRest, after = null }: Denial): Promise<number | null> {
+    let last = after
+    const isOwned = await this.#forPages(owned, after, async (messages) => {
+      const denied = removableOf(messages.filter(({ topic }) => isDenied(topic ?? '')))
+      const settle = async (one: LivePacket, isAssigned: boolean): Promise<void> => {
+        if (isAssigned || discardsRest) await this.#remove(owned, one)
+      }
+      await Promise.all(denied.filter((one) => !isJob(one)).map((one) => settle(one, false)))
+      await this.#passOn(owned.client, denied.filter(isJob), settle, true)
+      last = messages.at(-1)?.sequence ?? last
+    })
+    return isOwned ? last : after
+  }
+
   /** @returns false if the session has another version */
-  async #emptyQueue(owned: OwnedSession): Promise<boolean> {
-    const { inboxes } = this.#deps.state
-    for (let after: number | null = null; ;) {
-      const page: v1.FetchReply.$Properties = await inboxes.fetch({
-        ...owned,
-        after,
-        limit: PAGE_JOBS,
-        withExpired: true,
-      })
-      const jobs = (page.messages ?? []).flatMap((message) => {
-        const packet = message.packet?.length ? fromBytes<LivePacket>(message.packet) : {}
-        return isTransferable(message, packet) ? packet : []
-      })
-      await this.#passOn(owned.client, jobs, ({ brokerId: broker = '', brokerCounter = 0 }) =>
-        inboxes.acknowledge({ ...owned, broker, brokerCounter }),
-      )
+  #emptyQueue(owned: OwnedSession): Promise<boolean> {
+    return this.#forPages(owned, null, (messages) =>
+      this.#passOn(owned.client, removableOf(messages.filter(isJob)), (job) => this.#remove(owned, job)),
+    )
+  }
+
+  async #remove(owned: OwnedSession, { brokerId: broker = '', brokerCounter = 0 }: LivePacket): Promise<void> {
+    await this.#deps.state.inboxes.acknowledge({ ...owned, broker, brokerCounter })
+  }
+
+  /** @returns false if the session has another version */
+  async #forPages(
+    owned: OwnedSession,
+    startAfter: number | null,
+    visit: (messages: readonly v1.QueuedMessage.$Properties[]) => Promise<void>,
+  ): Promise<boolean> {
+    for (let after = startAfter; ;) {
+      const page = await this.#deps.state.inboxes.fetch({ ...owned, after, limit: PAGE_JOBS, withExpired: true })
+      await visit(page.messages ?? [])
       if (page.isEnd) return page.result !== CONFLICT
       after = page.messages?.at(-1)?.sequence ?? 0
     }
@@ -112,9 +149,16 @@ export class JobHandover {
 
   /**
    * A job whose group has no other member ends with the subscription.
-   * @param passed called for each job that needs no retry @throws the first failure
+   * @param passed called for each job that needs no retry
+   * @param mustFit see `SharedMessage`
+   * @throws the first failure
    */
-  async #passOn(client: string, jobs: readonly LivePacket[], passed: (job: LivePacket) => unknown): Promise<void> {
+  async #passOn(
+    client: string,
+    jobs: readonly LivePacket[],
+    passed: (job: LivePacket, isAssigned: boolean) => unknown,
+    mustFit = false,
+  ): Promise<void> {
     const { tenant, state, groups } = this.#deps
     const match = topicMatcher(state, tenant)
     const matched = await Promise.all(jobs.map(({ topic = '' }) => match(publishedTopic(topic))))
@@ -122,22 +166,24 @@ export class JobHandover {
     const passOn = async (job: LivePacket, at: number): Promise<void> => {
       const packet = { ...job, topic: publishedTopic(job.topic ?? '') }
       const routes = isExpired(job) ? [] : this.#successors(client, job, matched[at] ?? [])
-      await new Promise<void>((resolve, reject) => {
-        const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve())
-        groups.publish({ packet, routes, bytes: sizeOf(packet), client: lane, done })
+      const { isAssigned = false } = await new Promise<SharedMessage>((resolve, reject) => {
+        const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve(message))
+        const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
+        groups.publish(message)
       })
-      await passed(job)
+      await passed(job, isAssigned)
     }
     for (const result of await Promise.allSettled(jobs.map(passOn)))
       if (result.status === 'rejected') throw result.reason
   }
 
   /** The other members of the job's group, which is the one that would give the client this private topic. */
-  #successors(client: string, { topic = '' }: LivePacket, routes: readonly Route[]): Route[] {
+  #successors(client: string, { topic = '', properties }: LivePacket, routes: readonly Route[]): Route[] {
     const isItsGroup = new Map<string, boolean>()
     return routes.filter((route) => {
       const { group, ordered, filter, receiver } = route
       if (!group || receiver === client || (brokerOf(route) && this.#deps.isLeaving(receiver ?? ''))) return false
+      if (properties?.refusedBy?.includes(receiver ?? '')) return false
       const key = `${ordered}/${group}/${filter}`
       if (!isItsGroup.has(key))
         isItsGroup.set(key, membersTopic({ ...membershipOfRoute(route), client }, publishedTopic(topic)) === topic)

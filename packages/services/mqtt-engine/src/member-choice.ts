@@ -1,13 +1,18 @@
 /** Chooses the members of shared subscriptions for one batch of messages, reading as few of their sessions as it can. */
 import { hash } from 'node:crypto'
 import type { Route } from './enqueue.ts'
+import type { Host } from './host.ts'
 import { type MemberState, type MemberStates, Rank, rankOf } from './member-states.ts'
+import { rightsOf } from './subscriber-rights.ts'
 
 /** A message that one member of a group must get. */
 export interface Job {
   /** The members that have not been tried, in the order of preference among equals. */
   readonly candidates: Route[]
+  readonly topic: string
   readonly qos: number
+  /** No member is taken unless it has room for the job and may receive it. */
+  readonly mustFit: boolean
   /** The first candidate of at least this rank is taken. Failing that, the best one is. */
   readonly sufficient: Rank
 }
@@ -23,24 +28,26 @@ export function inOrderOfPreference(members: readonly Route[], key: string | und
 const keyOf = ({ incarnation, receiver }: Route): string => `${incarnation} ${receiver}`
 
 export class MemberChoice {
+  readonly #broker: Host
   readonly #states: MemberStates
   /** By `keyOf`, because each topic's look-up returns route objects of its own. */
   readonly #known = new Map<string, MemberState>()
 
-  constructor(states: MemberStates) {
+  constructor(broker: Host, states: MemberStates) {
+    this.#broker = broker
     this.#states = states
   }
 
   /** Reads the first candidates of all jobs at once. */
   prepare(jobs: readonly Job[]): Promise<void> {
-    return this.#read(jobs.flatMap(({ candidates }) => (candidates.length > 1 ? candidates.slice(0, 1) : [])))
+    return this.#read(jobs.flatMap((job) => (this.#needsStates(job) ? job.candidates.slice(0, 1) : [])))
   }
 
   /** Removes the chosen member from the job's candidates. @returns undefined if there is none */
   async take(job: Job): Promise<Route | undefined> {
     const { candidates } = job
     let best = 0
-    for (let at = 0; candidates.length > 1 && at < candidates.length; at++) {
+    for (let at = 0; this.#needsStates(job) && at < candidates.length; at++) {
       const one = candidates[at] as Route
       if (!this.#known.has(keyOf(one))) await this.#read(candidates.slice(at, 2 * at + 1))
       const isSufficient = this.#rank(one, job) <= job.sufficient
@@ -48,6 +55,7 @@ export class MemberChoice {
       if (isSufficient) break
     }
     const [chosen] = candidates.splice(best, 1)
+    if (chosen && job.mustFit && this.#rank(chosen, job) >= Rank.fullAndConnected) return undefined
     const state = chosen && this.#known.get(keyOf(chosen))
     if (state && job.qos > 0) state.room--
     return chosen
@@ -61,7 +69,19 @@ export class MemberChoice {
     return job.candidates.some((one) => this.#rank(one, job) < toBeat)
   }
 
-  #rank(member: Route, { qos }: Job): Rank {
+  /** The options of the member's subscription. Null if it is connected, because its own broker then applies the rules. */
+  optionsOf(member: Route): Uint8Array | null {
+    const state = this.#known.get(keyOf(member))
+    return state?.presence === 'connected' ? null : (state?.options ?? null)
+  }
+
+  #needsStates({ candidates, mustFit, qos }: Job): boolean {
+    return candidates.length > 1 || mustFit || (qos > 0 && Boolean(this.#broker.access?.rulesVersion()))
+  }
+
+  #rank(member: Route, { qos, topic }: Job): Rank {
+    const rights = rightsOf(this.#broker, member.receiver ?? '', this.optionsOf(member))
+    if (rights && !rights.topics.hasTopic(topic)) return Rank.denied
     const state = this.#known.get(keyOf(member))
     return state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
   }

@@ -31,6 +31,8 @@ export const Rank = {
   full: 7,
   /** Is offline and would not queue the message, or lacks the subscription. */
   absent: 8,
+  /** Is not connected, and may not receive the message. */
+  denied: 9,
 } as const
 
 export type Rank = (typeof Rank)[keyof typeof Rank]
@@ -43,6 +45,8 @@ export interface MemberState {
   readonly reserve: number
   /** Free places, less the copies that this broker has assigned since. */
   room: number
+  /** The options of its stored subscription, which name its principal. */
+  readonly options?: Uint8Array | null
 }
 
 const READ_MS = 500
@@ -157,7 +161,9 @@ export class MemberStates {
     const { tenant, state, detector } = this.#deps
     const member = membershipOfRoute(route)
     const found = await state.inboxes.getSession({ tenant, client: member.client })
-    if (!found.session || !hasFilter(found, privateFilter(member))) {
+    const filter = privateFilter(member)
+    const subscription = found.subscriptions?.find((one) => one.filter === filter)
+    if (!found.session || !subscription) {
       void this.removeIfGone(route)
       return withoutQueue('absent')
     }
@@ -169,6 +175,7 @@ export class MemberStates {
       capacity,
       reserve: dropOldest ? Math.floor(capacity * RESERVE_SHARE) : 0,
       room: capacity - (qos12?.count ?? 0),
+      options: subscription.options ?? null,
     }
   }
 }

@@ -10,6 +10,7 @@ import { checkAcknowledgement } from './acknowledgements.ts'
 import type { Backpressure } from './backpressure.ts'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
+import type { JobHandover } from './job-handover.ts'
 import { bufferedBytes } from './message-limits.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { QueueSender } from './queue-sender.ts'
@@ -35,6 +36,7 @@ const SESSION_TOPICS = 2_048
 export interface OutboundDeps {
   readonly broker: Host
   readonly backpressure: Backpressure
+  readonly jobs: JobHandover
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
   readonly liveVersions: RetainedVersions
@@ -102,6 +104,7 @@ export class Outbound {
         send: (packet) => buffer.add(packet),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
+        passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
         waited: (ms) => this.#pace.credit(ms),
         sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet, false)),
       })
@@ -230,17 +233,41 @@ export class Outbound {
       const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
-      if (qos > 0) this.#pace.arrived(packet)
-      if (qos > 0 && this.sender) {
-        return this.sender.published(hasOverflowed(packet, client.id) ? packet : null)
-      }
+      if (qos > 0 && this.sender) return this.#announce(packet, this.sender)
+      if (qos > 0 && !this.#isDenied(packet)) this.#pace.arrived(packet)
       if (this.#isRetransmission(packet)) return
     }
     if (this.#isFull) return this.#refuse(packet, qos)
     this.#noteSent(packet)
     const job = this.#isJob(packet) ? { ...packet } : null
     const sent = this.#authorize(packet, qos, found)
+    if (job && !sent) void this.#deps.jobs.reassign(client.id, [this.#refused(job)])
     this.#send(sent && job ? { ...sent, job } : sent)
+  }
+
+  /** Tells a persistent session's sender of a live message above QoS 0. */
+  #announce(packet: LivePacket, sender: QueueSender): void {
+    const isQueued = !hasOverflowed(packet, this.#link.client.id)
+    // The host only counts it. It must not take the memory of allowed messages.
+    if (!isQueued && this.#isDenied(packet)) return void this.#authorize(packet, 0, null)
+    this.#pace.arrived(packet)
+    sender.published(isQueued ? null : packet)
+  }
+
+  #isDenied({ topic = '' }: Packet): boolean {
+    return this.#deps.broker.access?.mayReceive(this.#link.client, publishedTopic(topic)) === false
+  }
+
+  /** A job must not circle among members that all refuse it. */
+  #refused(job: LivePacket): LivePacket {
+    if (!this.subscriptions.find(job)) return job
+    const refusedBy = [...(job.properties?.refusedBy ?? []), this.#link.client.id]
+    return { ...job, properties: { ...job.properties, refusedBy } }
+  }
+
+  /** A member that has lost its group keeps the jobs that it may still receive, if the host has rules for topics. */
+  #isRevoked({ topic = '' }: Packet): boolean {
+    return this.subscriptions.isRevoked(topic) && !(this.#deps.broker.access && isMembersTopic(topic))
   }
 
   #isJob({ qos, topic = '' }: Packet): boolean {
@@ -279,7 +306,7 @@ export class Outbound {
 
   #prepareQueued(packet: LivePacket, isResent: boolean): Packet | null {
     const found = this.subscriptions.find(packet)
-    if ((found === null && !isResent) || (!found && this.subscriptions.isRevoked(packet.topic ?? ''))) return null
+    if ((found === null && !isResent) || (!found && this.#isRevoked(packet))) return null
     if (found) this.#noteSent(packet)
     // [MQTT-3.3.1-9]
     packet.retain = Boolean(packet.retain && found?.rap)

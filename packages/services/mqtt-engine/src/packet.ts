@@ -37,7 +37,7 @@ export interface LivePacket extends Packet {
     readonly publishId?: PublishId | undefined
     /** Set if the message was published with RETAIN: its version in retain.store, or 0 below feature level 3. */
     readonly retainedVersion?: number | undefined
-    /** Clients whose queue had no room for the message. */
+    /** Clients for which the message was not queued, because there was no room or the access rules deny it. */
     readonly overflowed?: readonly string[]
     /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
     readonly detaches?: boolean
@@ -49,6 +49,8 @@ export interface LivePacket extends Packet {
     readonly membership?: number
     /** In the copy for a group member, which has no `clientId`: the publisher. */
     readonly publisher?: string
+    /** In a job: the members that could not be sent it although they subscribe. It does not return to them. */
+    readonly refusedBy?: readonly string[]
   }
   /** In a queue, at QoS 2: the subscriber was granted that QoS. Brokers up to 0.3.0 queue at the publisher's QoS. */
   isGranted?: boolean

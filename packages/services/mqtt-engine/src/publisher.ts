@@ -1,13 +1,14 @@
 /** Publishes a message: retain, match, enqueue, emit, copy to shared subscriptions, then the host's `published`. */
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import type { Dispatched, Dispatcher } from './dispatcher.ts'
-import { type Route, topicMatcher } from './enqueue.ts'
+import { topicMatcher } from './enqueue.ts'
 import type { GroupPublisher } from './group-publisher.ts'
 import type { Host } from './host.ts'
 import { Lanes, type Waiting } from './lanes.ts'
 import { checkMessage, sizeOf } from './message-limits.ts'
 import { keptPacket } from './packet-bytes.ts'
 import { type Client, type Done, type LivePacket, type Packet, publishIds } from './packet.ts'
+import type { QueueScreen } from './queue-screen.ts'
 import { isRefusal, Reason, refusal } from './reasons.ts'
 import type { RetainedOrder, RetainedWrite } from './retained-order.ts'
 import { isPermanent } from './retry.ts'
@@ -25,12 +26,12 @@ export interface PublisherDeps {
   readonly dispatcher: Dispatcher
   readonly retained: RetainedOrder
   readonly groups: GroupPublisher
+  readonly screen: QueueScreen
   isSharing(): boolean
 }
 
 interface Publication extends Dispatched, Waiting {
   readonly given: Packet
-  routes: readonly Route[]
   /** Set on the last retained message of each topic in a batch, which is the only one that is stored. */
   write?: RetainedWrite
 }
@@ -119,7 +120,7 @@ export class Publisher {
   }
 
   async #deliver(batch: readonly Publication[]): Promise<void> {
-    const { state, tenant, dispatcher } = this.#deps
+    const { state, tenant, dispatcher, screen } = this.#deps
     await this.#match(batch)
     let error: Error | undefined
     for (const one of batch) {
@@ -127,6 +128,7 @@ export class Publisher {
       else if (this.#willBeRetransmitted(one)) error = one.error
     }
     const valid = batch.filter((one) => !one.error)
+    await screen.apply(valid)
     await dispatcher.store(valid)
     const stale = new Set(valid.flatMap((one) => one.stale))
     // On failure, the next message finds them again.

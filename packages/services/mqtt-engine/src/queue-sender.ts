@@ -5,6 +5,7 @@
  * A message is taken from the queue only when the client's window has room for it. Usually a write does that. If the backlog
  * exceeds the window, QoS 1 messages come from the read-ahead instead, and are marked as sent afterwards.
  */
+import { isMembersTopic } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from './host.ts'
 import { Overflow, OVERFLOW_BYTES_MAX } from './overflow.ts'
@@ -36,6 +37,8 @@ export interface QueueSenderDeps {
   prepare(packet: Packet, isResent: boolean): Packet | null
   send(packet: Packet): void
   sendUnqueued(packet: Packet): void
+  /** Gives a job that `prepare` has discarded to another member of its group. */
+  passOn(job: Packet): Promise<void>
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
@@ -57,6 +60,8 @@ export class QueueSender {
   readonly #remove: QueueEntry[] = []
   /** PUBRELs to send, in PUBREC order [MQTT-4.6.0-4]. Null: the message is not in the queue. */
   readonly #release = new Map<number, InFlight | null>()
+  /** The jobs that are being passed on. They stay in the queue until then. */
+  readonly #passing = new Set<Promise<void>>()
   readonly #overflow = new Overflow()
   readonly #ahead: ReadAhead
   /** The sequence number of the next message to send. */
@@ -175,6 +180,7 @@ export class QueueSender {
   /** Stops sending and stores the remaining acknowledgements and marks. */
   async finish(): Promise<void> {
     this.pause()
+    if (this.#passing.size > 0) await Promise.all(this.#passing)
     clearTimeout(this.#ackTimer)
     const remove = this.#remove.splice(0)
     const release = [...this.#release.values()].flatMap((one) => one ?? [])
@@ -189,7 +195,7 @@ export class QueueSender {
   /** The number of messages that the client can be sent now. */
   get #room(): number {
     if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size)
+    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size - this.#passing.size)
   }
 
   /** With a larger window, one write delivers as much as a read. */
@@ -226,7 +232,7 @@ export class QueueSender {
   /** A failure repeats the messages whose acknowledgements are not stored, so their number is bounded too. */
   get #maySendAhead(): boolean {
     if (!this.#firstAhead || this.#isTaking || this.#deps.link.client.closed) return false
-    return this.#room > 0 && this.#inFlight.size + this.#remove.length < WINDOW_MESSAGES
+    return this.#room > 0 && this.#inFlight.size + this.#passing.size + this.#remove.length < WINDOW_MESSAGES
   }
 
   async #sendAhead(): Promise<void> {
@@ -331,6 +337,8 @@ export class QueueSender {
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
     this.#sendOverflowUpTo(stored)
+    // `prepare` changes the message.
+    const job = isMembersTopic(stored.topic ?? '') ? { ...stored } : null
     const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
     if (packet) {
       packet.messageId = messageId
@@ -339,11 +347,23 @@ export class QueueSender {
     }
     // The client may hold the identifier of a message that it can no longer be sent.
     const mustRelease = !packet && isResent && stored.qos === 2
+    if (!mustRelease && !packet && job) return this.#passOn(job, { sequence, messageId, origin })
     if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId, origin })
     const one = { sequence, messageId, origin, bytes, packet: packet ?? stored, isMarked: !origin }
     this.#inFlight.set(messageId, one)
     this.#inFlightBytes += bytes
     if (mustRelease) this.#release.set(messageId, one)
+  }
+
+  #passOn(job: Packet, entry: QueueEntry): void {
+    const { link, passOn } = this.#deps
+    const passed: Promise<void> = retryWhileOpen(link.client, () => passOn(job))
+      .then(() => void this.#remove.push(entry), this.#fail)
+      .finally(() => {
+        this.#passing.delete(passed)
+        this.#schedule()
+      })
+    this.#passing.add(passed)
   }
 
   /** Whether a failed broker may have sent the message from its read-ahead [MQTT-3.3.1-1]. */

@@ -5,6 +5,7 @@
 import { toKvError } from '@base-kv/base/internal'
 import { type BrokerState, routesOfSession } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { stateLimits } from '@base-kv/topics/internal'
 import type { Subscription } from './packet.ts'
 import { checkOwned, hasSameOwner, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes, toBytes } from './packet-bytes.ts'
@@ -107,8 +108,26 @@ export function storedSubscription(asked: Subscription, granted = asked): Stored
   }
 }
 
-export const subscriptionOf = ({ filter, qos, options }: StoredSubscription): Subscription => ({
-  topic: filter ?? '',
-  qos: qos ?? 0,
-  ...(options?.length ? fromBytes<Partial<Subscription>>(options) : {}),
-})
+type StoredOptions = Partial<Subscription> & { readonly principal?: string }
+
+const optionsOf = ({ options }: StoredSubscription): StoredOptions => (options?.length ? fromBytes(options) : {})
+
+export function subscriptionOf(stored: StoredSubscription): Subscription {
+  const { principal: _principal, ...options } = optionsOf(stored)
+  return { topic: stored.filter ?? '', qos: stored.qos ?? 0, ...options }
+}
+
+/** The host's name for the login that holds the subscription. Brokers up to 0.4.0 neither store nor use it. */
+export const principalOf = (stored: StoredSubscription): string | undefined => optionsOf(stored).principal
+
+/**
+ * A principal that does not fit into a route is left out, and all messages of the subscription are then queued.
+ * @returns the same object if nothing changes
+ */
+export function withPrincipal(stored: StoredSubscription, principal: string | undefined): StoredSubscription {
+  const { principal: before, ...others } = optionsOf(stored)
+  if (principal === before) return stored
+  const options = toBytes(principal ? { ...others, principal } : others)
+  if (principal && options.length > stateLimits.nameBytesMax) return withPrincipal(stored, undefined)
+  return { filter: stored.filter ?? '', qos: stored.qos ?? 0, options }
+}

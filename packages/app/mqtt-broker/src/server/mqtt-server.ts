@@ -74,6 +74,7 @@ export class MqttServer {
       retained,
       isSharing: () => options.sharedSubscriptions,
     }))
+    permissions.onRulesChanged(() => engine.rulesChanged())
     const shared: SubscriptionsDeps = {
       options,
       sessions,
@@ -160,6 +161,7 @@ export class MqttServer {
       id,
       heartbeatMs,
       mq: emitter,
+      access: permissions,
       topicLevelsMax: TOPIC_LEVELS_MAX,
       incomingMax: INCOMING_MAX,
       // The stream is paused until CONNACK, so they all come from one read.

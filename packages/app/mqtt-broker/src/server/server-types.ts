@@ -1,6 +1,6 @@
 /** The settings of an MQTT server, and what it asks of and tells the program around it. */
 import type { Duplex } from 'node:stream'
-import type { Client, Reason, SessionOptions } from '@base-kv/mqtt-engine/internal'
+import type { AccessRules, Client, Reason, SessionOptions } from '@base-kv/mqtt-engine/internal'
 
 /** The emitter's matcher takes no more. */
 export const TOPIC_LEVELS_MAX = 100
@@ -48,12 +48,15 @@ export interface ConnectedClient {
   readonly buffered: number
 }
 
-export interface Permissions {
+export interface Permissions extends AccessRules {
   /** @throws an error with the reason code for CONNACK */
   authenticate(client: ServerClient, password: Uint8Array): Promise<void>
   mayPublish(client: ServerClient, topic: string): boolean
   maySubscribe(client: ServerClient, filter: string, isShared: boolean): boolean
   mayReceive(client: ServerClient, topic: string): boolean
+  /** The name of the client's login for `rightsOf`. Undefined if there are no rules. */
+  principalOf(client: ServerClient): string | undefined
+  onRulesChanged(run: () => void): void
 }
 
 export type Action = 'publish' | 'subscribe' | 'deliver'

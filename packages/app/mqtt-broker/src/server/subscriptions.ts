@@ -22,6 +22,7 @@ import {
   type Subscription,
   subscriptionOf,
   violation,
+  withPrincipal,
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits, stateLimits } from '@base-kv/topics/internal'
 import type mqtt from 'mqtt-packet'
@@ -65,6 +66,8 @@ export class Subscriptions {
   readonly #link: ClientLink
   readonly #connection: Connection
   readonly #deps: SubscriptionsDeps
+  /** As of the login. All subscriptions of a session have the same. */
+  readonly #principal: string | undefined
   /** The private filters of groups that the client has left, on which messages may still arrive. */
   readonly #draining = new Map<string, NodeJS.Timeout>()
 
@@ -72,6 +75,7 @@ export class Subscriptions {
     this.#link = link
     this.#connection = connection
     this.#deps = deps
+    this.#principal = deps.permissions.principalOf(link)
   }
 
   /** A stored subscription that the user may not have stays stored, unless it would take a share of a group's messages. */
@@ -84,7 +88,19 @@ export class Subscriptions {
     }
     const stored = this.#connection.session?.subscriptions ?? []
     await Promise.all(stored.map((one) => restore({ ...subscriptionOf(one), topic: one.filter ?? '' })))
-    if (forbidden.length > 0) await this.#deps.groups?.leave(this.#link, forbidden)
+    // A failure must not keep the client from its queue. Its next connection tries again.
+    await this.#storePrincipal().catch((thrown: Error) => this.#deps.events.callFailed(thrown))
+    if (forbidden.length === 0) return
+    await this.#deps.groups?.leave(this.#link, forbidden)
+    await this.#connection.passOnDeniedJobs().catch((thrown: Error) => this.#deps.events.callFailed(thrown))
+  }
+
+  /** Rewrites the stored subscriptions if the session now has another user, or its user has other rules. */
+  async #storePrincipal(): Promise<void> {
+    const stored = this.#connection.session?.subscriptions ?? []
+    const changed = stored.map((one) => withPrincipal(one, this.#principal)).filter((one, at) => one !== stored[at])
+    for (let at = 0; at < changed.length; at += stateLimits.itemsMax)
+      await this.#deps.sessions.subscribe(this.#owned, changed.slice(at, at + stateLimits.itemsMax))
   }
 
   async subscribe(packet: mqtt.ISubscribePacket): Promise<void> {
@@ -245,7 +261,7 @@ export class Subscriptions {
     try {
       await this.#deps.sessions.subscribe(
         this.#owned,
-        requests.map(({ subscription }) => storedSubscription(subscription)),
+        requests.map(({ subscription }) => withPrincipal(storedSubscription(subscription), this.#principal)),
       )
     } catch (thrown) {
       refuse(first, thrown as Error)

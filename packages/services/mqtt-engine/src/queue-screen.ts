@@ -1,0 +1,125 @@
+/**
+ * Keeps the messages that a subscriber may not receive from filling its queue. A message is not queued if the rules under
+ * which the client connected deny it. A later rule may be a mistake that is soon undone, so it discards nothing until
+ * half of the queue is needed. From then on it applies to the queued messages too.
+ */
+import type { Dispatched } from './dispatcher.ts'
+import { isQueuedRoute, type Route } from './enqueue.ts'
+import type { Host, Rights } from './host.ts'
+import type { JobHandover } from './job-handover.ts'
+import type { Sessions } from './sessions.ts'
+import { allowsAll, allowsSome, delivers, isDenied, rightsOf } from './subscriber-rights.ts'
+import { Throttle } from './throttle.ts'
+
+/** The share of a queue that this broker may fill between two checks. Other brokers fill it too. */
+const UNCHECKED_SHARE = 0.1
+
+export interface QueueScreenDeps {
+  readonly broker: Host
+  readonly sessions: Sessions
+  readonly jobs: Pick<JobHandover, 'clearDenied'>
+}
+
+/** What this broker knows about the queue of a client whose rules have changed. */
+interface Watched {
+  readonly client: string
+  readonly rights: Rights
+  /** The messages that this broker has had for the client: so far, at the last check, and before the next is due. */
+  offered: number
+  checkedAt: number
+  dueAt: number
+  /** The changed rules apply to the queue. */
+  isEnforced: boolean
+  /** The last message that was examined. */
+  cursor: { readonly incarnation: number; readonly sequence: number | null } | null
+  check: Promise<void> | null
+}
+
+export class QueueScreen {
+  readonly #deps: QueueScreenDeps
+  readonly #watched = new WeakMap<Rights, Watched>()
+  readonly #throttle = new Throttle()
+
+  constructor(deps: QueueScreenDeps) {
+    this.#deps = deps
+  }
+
+  /** Call it before the messages are queued. It removes their denied routes, and sets `withheld`. Never rejects. */
+  async apply(batch: readonly Dispatched[]): Promise<void> {
+    const { broker } = this.#deps
+    if (!broker.access?.rulesVersion()) return
+    const found = new Map<Route, Rights | null>()
+    const checks = new Set<Promise<void>>()
+    for (const route of batch.flatMap(({ routes }) => routes.filter(isQueuedRoute))) {
+      const rights = found.get(route) ?? rightsOf(broker, route.receiver ?? '', route.options)
+      found.set(route, rights)
+      const check = rights?.haveChanged && this.#offer(route.receiver ?? '', rights)
+      if (check) checks.add(check)
+    }
+    await Promise.all(checks)
+    for (const one of batch) this.#withhold(one, found)
+  }
+
+  #withhold(one: Dispatched, found: ReadonlyMap<Route, Rights | null>): void {
+    const withheld = new Set<string>()
+    const allowed = one.routes.filter((route) => {
+      const rights = found.get(route)
+      if (!rights || !(rights.areAsAtLogin || this.#watched.get(rights)?.isEnforced)) return true
+      if (delivers(rights, route.filter ?? '', one.packet.topic ?? '')) return true
+      withheld.add(route.receiver ?? '')
+      return false
+    })
+    if (withheld.size === 0) return
+    for (const { receiver } of allowed.filter(isQueuedRoute)) withheld.delete(receiver ?? '')
+    one.routes = allowed
+    one.withheld = [...withheld]
+  }
+
+  /** Counts one message. @returns the check that it must wait for, if any */
+  #offer(client: string, rights: Rights): Promise<void> | null {
+    const watched = this.#watched.get(rights) ?? {
+      client,
+      rights,
+      offered: 0,
+      checkedAt: 0,
+      dueAt: 0,
+      isEnforced: false,
+      cursor: null,
+      check: null,
+    }
+    this.#watched.set(rights, watched)
+    if (++watched.offered > watched.dueAt) {
+      watched.check ??= this.#throttle
+        .run(() => this.#check(watched))
+        .catch((thrown: unknown) => this.#deps.broker.failed(thrown))
+        .finally(() => (watched.check = null))
+    }
+    return watched.check
+  }
+
+  async #check(watched: Watched): Promise<void> {
+    const [{ sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
+    const { session, ...found } = await sessions.read(client)
+    if (!session) return
+    const [subscriptions, capacity, count] = [
+      found.subscriptions ?? [],
+      session.queueMax ?? 0,
+      session.qos12?.count ?? 0,
+    ]
+    // Only a queue with both allowed and denied messages needs protection.
+    const isMixed = allowsSome(rights, subscriptions) && !allowsAll(rights, subscriptions)
+    watched.isEnforced ||= isMixed && 2 * (count + watched.offered) > capacity
+    if (isMixed && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
+      const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
+      const incarnation = session.version?.incarnation ?? 0
+      const sequence = await jobs.clearDenied(owned, {
+        after: cursor?.incarnation === incarnation ? cursor.sequence : null,
+        isDenied: (topic) => isDenied(rights, subscriptions, topic),
+        discardsRest: true,
+      })
+      watched.cursor = { incarnation, sequence }
+    }
+    watched.checkedAt = watched.offered
+    watched.dueAt = watched.offered + capacity * UNCHECKED_SHARE
+  }
+}
