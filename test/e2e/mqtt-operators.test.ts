@@ -1,4 +1,4 @@
-/** An operator inspects and disconnects MQTT clients from the CLI and the admin API. */
+/** An operator lists, inspects and disconnects MQTT clients from the CLI and the admin API. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
@@ -92,4 +92,36 @@ test('a persistent client keeps its session when it is disconnected, and is show
   broker.kill()
   await until('its state is unknown', async () => (await show('writer')).state === 'unknown')
   expect((await run('client', 'disconnect', 'writer')).stderr).toContain('does not report to this node')
+}, 120_000)
+
+test('the connected clients of all brokers are listed page by page', async () => {
+  const [one, other] = await Promise.all([startBroker('b4'), startBroker('b5')])
+  await one.connect({ clientId: 'z1', username: 'eve\u001b[2J' })
+  await other.connect({ clientId: 'z1/é&', clean: false })
+  await (await one.connect({ clientId: 'z2', clean: false })).endAsync()
+  await other.connect({ clientId: 'z3', protocolVersion: 5 })
+  const list = (...args: string[]) => ok('client', 'list', '--after', 'z', ...args)
+  expect(JSON.parse(await list('-o', 'json'))).toMatchObject([
+    { client: 'z1', broker: 'b4', state: 'connected', session: 'clean', connection: { protocol: '3.1.1' } },
+    { client: 'z1/é&', broker: 'b5', state: 'connected', session: 'persistent' },
+    { client: 'z3', broker: 'b5', state: 'connected', session: 'clean', connection: { protocol: '5' } },
+  ])
+  expect(await list('--limit', '2', '-o', 'raw')).toBe('z1\nz1/é&\n')
+  expect(await ok('client', 'list', '-o', 'table')).toMatch(/^z1 +connected +b4 +clean +eve\\\S+ +127\.0\.0\.1:/m)
+
+  const get = (query: string) => cluster.admin('n1', `/mqtt/clients?${query}`)
+  const pages: string[][] = []
+  for (let after: string | null = 'z'; after !== null;) {
+    const { text } = await get(`limit=1&after=${encodeURIComponent(after)}`)
+    const page = JSON.parse(text) as { clients: { client: string }[]; next: string | null }
+    pages.push(page.clients.map(({ client }) => client))
+    after = page.next
+  }
+  expect(pages.filter(({ length }) => length > 0)).toEqual([['z1'], ['z1/é&'], ['z3']])
+  expect((await get('tenant=other')).json).toEqual({ clients: [], next: null })
+  for (const query of ['limit=0', 'limit=1001', 'limit=x', 'after=%00']) expect((await get(query)).status).toBe(400)
+  expect((await run('client', 'list', '--limit', '0')).stderr).toContain('--limit 0 is not an integer')
+
+  other.kill()
+  await until('the clients of the dead broker are gone', async () => (await list('-o', 'raw')) === 'z1\n')
 }, 120_000)

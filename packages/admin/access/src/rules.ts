@@ -102,6 +102,7 @@ const routes: Record<string, Rule> = {
   ...each(USER, 'GET /metrics', 'GET /cluster', 'GET /stores'),
   ...each(READ_ALL, 'GET /cluster/health', 'GET /cluster/upgrade', 'GET /node/can-stop', 'GET /node/progress'),
   ...each(READ_ALL, 'GET /mqtt/brokers', 'GET /mqtt/tenants'),
+  'GET /mqtt/clients': { needs: 'read', store: 'inbox.store' },
   'GET /mqtt/client': { needs: 'read', store: 'inbox.store' },
   'DELETE /mqtt/client/connection': ADMIN,
   ...each(READ_STORE, 'GET /store/landscape', 'GET /store/ranges', 'GET /store/routes', 'GET /store/load'),

@@ -16,6 +16,8 @@ export const argumentsAbout = {
     'Name of a machine, as in the setting node.machine, or several separated by commas. It selects their running and drained nodes.',
   broker: 'ID of an MQTT broker, as listed by GET /mqtt/brokers.',
   client: 'MQTT client ID.',
+  after: 'Continue the list after this entry: the `next` of the previous page.',
+  limit: 'The most entries in a page, from 1 to 1000. Default: 100.',
   tenant: 'MQTT tenant. Default: mqtt.',
   range: 'Full or short ID of a range.',
   all: 'Select all ranges.',

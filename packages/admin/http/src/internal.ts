@@ -10,7 +10,7 @@ export {
 } from './admin-server.ts'
 export type { AdminResponses } from './endpoints.ts'
 export type { Lifecycle, LifecycleProgress, NodeNames, NodeSelection, StopCheck } from './lifecycle.ts'
-export type { MqttClient, MqttOverview } from './mqtt-overview.ts'
+export type { ListedMqttClient, MqttClient, MqttClientPage, MqttOverview } from './mqtt-overview.ts'
 export { HttpError } from './problem.ts'
 export type { CursorBases } from './keys/event-ids.ts'
 export type { KeyRoutesOptions } from './keys/exposure.ts'

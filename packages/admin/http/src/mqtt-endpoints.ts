@@ -5,6 +5,8 @@ import { HttpError } from './problem.ts'
 import { flag, integer, listOf, named, orNull, record, text, word } from './schema.ts'
 
 const DEFAULT_TENANT = 'mqtt'
+const PAGE_DEFAULT = 100
+const PAGE_MAX = 1_000
 
 const broker = named(
   'MqttBroker',
@@ -34,25 +36,37 @@ const tenantCounts = named('MqttTenant', record({ tenant: text('Tenant'), sessio
 const cannotAsk = (): Promise<never> =>
   Promise.reject(new KvError('Unimplemented', 'this server cannot ask MQTT brokers about clients'))
 
+const clientFields = {
+  client: text('Client ID'),
+  tenant: text('Tenant'),
+  broker: text('The broker of its last connection'),
+  state: word<'connected' | 'offline' | 'unknown'>('connected, offline, or unknown if that broker cannot be asked'),
+  session: word<'clean' | 'persistent'>('clean or persistent'),
+  connection: orNull(
+    record({
+      address: text('host:port of the client, or of a proxy in front of the broker'),
+      transport: text('tcp, tls, ws or wss'),
+      user: orNull(text('User name; null for an anonymous client')),
+      protocol: text('MQTT version: 3.1, 3.1.1 or 5'),
+      connectedMs: integer("Unix time at which it connected, on the broker's clock"),
+      inFlight: integer('Messages that were sent and are not yet acknowledged'),
+      buffered: integer("Messages that wait in the broker's memory"),
+    }),
+  ),
+}
+
+const clientPage = named(
+  'MqttClientPage',
+  record({
+    clients: listOf(record(clientFields)),
+    next: orNull(text('The `after` of the next page; null on the last page. Any page can be short or empty')),
+  }),
+)
+
 const client = named(
   'MqttClient',
   record({
-    client: text('Client ID'),
-    tenant: text('Tenant'),
-    broker: text('The broker of its last connection'),
-    state: word<'connected' | 'offline' | 'unknown'>('connected, offline, or unknown if that broker cannot be asked'),
-    session: word<'clean' | 'persistent'>('clean or persistent'),
-    connection: orNull(
-      record({
-        address: text('host:port of the client, or of a proxy in front of the broker'),
-        transport: text('tcp, tls, ws or wss'),
-        user: orNull(text('User name; null for an anonymous client')),
-        protocol: text('MQTT version: 3.1, 3.1.1 or 5'),
-        connectedMs: integer("Unix time at which it connected, on the broker's clock"),
-        inFlight: integer('Messages that were sent and are not yet acknowledged'),
-        buffered: integer("Messages that wait in the broker's memory"),
-      }),
-    ),
+    ...clientFields,
     subscriptions: listOf(record({ filter: text('Topic filter'), qos: integer('Granted QoS') })),
     subscriptionCount: integer('The number of subscriptions. The list of a clean session ends at 256 KiB'),
     queue: orNull(
@@ -64,6 +78,13 @@ const client = named(
     ),
   }),
 )
+
+function pageSize(limit: string): number {
+  if (/^[1-9]\d*$/.test(limit) && Number(limit) <= PAGE_MAX) return Number(limit)
+  throw new KvError('BadRequest', `limit "${limit}" is not an integer from 1 to ${PAGE_MAX}`, {
+    hint: 'for more clients, pass the `next` of each page as `after`',
+  })
+}
 
 export const mqttEndpoints = [
   endpoint({
@@ -110,6 +131,17 @@ export const mqttEndpoints = [
     about: 'Count the persistent sessions and retained topics of the first eight tenants with a listed broker.',
     answers: listOf(tenantCounts),
     handle: (node) => node.mqtt().tenants(),
+  }),
+
+  endpoint({
+    method: 'GET',
+    path: '/mqtt/clients',
+    operationId: 'listMqttClients',
+    about: 'List one page of the MQTT clients that are connected to any broker, sorted by client ID.',
+    takes: ['tenant', 'after', 'limit'],
+    answers: clientPage,
+    handle: (node, { tenant = DEFAULT_TENANT, after = '', limit = `${PAGE_DEFAULT}` }) =>
+      node.mqtt().clients?.(tenant, after, pageSize(limit)) ?? cannotAsk(),
   }),
 
   endpoint({

@@ -44,12 +44,21 @@ export interface MqttClient {
   readonly queue: { readonly messages: number; readonly capacity: number; readonly dropped: number } | null
 }
 
+export type ListedMqttClient = Pick<MqttClient, 'client' | 'tenant' | 'broker' | 'state' | 'session' | 'connection'>
+
+export interface MqttClientPage {
+  readonly clients: readonly ListedMqttClient[]
+  readonly next: string | null
+}
+
 export interface MqttOverview {
   /** Sorted by tenant and ID. */
   brokers(): readonly MqttBroker[]
   /** Unlists a broker on all nodes, until its next heartbeat. */
   forget(tenant: string, id: string): Promise<void>
   tenants(): Promise<readonly MqttTenant[]>
+  /** @param after a client ID; empty for the first page */
+  clients?(tenant: string, after: string, limit: number): Promise<MqttClientPage>
   /** @throws KvError NotFound if the client has neither a connection nor a session */
   client?(tenant: string, id: string): Promise<MqttClient>
   /** @returns the client as it was before @throws KvError NotFound if it is not connected */

@@ -29,13 +29,22 @@ function leaf(one: Command, ...examples: string[]): Command {
 
 function clientCommand(): Command {
   const clients = () => import('./commands/mqtt-clients.ts')
+  const list = command('list', 'List the connected clients of all brokers, sorted by client ID')
+    .option('--limit <n>', 'maximum number of clients')
+    .option('--after <client>', 'start after this client ID')
+    .action(async (flags) => (await clients()).clientList(flags))
   const show = command('show', "Show a client's connection, subscriptions and queue; exit code 3 if not found")
     .argument('<client>', 'MQTT client ID')
     .action(async (client: string, flags) => (await clients()).clientShow(client, flags))
   const disconnect = command('disconnect', "Close a client's connection; exit code 3 if it is not connected")
     .argument('<client>', 'MQTT client ID')
     .action(async (client: string, flags) => (await clients()).clientDisconnect(client, flags))
-  return withExamples(command('client', 'Inspect and disconnect a client at any broker'), 'mqtt client show phone')
+  return withExamples(
+    command('client', 'List, inspect and disconnect the clients of all brokers'),
+    'mqtt client list',
+    'mqtt client show phone',
+  )
+    .addCommand(leaf(list, 'mqtt client list', 'mqtt client list --limit 100 --after phone'))
     .addCommand(leaf(show, 'mqtt client show phone'))
     .addCommand(leaf(disconnect, 'mqtt client disconnect phone'))
 }

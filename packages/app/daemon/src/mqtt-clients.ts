@@ -1,16 +1,21 @@
-/** Finds an MQTT client for an operator. Its stored session, clean or not, names the broker to ask. */
-import { KvError, type Timers } from '@base-kv/base/internal'
-import { isCleanSession, subscribedFilter } from '@base-kv/broker-state/internal'
-import type { MqttClient } from '@base-kv/http/internal'
-import type { LiveHub } from '@base-kv/live/internal'
+/** Finds MQTT clients for an operator. A client's stored session, clean or not, names the broker to ask. */
+import { KvError, prefixEnd, type Timers } from '@base-kv/base/internal'
+import { type Inboxes, isCleanSession, subscribedFilter } from '@base-kv/broker-state/internal'
+import type { ListedMqttClient, MqttClient, MqttClientPage } from '@base-kv/http/internal'
+import type { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import { checkName, checkTenant, entityKey, nameText } from '@base-kv/topics/internal'
 
+/** Bounds the work for one page of clients if most sessions are offline. */
+const SESSION_PAGES_MAX = 10
 const PROTOCOLS: Readonly<Record<number, string>> = { 3: '3.1', 4: '3.1.1', 5: '5' }
 
 type Connection = v1.ClientConnection.$Properties
 
 export interface MqttClientsDeps {
-  getSession(tenant: string, client: string): Promise<v1.GetSessionReply.$Properties>
+  /** The calls of each result share one deadline. */
+  inboxes(): Pick<Inboxes, 'getSession' | 'listSessions'>
+  readonly monitor: Pick<BrokerMonitor, 'list'>
   readonly live: Pick<LiveHub, 'broker'>
   readonly timers: Timers
 }
@@ -22,9 +27,23 @@ export class MqttClients {
     this.#deps = deps
   }
 
+  /** Includes the clients of a broker that cannot be asked, unless that broker is known to be down or stopped. */
+  async list(tenant: string, after: string, limit: number): Promise<MqttClientPage> {
+    const bad = checkTenant(tenant) ?? (after ? checkName('client', after) : null)
+    if (bad) throw bad
+    const { sessions, next } = await this.#connectedSessions(tenant, after, limit)
+    const describe = async (found: v1.ListedSession.$Properties): Promise<ListedMqttClient> => {
+      const client = found.client ?? ''
+      const answer = await this.#ask(tenant, found, { client }).catch(() => undefined)
+      const { broker, state, session, connection } = described({ tenant, client }, found, answer)
+      return { client, tenant, broker, state, session, connection }
+    }
+    return { clients: (await Promise.all(sessions.map(describe))).filter(({ state }) => state !== 'offline'), next }
+  }
+
   /** What is stored is worth showing even if the broker cannot be asked. */
   async describe(tenant: string, client: string): Promise<MqttClient> {
-    const found = await this.#deps.getSession(tenant, client)
+    const found = await this.#deps.inboxes().getSession({ tenant, client })
     const connection = await this.#ask(tenant, found, { client }).catch(() => undefined)
     const { session } = found
     if (session && !(isCleanSession(session) && connection === null))
@@ -35,12 +54,37 @@ export class MqttClients {
   }
 
   async disconnect(tenant: string, client: string): Promise<MqttClient> {
-    const found = await this.#deps.getSession(tenant, client)
+    const found = await this.#deps.inboxes().getSession({ tenant, client })
     const connection = await this.#ask(tenant, found, { client, disconnect: true })
     if (connection) return described({ tenant, client }, found, connection)
     throw new KvError('NotFound', `client ${JSON.stringify(client)} is not connected`, {
       hint: 'check the client ID and the tenant',
     })
+  }
+
+  async #connectedSessions(
+    tenant: string,
+    after: string,
+    limit: number,
+  ): Promise<{ readonly sessions: v1.ListedSession.$Properties[]; readonly next: string | null }> {
+    const gone = new Set(
+      this.#deps.monitor.list().flatMap((one) => (one.tenant === tenant && one.state !== 'up' ? one.id : [])),
+    )
+    const sessions: v1.ListedSession.$Properties[] = []
+    let [from, last] = [after ? prefixEnd(entityKey(tenant, nameText(after))) : null, after]
+    for (let left = SESSION_PAGES_MAX; left > 0; left--) {
+      const page = await this.#deps.inboxes().listSessions({ tenant, from })
+      for (const one of page.sessions ?? []) {
+        if (one.session?.broker && mayBeConnected(one.session) && !gone.has(one.session.broker)) {
+          if (sessions.length === limit) return { sessions, next: last }
+          sessions.push(one)
+        }
+        last = one.client ?? ''
+      }
+      if (!page.next?.length) return { sessions, next: null }
+      from = page.next
+    }
+    return { sessions, next: last }
   }
 
   /** @returns null if the client is not connected @throws KvError if its broker cannot tell */
@@ -49,7 +93,7 @@ export class MqttClients {
     { session }: v1.GetSessionReply.$Properties,
     question: v1.ClientQuestion.$Properties,
   ): Promise<Connection | null> {
-    if (!session || (session.detachedMs && !isCleanSession(session))) return null
+    if (!session || !mayBeConnected(session)) return null
     const broker = this.#deps.live.broker(tenant, session.broker ?? '')
     if (broker) return broker.ask(question, this.#deps.timers)
     throw new KvError(
@@ -61,6 +105,9 @@ export class MqttClients {
     )
   }
 }
+
+/** A clean session counts as detached for as long as it exists. */
+const mayBeConnected = (session: v1.Session.$Properties): boolean => !session.detachedMs || isCleanSession(session)
 
 /** @param connection undefined if it is unknown */
 function described(

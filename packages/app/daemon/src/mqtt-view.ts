@@ -1,6 +1,6 @@
 /** Implements the admin API's view of the MQTT brokers and their tenants. */
 import type { Clock } from '@base-kv/base/internal'
-import type { MqttClient, MqttOverview } from '@base-kv/http/internal'
+import type { MqttClient, MqttClientPage, MqttOverview } from '@base-kv/http/internal'
 import type { BrokerMonitor, KnownBroker } from '@base-kv/live/internal'
 import type { TenantCounts } from '@base-kv/serving/internal'
 import type { MqttClients } from './mqtt-clients.ts'
@@ -30,6 +30,10 @@ export class MqttView implements MqttOverview {
 
   forget(tenant: string, id: string): Promise<void> {
     return this.#deps.monitor.forget(tenant, id)
+  }
+
+  clients(tenant: string, after: string, limit: number): Promise<MqttClientPage> {
+    return this.#deps.clients.list(tenant, after, limit)
   }
 
   client(tenant: string, id: string): Promise<MqttClient> {

@@ -79,11 +79,12 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
     clients: new MqttClients({
       live,
       timers: realTimers,
-      getSession(tenant, client) {
+      monitor: brokers,
+      inboxes() {
         const untilMs = realClock.monotonicMs() + SESSION_READ_MS
         const deadline = { remainingMs: () => untilMs - realClock.monotonicMs() }
         const caller = gatewayCaller(gateway, { store: 'inbox.store', clock: clusterClock, deadline })
-        return new Inboxes(caller).getSession({ tenant, client })
+        return new Inboxes(caller)
       },
     }),
     count: (tenant) => countTenant(tenant, { gateway, clock: clusterClock }),
