@@ -1,0 +1,102 @@
+/** Access rules never cost a client its allowed messages. backlog.test.ts has random histories. */
+import { expect } from '@jest/globals'
+import { sleep, test } from '@base-kv/sim/stores'
+import { type FailingBroker, HEARTBEAT_MS, startCluster } from './failing-brokers.ts'
+import { ruledBroker } from './ruled-brokers.ts'
+import { publish } from './servers.ts'
+
+const OPEN = { source: [], c: [], other: [] }
+const NO_RAW = { ...OPEN, c: ['a/raw'] }
+const GROUP = '$share/g/a/+'
+
+const times = (count: number, name: string): string[] => Array<string>(count).fill(name)
+
+/** Publishes each name on its own topic. */
+async function send(broker: FailingBroker, names: readonly string[]): Promise<void> {
+  const source = await broker.connect('source')
+  source.send(...names.map((name) => publish(name, 2, { topic: `a/${name}` })))
+  await source.expect('pubcomp', names.length)
+}
+
+const subscribeAndLeave = async (broker: FailingBroker, filter = 'a/+'): Promise<void> =>
+  (await (await broker.connect('c')).subscribe(filter, 2)).disconnect()
+
+async function backlogAt(broker: FailingBroker, fields = {}): Promise<string[]> {
+  const client = await broker.connect('c', fields)
+  await sleep(1_000)
+  return client.payloads
+}
+
+test.each([
+  ['a/+', false],
+  ['a/+', true],
+  [GROUP, false],
+])(
+  'a broker that starts with a new denial makes room in the queue of %s (dropOldest: %s)',
+  async (filter, dropOldest) => {
+    const cluster = await startCluster()
+    const before = await ruledBroker(cluster, OPEN, { queueMax: 10, dropOldest })
+    await subscribeAndLeave(before, filter)
+    await send(before, ['alarm', ...times(9, 'raw')])
+    await before.server.close()
+    const after = await ruledBroker(cluster, NO_RAW)
+    await send(after, [...times(20, 'raw'), ...times(9, 'alarm')])
+    expect(await backlogAt(after)).toEqual(times(10, 'alarm'))
+  },
+)
+
+test('a denial that is undone before the queue is needed discards nothing', async () => {
+  const one = await ruledBroker(await startCluster(), OPEN)
+  await subscribeAndLeave(one)
+  await send(one, ['raw'])
+  one.setRules(NO_RAW)
+  await send(one, ['raw', 'alarm'])
+  one.setRules(OPEN)
+  expect(await backlogAt(one)).toEqual(['raw', 'raw', 'alarm'])
+})
+
+test('a session follows the rules of the user that resumed it last', async () => {
+  const one = await ruledBroker(await startCluster(), NO_RAW)
+  await subscribeAndLeave(one)
+  await (await one.connect('c', { username: 'other' })).disconnect()
+  await send(one, ['raw'])
+  expect(await backlogAt(one, { username: 'other' })).toEqual(['raw'])
+})
+
+test("a connected client gets a newly allowed message before the publisher's broker has the new rules", async () => {
+  const cluster = await startCluster()
+  const [one, two] = [await ruledBroker(cluster, NO_RAW), await ruledBroker(cluster, NO_RAW)]
+  const client = await (await two.connect('c')).subscribe('a/+', 2)
+  two.setRules(OPEN)
+  await send(one, ['raw', 'alarm'])
+  await client.expect('publish', 2)
+  expect(client.payloads.toSorted()).toEqual(['alarm', 'raw'])
+})
+
+test.each(['is removed', 'returns at once'])('the denied jobs of a member that %s reach another once', async (what) => {
+  const cluster = await startCluster()
+  const [one, two] = [await ruledBroker(cluster, OPEN), await ruledBroker(cluster, OPEN)]
+  await subscribeAndLeave(one, GROUP)
+  await send(one, [...times(30, 'alarm'), ...times(5, 'raw')])
+  const other = await (await two.connect('other')).subscribe(GROUP, 2)
+  const isRemoved = what === 'is removed'
+  for (const broker of [one, two]) broker.setRules(isRemoved ? { other: [] } : NO_RAW)
+  if (!isRemoved) await one.connect('c', {}, ['publish'])
+  await sleep(10 * HEARTBEAT_MS)
+  expect(other.payloads).toEqual([...times(isRemoved ? 30 : 0, 'alarm'), ...times(5, 'raw')])
+})
+
+test.each([true, false])(
+  'a job that members refuse at delivery visits each at most once (clean: %s)',
+  async (clean) => {
+    const one = await (await startCluster()).broker()
+    const join = async (id: string) => (await one.connect(id, { clean })).subscribe(GROUP, 2)
+    const [, , allowed] = [await join('m1'), await join('m2'), await join('m3')]
+    const refusers: string[] = []
+    one.permissions.mayReceive = ({ id }, topic) => id === 'm3' && topic === 'a/alarm'
+    one.events.denied = (_action, { id }, topic) => void (topic === 'a/raw' && refusers.push(id))
+    await send(one, [...times(10, 'alarm'), 'raw'])
+    await sleep(2_000)
+    expect([allowed.payloads, refusers.toSorted()]).toEqual([times(10, 'alarm'), ['m1', 'm2', 'm3']])
+  },
+)

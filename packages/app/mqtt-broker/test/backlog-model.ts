@@ -1,0 +1,135 @@
+/**
+ * A reference model of a subscriber that acknowledges late, so that messages wait for it while they expire, fill its queue
+ * and lose their permission. It has one subscription, and knows nothing of brokers or stores.
+ */
+import assert from 'node:assert/strict'
+
+export interface Message {
+  readonly topic: string
+  /** Unique. */
+  readonly payload: string
+  readonly qos: number
+  /** Infinity if it does not expire. */
+  readonly expiresMs: number
+}
+
+export interface Arrival extends Omit<Message, 'expiresMs'> {
+  readonly messageId: number
+  readonly dup: boolean
+}
+
+interface Waiting extends Message {
+  /** The lowest QoS that the subscription has had since the message was published. */
+  qosMin: number
+  /** The queue may have been full, so the message has no guarantees. */
+  readonly mayOverflow: boolean
+  wasDenied: boolean
+}
+
+/** Times are those of `Date.now()`. */
+export class SubscriberModel {
+  /** By payload, in the order sent. */
+  readonly inFlight = new Map<string, Arrival>()
+  readonly #queueMax: number
+  #waiting: Waiting[] = []
+  /** The messages that were in flight when a connection ended. */
+  readonly #toResend = new Map<string, Arrival & { wasDenied: boolean }>()
+  #session: 'clean' | 'persistent' | null = null
+  /** 0 while the client is offline. */
+  #window = 0
+  #qos: number | null = null
+  #denied: readonly string[] = []
+
+  constructor(queueMax: number) {
+    this.#queueMax = queueMax
+  }
+
+  /** Whether a message on this topic may rightly be waiting for the client. */
+  mayHold(topic: string): boolean {
+    return this.#session !== null && this.#allows(topic) && this.inFlight.size >= this.#window
+  }
+
+  connect(isClean: boolean, window: number): void {
+    if (isClean) this.#end()
+    this.#session = isClean ? 'clean' : 'persistent'
+    this.#window = window
+  }
+
+  disconnect(): void {
+    for (const one of this.inFlight.values())
+      this.#toResend.set(one.payload, { ...one, wasDenied: !this.#allows(one.topic) })
+    this.inFlight.clear()
+    this.#window = 0
+    if (this.#session === 'clean') this.#end()
+  }
+
+  subscribe(qos: number): void {
+    this.#qos = qos
+    for (const one of this.#waiting) one.qosMin = Math.min(one.qosMin, qos)
+  }
+
+  deny(topics: readonly string[]): void {
+    this.#denied = topics
+    for (const one of [...this.#waiting, ...this.#toResend.values()]) one.wasDenied ||= !this.#allows(one.topic)
+  }
+
+  publish(message: Message): void {
+    const qos = Math.min(message.qos, this.#qos ?? 0)
+    const wasDenied = !this.#allows(message.topic)
+    if (this.#qos === null || (qos === 0 && (this.#window === 0 || wasDenied))) return
+    // Neither a denied nor an expired message may take the place of this one.
+    const queued = this.#waiting.filter((one) => one.qos > 0 && this.#allows(one.topic) && one.expiresMs > Date.now())
+    const isFull = queued.length + this.inFlight.size + this.#toResend.size >= this.#queueMax
+    const mayOverflow = qos > 0 && this.#session === 'persistent' && (isFull || wasDenied)
+    this.#waiting.push({ ...message, qos, qosMin: qos, mayOverflow, wasDenied })
+  }
+
+  /** Checks what holds for every PUBLISH. @returns whether it is the first for its message */
+  receive(got: Arrival): boolean {
+    const { topic, payload, qos, messageId, dup } = got
+    assert.ok(this.#allows(topic), `${payload} was sent although it is denied`)
+    if (qos > 0) this.inFlight.set(payload, got)
+    assert.ok(this.inFlight.size <= this.#window, `${payload} exceeds the window`)
+    const before = this.#toResend.get(payload)
+    if (before) assert.deepEqual([payload, qos, messageId, dup], [payload, before.qos, before.messageId, true])
+    return !this.#toResend.delete(payload)
+  }
+
+  /** Checks the first PUBLISH of a message that was given to `publish`. */
+  receiveFirst({ payload, qos, dup }: Arrival): void {
+    const at = this.#waiting.findIndex((one) => one.payload === payload)
+    const one = this.#waiting[at]
+    assert.ok(one, `${payload} was not due`)
+    this.#waiting.splice(at, 1)
+    assert.ok(one.expiresMs > Date.now(), `${payload} was first sent after it had expired`)
+    if (one.mayOverflow) return
+    assert.ok(one.qosMin <= qos && qos <= Math.min(one.qos, this.#qos ?? 0), `${payload} was sent at QoS ${qos}`)
+    assert.ok(!dup, `${payload} counted as sent before it was`)
+    const passed = this.#waiting.slice(0, at).find((other) => other.qos === one.qos && isOwed(other))
+    assert.ok(!passed, `${passed?.payload} was lost or overtaken`)
+  }
+
+  /** Call it when the brokers have had time to send all that they can. */
+  checkSettled(): void {
+    const held = this.#waiting.find(({ qos }) => qos === 0)
+    assert.ok(!held, `${held?.payload} waits although it has QoS 0`)
+    if (this.inFlight.size >= this.#window) return
+    const lost = this.#waiting.find(isOwed) ?? [...this.#toResend.values()].find(({ wasDenied }) => !wasDenied)
+    assert.ok(!lost, `${lost?.payload} was lost`)
+    this.#waiting = []
+    this.#toResend.clear()
+  }
+
+  #allows(topic: string): boolean {
+    return !this.#denied.includes(topic)
+  }
+
+  #end(): void {
+    this.#session = this.#qos = null
+    this.#waiting = []
+    this.#toResend.clear()
+  }
+}
+
+const isOwed = ({ mayOverflow, wasDenied, expiresMs }: Waiting): boolean =>
+  !mayOverflow && !wasDenied && expiresMs > Date.now()

@@ -1,0 +1,132 @@
+/** What waits for a subscriber's window: its publishers and its backlog, but not QoS 0. */
+import { describe, expect } from '@jest/globals'
+import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit/internal'
+import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
+import { publish } from './servers.ts'
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at))
+
+/** Acknowledges one QoS 1 message at each interval. @returns a function that stops it */
+function acknowledgeEvery(intervalMs: number, client: TestClient): () => void {
+  let count = 0
+  const timer = setInterval(() => {
+    const next = client.all('publish')[count]
+    if (!next) return
+    count++
+    client.send({ cmd: 'puback', messageId: next.messageId })
+  }, intervalMs)
+  currentSimulation().defer(() => clearInterval(timer))
+  return () => clearInterval(timer)
+}
+
+/** Publishes ten messages at a time. @returns the simulated time that it took */
+async function stream(broker: FailingBroker, payloads: readonly string[], qos = 1): Promise<number> {
+  const [client, startMs] = [await broker.connect('source'), Date.now()]
+  for (let at = 0; at < payloads.length; at += 10) {
+    client.send(...payloads.slice(at, at + 10).map((payload) => publish(payload, qos)))
+    while (client.all(qos === 1 ? 'puback' : 'pubcomp').length < at + 10) await sleep(2)
+  }
+  return Date.now() - startMs
+}
+
+describe('backpressure', () => {
+  test.each([
+    ['a/b', false],
+    ['a/b', true],
+    ['$share/g/a/b', false],
+  ])('the queue of a prompt QoS 2 subscriber of %s does not overflow (dropOldest: %s)', async (filter, dropOldest) => {
+    const cluster = await startCluster()
+    const [one, two] = await cluster.brokers({ queueMax: 150, dropOldest })
+    const client = await (await two.connect('c')).subscribe(filter, 2)
+    // Slower than what counts as progress, but the client is not to blame.
+    two.faults.around = (_call, run) => sleep(600).then(run)
+    await stream(one, numbers(300), 2)
+    expect(await client.payloadsUpTo('299')).toEqual(numbers(300))
+    expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
+  })
+
+  test('a clean subscriber that makes progress is not disconnected for its backlog', async () => {
+    const one = await (await startCluster()).broker()
+    const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/b', 1)
+    acknowledgeEvery(40, client)
+    await stream(one, Array<string>(200).fill('x'.repeat(256 * 1024)))
+    expect(one.errors).toEqual([])
+    await client.expect('publish', 200)
+  })
+
+  test.each([
+    ['stalls', 2_500],
+    ['trickles', 2_500],
+    ['disconnects', 1_500],
+    ['loses its broker', 6_500],
+  ])('a subscriber that %s lets its publisher go on', async (what, withinMs) => {
+    const [one, two] = await (await startCluster()).brokers({ queueMax: 100 })
+    const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1)
+    const stop = acknowledgeEvery(40, client)
+    const streamed = stream(one, numbers(400))
+    await sleep(3_000)
+    stop()
+    if (what === 'trickles') acknowledgeEvery(200, client)
+    if (what === 'disconnects') client.socket.destroy()
+    if (what === 'loses its broker') two.kill()
+    expect(await streamed).toBeGreaterThan(3_000)
+    expect(await streamed).toBeLessThan(3_000 + withinMs)
+  })
+
+  test('a held publisher delays neither other publishers nor its own successor', async () => {
+    const [one, two] = await (await startCluster()).brokers()
+    acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))
+    const [held, other] = [await one.connect('held'), await one.connect('other')]
+    held.send(...numbers(800).map((payload) => publish(payload)))
+    await sleep(500)
+    held.send(publish('last'))
+    other.send(publish('x', 1, { topic: 'x' }))
+    await sleep(500)
+    expect([held.all('puback').length <= 800, other.all('puback').length]).toEqual([true, 1])
+    const startMs = Date.now()
+    await one.connect('held')
+    expect(Date.now() - startMs).toBeLessThan(300)
+  })
+})
+
+test.each([0, 2_000])(
+  'messages from the read-ahead are resent unchanged if the broker dies %i ms later',
+  async (ms) => {
+    const cluster = await startCluster()
+    const [one, two] = await cluster.brokers()
+    await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
+    await stream(one, numbers(100))
+    const before = await one.connect('c', {}, ['publish'])
+    before.send(...(await before.expect('publish', 20)).map(({ messageId }) => ({ cmd: 'puback', messageId })))
+    const unacknowledged = (await before.expect('publish', 40)).slice(20)
+    await sleep(ms)
+    one.kill()
+    const after = await two.connect('c')
+    expect((await after.payloadsUpTo('99')).slice(-80)).toEqual(numbers(100).slice(20))
+    expect(after.all('publish').slice(-80, -60)).toMatchObject(
+      unacknowledged.map(({ messageId }) => ({ messageId, dup: true })),
+    )
+    await until('the queue is empty', async () => !(await cluster.session('c'))?.qos12?.count)
+  },
+)
+
+test('QoS 0 passes a full window, but not a retained message of its topic', async () => {
+  const one = await (await startCluster()).broker({ inFlightMax: 1 })
+  const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/+', 1)
+  const [source, state] = [await one.connect('source'), { topic: 'a/state', retain: true }]
+  source.send(
+    publish('job 1'),
+    publish('old', 1, state),
+    publish('job 2'),
+    publish('new', 0, state),
+    publish('stop', 0),
+  )
+  expect(await client.payloadsUpTo('stop')).toEqual(['job 1', 'stop'])
+  client.send({ cmd: 'puback', messageId: client.all('publish')[0]?.messageId })
+  expect(await client.payloadsUpTo('new')).toEqual(['job 1', 'stop', 'old', 'new'])
+
+  source.send(publish('stored', 0, { topic: 'b', retain: true }))
+  await sleep(100)
+  expect(await (await client.subscribe('b', 1)).payloadsUpTo('stored')).not.toContain('job 2')
+})
