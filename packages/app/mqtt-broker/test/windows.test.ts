@@ -111,6 +111,20 @@ test.each([0, 2_000])(
   },
 )
 
+test('a long QoS 2 backlog costs an MQTT 3 client one write per window, of which it holds only one', async () => {
+  const one = await (await startCluster()).broker()
+  await (await (await one.connect('c')).subscribe('a/b', 2)).disconnect()
+  await stream(one, numbers(1_000), 2)
+  one.calls.length = 0
+  const client = await one.connect('c')
+  expect(await client.payloadsUpTo('999')).toEqual(numbers(1_000))
+  // 50 windows, of which the last quarter cost two.
+  expect(one.calls.filter(({ write }) => write).length).toBeLessThan(70)
+  let held = 0
+  const counts = client.received.map(({ cmd }) => (held += Number(cmd === 'publish') - Number(cmd === 'pubrel')))
+  expect(Math.max(...counts)).toBe(20)
+})
+
 test('QoS 0 passes a full window, but not a retained message of its topic', async () => {
   const one = await (await startCluster()).broker({ inFlightMax: 1 })
   const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/+', 1)

@@ -102,6 +102,7 @@ export class Outbound {
         grantedQos,
         prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
         send: (packet) => buffer.add(packet),
+        free: (ids) => buffer.free(ids),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),

@@ -39,6 +39,8 @@ export interface QueueSenderDeps {
   sendUnqueued(packet: Packet): void
   /** Gives a job that `prepare` has discarded to another member of its group. */
   passOn(job: Packet): Promise<void>
+  /** These messages no longer take a place in the window. */
+  free(messageIds: readonly number[]): void
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
@@ -194,8 +196,15 @@ export class QueueSender {
 
   /** The number of messages that the client can be sent now. */
   get #room(): number {
+    return this.#roomWith(0)
+  }
+
+  #roomWith(freed: number): number {
     if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    return Math.max(0, Math.min(WINDOW_MESSAGES, this.#deps.receiveMax()) - this.#inFlight.size - this.#passing.size)
+    return Math.max(
+      0,
+      Math.min(WINDOW_MESSAGES, this.#deps.receiveMax() + freed) - this.#inFlight.size - this.#passing.size,
+    )
   }
 
   /** With a larger window, one write delivers as much as a read. */
@@ -210,7 +219,17 @@ export class QueueSender {
 
   /** The number of messages that the next round should take. */
   get #limit(): number {
-    return this.#firstAhead || this.#ahead.isAwaited ? 0 : this.#room
+    return this.#firstAhead || this.#ahead.isAwaited ? 0 : this.#roomWith(this.#freedByRelease.length)
+  }
+
+  /**
+   * A client holds a QoS 2 message only until PUBREL, so the next message can follow that packet and share its write. MQTT 5
+   * forbids this. It doubles the jobs that a hung worker can lose, so it is done only if a quarter of the queue is waiting.
+   */
+  get #freedByRelease(): number[] {
+    const { link, attached } = this.#deps
+    if (link.requestedSession || 4 * (this.#end - this.#next) <= attached.capacity) return []
+    return [...this.#release].flatMap(([messageId, one]) => (one ? messageId : []))
   }
 
   #schedule(): void {
@@ -285,6 +304,7 @@ export class QueueSender {
   async #advance(): Promise<void> {
     const { link, queue, record } = this.#deps
     const releases = [...this.#release]
+    const freed = this.#freedByRelease
     const release = releases.flatMap(([, one]) => one ?? [])
     const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#limit }
     // The read-ahead has taken over since the round was scheduled.
@@ -309,6 +329,7 @@ export class QueueSender {
       link.write(pubrel)
     }
     if (round.limit === 0) return
+    this.#deps.free(freed)
     this.#next = next ?? 0
     this.#hasReadAll = Boolean(isEnd)
     if (isEnd) this.#end += this.#next - endBefore

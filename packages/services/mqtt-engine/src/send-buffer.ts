@@ -138,6 +138,11 @@ export class SendBuffer {
     this.#deps.record?.set({ cmd: 'pubrel', messageId })
   }
 
+  /** Frees the places of queued messages in the window, although their PUBCOMP has not arrived. */
+  free(messageIds: readonly number[]): void {
+    for (const id of messageIds) this.#receiving.delete(id)
+  }
+
   /** Call it when the delivery of any message has ended. */
   completed(messageId: number): void {
     this.#end(messageId)
