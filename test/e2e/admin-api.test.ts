@@ -214,7 +214,7 @@ test('the document describes every answer', async () => {
   for (const [path, operations] of Object.entries(document.paths)) {
     // http-keys.test.ts covers the value and the event stream, which are not JSON.
     // mqtt-operators.test.ts has a broker with clients.
-    if (!operations.get || ['/kv/{key}', '/watch', '/mqtt/client'].includes(path)) continue
+    if (!operations.get || ['/kv/{key}', '/watch', '/mqtt/client', '/mqtt/clients'].includes(path)) continue
     const answer = await ask(path, { headers })
     const [[type, { schema }] = ['', { schema: {} }]] = Object.entries(operations.get.responses['200'].content)
     expect({ path, status: answer.status, type: answer.headers.get('content-type') }).toEqual({
