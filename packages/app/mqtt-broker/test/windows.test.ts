@@ -125,6 +125,17 @@ test('a long QoS 2 backlog costs an MQTT 3 client one write per window, of which
   expect(Math.max(...counts)).toBe(20)
 })
 
+test('an acknowledgement that arrives with DISCONNECT takes no further message from the queue', async () => {
+  const one = await (await startCluster()).broker({ inFlightMax: 1 })
+  const before = await (await one.connect('c', {}, ['pubrel'])).subscribe('a/b', 2)
+  await stream(one, numbers(10), 2)
+  const [pubrel] = await before.expect('pubrel')
+  before.send({ cmd: 'pubcomp', messageId: pubrel?.messageId }, { cmd: 'disconnect' })
+  await before.closed()
+  const [next] = await (await one.connect('c')).expect('publish')
+  expect([String(next?.payload), next?.dup]).toEqual(['1', false])
+})
+
 test('QoS 0 passes a full window, but not a retained message of its topic', async () => {
   const one = await (await startCluster()).broker({ inFlightMax: 1 })
   const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/+', 1)

@@ -192,7 +192,10 @@ export class Connection {
       case 'pubrel':
       case 'subscribe':
       case 'unsubscribe':
+        return this.#inbound.add(packet)
       case 'disconnect':
+        // A message that is taken from the queue now would count as sent.
+        this.#outbound?.sender?.pause()
         return this.#inbound.add(packet)
       case 'puback':
       case 'pubrec':
