@@ -53,9 +53,15 @@ export class Engine {
     const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
     const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
     const dispatcher = new Dispatcher(broker, { tenant, state })
-    const screen = new QueueScreen({ broker, sessions, jobs: { clearDenied: (...all) => jobs.clearDenied(...all) } })
-    const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
-    const jobs: JobHandover = new JobHandover({ broker, tenant, state, groups, isLeaving })
+    const groups = new GroupPublisher(broker, {
+      tenant,
+      state,
+      dispatcher,
+      members,
+      screen: (copies) => screen.apply(copies),
+    })
+    const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
+    const screen: QueueScreen = new QueueScreen({ broker, sessions, jobs })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
     const life = new SessionLife(broker.id, { state, sessions, detector, jobs })

@@ -10,7 +10,6 @@ import { inOrderOfPreference, type Job, MemberChoice } from './member-choice.ts'
 import { type MemberStates, membershipOfRoute, Rank } from './member-states.ts'
 import { keptPacket } from './packet-bytes.ts'
 import type { LivePacket } from './packet.ts'
-import type { QueueScreen } from './queue-screen.ts'
 import { publisherName } from './receipts.ts'
 import { Reason, refusal } from './reasons.ts'
 import { isPermanent } from './retry.ts'
@@ -38,7 +37,8 @@ export interface GroupPublisherDeps {
   readonly state: BrokerState
   readonly dispatcher: Dispatcher
   readonly members: MemberStates
-  readonly screen: QueueScreen
+  /** See `QueueScreen.apply`. */
+  screen(copies: readonly Dispatched[]): Promise<void>
 }
 
 interface GroupJob extends Job {
@@ -78,7 +78,7 @@ export class GroupPublisher {
         if (member) copies.push(this.#copyFor(member, job, choice.optionsOf(member)))
       }
       // The screen waits for the jobs that it passes on, so those must not wait for it.
-      await this.#deps.screen.apply(copies.filter(({ job }) => !job.mustFit))
+      await this.#deps.screen(copies.filter(({ job }) => !job.mustFit))
       await this.#deps.dispatcher.store(copies)
       jobs = []
       for (const copy of copies) {

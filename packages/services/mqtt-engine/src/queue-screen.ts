@@ -17,7 +17,7 @@ const UNCHECKED_SHARE = 0.1
 export interface QueueScreenDeps {
   readonly broker: Host
   readonly sessions: Sessions
-  readonly jobs: Pick<JobHandover, 'clearDenied'>
+  readonly jobs: JobHandover
 }
 
 /** What this broker knows about the queue of a client whose rules have changed. */
