@@ -73,7 +73,7 @@ test("a connected client gets a newly allowed message before the publisher's bro
   expect(client.payloads.toSorted()).toEqual(['alarm', 'raw'])
 })
 
-test.each(['is removed', 'returns at once'])('the denied jobs of a member that %s reach another once', async (what) => {
+test.each(['is removed', 'returns at once'])('the jobs of a denied member that %s reach another once', async (what) => {
   const cluster = await startCluster()
   const [one, two] = [await ruledBroker(cluster, OPEN), await ruledBroker(cluster, OPEN)]
   await subscribeAndLeave(one, GROUP)
@@ -83,7 +83,7 @@ test.each(['is removed', 'returns at once'])('the denied jobs of a member that %
   for (const broker of [one, two]) broker.setRules(isRemoved ? { other: [] } : NO_RAW)
   if (!isRemoved) await one.connect('c', {}, ['publish'])
   await sleep(10 * HEARTBEAT_MS)
-  expect(other.payloads).toEqual([...times(isRemoved ? 30 : 0, 'alarm'), ...times(5, 'raw')])
+  expect(other.payloads).toEqual([...times(30, 'alarm'), ...times(5, 'raw')])
 })
 
 test.each([true, false])(

@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream'
 import { withResolvers } from '@base-kv/base/internal'
 import { type Inboxes, publishedTopic } from '@base-kv/broker-state/internal'
+import { matches } from '@base-kv/topics/internal'
 import type { Link } from './host.ts'
 import type { LinkPacket, LivePacket, Packet } from './packet.ts'
 import { Reason, reasonError, violation } from './reasons.ts'
@@ -104,11 +105,16 @@ export class Connection {
     return this.#session
   }
 
-  /** Call it before `start` if the client has lost a group, so that its denied jobs do not wait for its window. */
-  async passOnDeniedJobs(): Promise<void> {
+  /**
+   * Call it before `start` if the client has lost groups. Their unsent jobs move even if they are still allowed, because
+   * without the subscription no scan would find them after a further change of the rules.
+   * @param filters the member's private filters
+   */
+  async passOnJobs(filters: readonly string[]): Promise<void> {
     const { broker, jobs } = this.#deps
-    const isDenied = (topic: string): boolean =>
-      broker.access?.mayReceive(this.link.client, publishedTopic(topic)) === false
+    const isDenied = (topic: string, wasSent: boolean): boolean =>
+      broker.access?.mayReceive(this.link.client, publishedTopic(topic)) === false ||
+      (!wasSent && filters.some((filter) => matches(filter.split('/'), topic.split('/'))))
     if (this.#session) await jobs.clearDenied(this.#session.owned, { isDenied })
   }
 

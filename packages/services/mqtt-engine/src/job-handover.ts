@@ -41,7 +41,7 @@ export interface JobHandoverDeps {
 
 export interface Denial {
   /** @param topic as it is queued */
-  isDenied(topic: string): boolean
+  isDenied(topic: string, wasSent: boolean): boolean
   /** Also removes the denied messages that no other member takes, and those that are not jobs. */
   readonly discardsRest?: boolean
   /** The sequence number after which to start. */
@@ -111,7 +111,7 @@ export class JobHandover {
   async clearDenied(owned: OwnedSession, { isDenied, discardsRest, after = null }: Denial): Promise<number | null> {
     let last = after
     const isOwned = await this.#forPages(owned, after, async (messages) => {
-      const denied = removableOf(messages.filter(({ topic }) => isDenied(topic ?? '')))
+      const denied = removableOf(messages.filter(({ topic, messageId }) => isDenied(topic ?? '', messageId != null)))
       const settle = async (one: LivePacket, isAssigned: boolean): Promise<void> => {
         if (isAssigned || discardsRest) await this.#remove(owned, one)
       }

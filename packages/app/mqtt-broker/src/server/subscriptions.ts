@@ -92,7 +92,9 @@ export class Subscriptions {
     await this.#storePrincipal().catch((thrown: Error) => this.#deps.events.callFailed(thrown))
     if (forbidden.length === 0) return
     await this.#deps.groups?.leave(this.#link, forbidden)
-    await this.#connection.passOnDeniedJobs().catch((thrown: Error) => this.#deps.events.callFailed(thrown))
+    await this.#connection
+      .passOnJobs(forbidden.map(privateFilter))
+      .catch((thrown: Error) => this.#deps.events.callFailed(thrown))
   }
 
   /** Rewrites the stored subscriptions if the session now has another user, or its user has other rules. */
