@@ -155,3 +155,15 @@ test('QoS 0 passes a full window, but not a retained message of its topic', asyn
   await sleep(100)
   expect(await (await client.subscribe('b', 1)).payloadsUpTo('stored')).not.toContain('job 2')
 })
+
+test('an MQTT 3 worker that hangs at PUBREL keeps only one window of QoS 2 jobs', async () => {
+  const one = await (await startCluster()).broker({ queueMax: 100 })
+  await (await (await one.connect('hung')).subscribe('$share/g/a/b', 2)).disconnect()
+  await stream(one, numbers(100), 2)
+  await one.connect('hung', {}, ['pubrel'])
+  const other = await (await one.connect('other')).subscribe('$share/g/a/b', 2)
+  await sleep(1_000)
+  await one.connect('hung', { clean: true })
+  await sleep(2_000)
+  expect(other.payloads.length).toBe(80)
+})

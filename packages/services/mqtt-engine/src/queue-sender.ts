@@ -50,6 +50,7 @@ export interface QueueSenderDeps {
 
 interface InFlight extends QueueEntry {
   readonly bytes: number
+  readonly isJob: boolean
   packet: Packet
   /** The store has its packet identifier. */
   isMarked: boolean
@@ -224,12 +225,13 @@ export class QueueSender {
 
   /**
    * A client holds a QoS 2 message only until PUBREL, so the next message can follow that packet and share its write. MQTT 5
-   * forbids this. It doubles the jobs that a hung worker can lose, so it is done only if a quarter of the queue is waiting.
+   * forbids this. It is done only if a quarter of the queue is waiting, and never after a job, because a hung worker would
+   * lose twice as many.
    */
   get #freedByRelease(): number[] {
     const { link, attached } = this.#deps
     if (link.requestedSession || 4 * (this.#end - this.#next) <= attached.capacity) return []
-    return [...this.#release].flatMap(([messageId, one]) => (one ? messageId : []))
+    return [...this.#release].flatMap(([messageId, one]) => (one && !one.isJob ? messageId : []))
   }
 
   #schedule(): void {
@@ -370,7 +372,7 @@ export class QueueSender {
     const mustRelease = !packet && isResent && stored.qos === 2
     if (!mustRelease && !packet && job) return this.#passOn(job, { sequence, messageId, origin })
     if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId, origin })
-    const one = { sequence, messageId, origin, bytes, packet: packet ?? stored, isMarked: !origin }
+    const one = { sequence, messageId, origin, bytes, isJob: job !== null, packet: packet ?? stored, isMarked: !origin }
     this.#inFlight.set(messageId, one)
     this.#inFlightBytes += bytes
     if (mustRelease) this.#release.set(messageId, one)
