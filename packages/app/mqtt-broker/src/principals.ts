@@ -10,6 +10,7 @@ import type { Account, Users } from './users.ts'
 /** No user has this name. */
 const ANONYMOUS = ''
 const DIGEST_CHARS = 11
+const DIGESTS_MAX = 64
 const CACHED_MAX = 100_000
 
 type Principal = readonly [name: string | null, accounts: readonly (readonly [name: string, digest: string])[]]
@@ -20,6 +21,8 @@ interface Known {
   readonly digest: string
   /** This broker has run with other rules for the account. */
   readonly hasChanged: boolean
+  /** The digests with which this broker has run, newest first. */
+  readonly digests: readonly string[]
 }
 
 /** Belongs to one version of the users file. */
@@ -39,7 +42,8 @@ export class Principals {
       )
       const before = previous && previous.#byName.get(name)
       const hasChanged = previous !== null && (before?.digest !== digest || before.hasChanged)
-      const known: Known = { name, account, digest, hasChanged }
+      const digests = [...new Set([digest, ...(before?.digests ?? [])])].slice(0, DIGESTS_MAX)
+      const known: Known = { name, account, digest, hasChanged, digests }
       this.#byName.set(name, known)
       this.#byAccount.set(account, known)
     }
@@ -64,7 +68,12 @@ export class Principals {
       { user: user ?? undefined, clientId },
       known.flatMap(({ account }) => account.deny.subscribe),
     )
-    const rights: Rights = { topics, areAsAtLogin, haveChanged: !areAsAtLogin || known.some((one) => one.hasChanged) }
+    const rights: Rights = {
+      topics,
+      areAsAtLogin,
+      haveChanged: !areAsAtLogin || known.some((one) => one.hasChanged),
+      knowsLoginRules: accounts.every(([name, digest]) => this.#byName.get(name)?.digests.includes(digest)),
+    }
     if (this.#rights.size >= CACHED_MAX) this.#rights.clear()
     this.#rights.set(key, rights)
     return rights

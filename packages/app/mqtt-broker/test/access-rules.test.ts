@@ -100,3 +100,17 @@ test.each([true, false])(
     expect([allowed.payloads, refusers.toSorted()]).toEqual([times(10, 'alarm'), ['m1', 'm2', 'm3']])
   },
 )
+
+test.each(['offline', 'connected'])(
+  "a broker with another users file discards nothing for another broker's %s client",
+  async (state) => {
+    const cluster = await startCluster()
+    const one = await ruledBroker(cluster, NO_RAW)
+    const two = await ruledBroker(cluster, OPEN, { queueMax: 20, inFlightMax: 1 })
+    const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/+', 1)
+    if (state === 'offline') await client.disconnect()
+    await send(two, times(12, 'raw'))
+    await send(one, ['alarm', 'raw'])
+    expect(await backlogAt(two)).toEqual([...times(12, 'raw'), 'alarm', 'raw'])
+  },
+)

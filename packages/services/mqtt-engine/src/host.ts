@@ -24,6 +24,8 @@ export interface Rights {
   readonly areAsAtLogin: boolean
   /** Messages may have been queued under other rules. */
   readonly haveChanged: boolean
+  /** This broker has run with the rules of the client's login. If not, the client's broker may have another users file. */
+  readonly knowsLoginRules: boolean
 }
 
 export interface AccessRules {

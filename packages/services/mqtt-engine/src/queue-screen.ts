@@ -5,6 +5,7 @@
  */
 import type { Dispatched } from './dispatcher.ts'
 import { isQueuedRoute, type Route } from './enqueue.ts'
+import type { FailureDetector } from './failure-detector.ts'
 import type { Host, Rights } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
 import type { Sessions } from './sessions.ts'
@@ -17,6 +18,7 @@ const UNCHECKED_SHARE = 0.1
 export interface QueueScreenDeps {
   readonly broker: Host
   readonly sessions: Sessions
+  readonly detector: FailureDetector
   readonly jobs: JobHandover
 }
 
@@ -98,7 +100,7 @@ export class QueueScreen {
   }
 
   async #check(watched: Watched): Promise<void> {
-    const [{ sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
+    const [{ broker, sessions, detector, jobs }, { client, rights, cursor }] = [this.#deps, watched]
     const { session, ...found } = await sessions.read(client)
     if (!session) return
     const [subscriptions, capacity, count] = [
@@ -108,8 +110,11 @@ export class QueueScreen {
     ]
     // Only a queue with both allowed and denied messages needs protection.
     const isMixed = allowsSome(rights, subscriptions) && !allowsAll(rights, subscriptions)
-    watched.isEnforced ||= isMixed && 2 * (count + watched.offered) > capacity
-    if (isMixed && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
+    // The client's broker may have another users file, under which it still delivers these messages.
+    const owner = session.broker ?? ''
+    const mayDiscard = isMixed && (rights.knowsLoginRules || owner === broker.id || detector.isSuspect(owner))
+    watched.isEnforced = mayDiscard && (watched.isEnforced || 2 * (count + watched.offered) > capacity)
+    if (mayDiscard && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
       const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
       const incarnation = session.version?.incarnation ?? 0
       const sequence = await jobs.clearDenied(owned, {
