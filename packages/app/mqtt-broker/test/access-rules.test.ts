@@ -114,3 +114,17 @@ test.each(['offline', 'connected'])(
     expect(await backlogAt(two)).toEqual([...times(12, 'raw'), 'alarm', 'raw'])
   },
 )
+
+test.each([true, false])('QoS 2 jobs that two brokers move at once run once (clean: %s)', async (clean) => {
+  const cluster = await startCluster()
+  const [one, two] = [await ruledBroker(cluster, OPEN, { queueMax: 40 }), await ruledBroker(cluster, OPEN)]
+  for (const filter of [GROUP, 'b']) await subscribeAndLeave(one, filter)
+  await send(one, times(30, 'raw'))
+  const join = async (id: string) => (await two.connect(id, { username: 'other', clean })).subscribe(GROUP, 2)
+  const workers = [await join('w1'), await join('w2')]
+  const sources = [await one.connect('source'), await two.connect('other')]
+  for (const broker of [one, two]) broker.setRules(NO_RAW)
+  for (const source of sources) source.send(publish('b', 1, { topic: 'b' }))
+  await sleep(10 * HEARTBEAT_MS)
+  expect(workers.flatMap(({ payloads }) => payloads).length).toBe(30)
+})

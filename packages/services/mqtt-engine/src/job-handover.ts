@@ -8,6 +8,7 @@ import {
   membershipOf,
   membersTopic,
   publishedTopic,
+  type PublishId,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Route, topicMatcher } from './enqueue.ts'
@@ -19,6 +20,7 @@ import { sizeOf } from './message-limits.ts'
 import { hasSameOwner, type OwnedSession, SessionLost } from './owned-session.ts'
 import { fromBytes } from './packet-bytes.ts'
 import type { Client, LivePacket } from './packet.ts'
+import { publisherName } from './receipts.ts'
 import { isPermanent, retryUnlessRejected } from './retry.ts'
 import { isExpired } from './send-buffer.ts'
 
@@ -56,6 +58,13 @@ const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePac
   })
 
 const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMembersTopic(topic ?? '')
+
+/**
+ * Several brokers can move a denied job at once. With the same ID they prefer the same member, which drops the second copy.
+ * A job gets a new origin whenever it is assigned, so a later move has another ID.
+ */
+const moveId = (client: string, { qos, brokerId, brokerCounter = 0 }: LivePacket): PublishId | undefined =>
+  qos === 2 ? { publisher: publisherName(`moved ${brokerId} ${client}`), token: brokerCounter, floor: 0 } : undefined
 
 export class JobHandover {
   readonly #deps: JobHandoverDeps
@@ -116,7 +125,10 @@ export class JobHandover {
         if (isAssigned || discardsRest) await this.#remove(owned, one)
       }
       await Promise.all(denied.filter((one) => !isJob(one)).map((one) => settle(one, false)))
-      await this.#passOn(owned.client, denied.filter(isJob), settle, true)
+      await this.#passOn(owned.client, denied.filter(isJob), settle, {
+        mustFit: true,
+        isLastAttempt: Boolean(discardsRest),
+      })
       last = messages.at(-1)?.sequence ?? last
     })
     return isOwned ? last : after
@@ -151,13 +163,14 @@ export class JobHandover {
    * A job whose group has no other member ends with the subscription.
    * @param passed called for each job that needs no retry
    * @param mustFit see `SharedMessage`
+   * @param isLastAttempt allows deduplication. A full queue also records the ID, and would drop a later attempt as a duplicate
    * @throws the first failure
    */
   async #passOn(
     client: string,
     jobs: readonly LivePacket[],
     passed: (job: LivePacket, isAssigned: boolean) => unknown,
-    mustFit = false,
+    { mustFit = false, isLastAttempt = false } = {},
   ): Promise<void> {
     const { tenant, state, groups } = this.#deps
     const match = topicMatcher(state, tenant)
@@ -168,7 +181,8 @@ export class JobHandover {
       const routes = isExpired(job) ? [] : this.#successors(client, job, matched[at] ?? [])
       const { isAssigned = false } = await new Promise<SharedMessage>((resolve, reject) => {
         const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve(message))
-        const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
+        const id = isLastAttempt ? moveId(client, job) : undefined
+        const message: SharedMessage = { packet, id, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
         groups.publish(message)
       })
       await passed(job, isAssigned)
