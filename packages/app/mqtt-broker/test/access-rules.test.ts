@@ -128,3 +128,13 @@ test.each([true, false])('QoS 2 jobs that two brokers move at once run once (cle
   await sleep(10 * HEARTBEAT_MS)
   expect(workers.flatMap(({ payloads }) => payloads).length).toBe(30)
 })
+
+test('a delivery to a clean subscriber that keeps up checks the rules once', async () => {
+  const one = await (await startCluster()).broker()
+  const client = await (await one.connect('c', { clean: true })).subscribe('a/+', 1)
+  let checks = 0
+  one.permissions.mayReceive = () => ++checks > 0
+  await send(one, times(10, 'alarm'))
+  await client.expect('publish', 10)
+  expect(checks).toBe(10)
+})

@@ -90,7 +90,7 @@ export class Outbound {
     }))
     this.#pace = new SubscriberPace({
       backpressure: deps.backpressure,
-      isLagging: () => buffer.bytes > LAGGING_BYTES || Boolean(this.sender?.isHalfFull),
+      isLagging: () => this.#isLagging,
       isIdle: () => buffer.backlog.inFlight === 0,
     })
     this.sender =
@@ -218,6 +218,10 @@ export class Outbound {
     return null
   }
 
+  get #isLagging(): boolean {
+    return this.#buffer.bytes > LAGGING_BYTES || Boolean(this.sender?.isHalfFull)
+  }
+
   get #isFull(): boolean {
     return this.#buffer.bytes + (this.#held?.bytes ?? 0) > UNSENT_BYTES_MAX
   }
@@ -235,7 +239,7 @@ export class Outbound {
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
       if (qos > 0 && this.sender) return this.#announce(packet, this.sender)
-      if (qos > 0 && !this.#isDenied(packet)) this.#pace.arrived(packet)
+      if (qos > 0 && !(this.#isLagging && this.#isDenied(packet))) this.#pace.arrived(packet)
       if (this.#isRetransmission(packet)) return
     }
     if (this.#isFull) return this.#refuse(packet, qos)
