@@ -32,14 +32,14 @@ test.each([
   ['a/+', true],
   [GROUP, false],
 ])(
-  'a broker that starts with a new denial makes room in the queue of %s (dropOldest: %s)',
+  'a broker that restarts with a new denial makes room in the queue of %s (dropOldest: %s)',
   async (filter, dropOldest) => {
     const cluster = await startCluster()
     const before = await ruledBroker(cluster, OPEN, { queueMax: 10, dropOldest })
     await subscribeAndLeave(before, filter)
     await send(before, ['alarm', ...times(9, 'raw')])
     await before.server.close()
-    const after = await ruledBroker(cluster, NO_RAW)
+    const after = await ruledBroker(cluster, NO_RAW, { id: before.id })
     await send(after, [...times(20, 'raw'), ...times(9, 'alarm')])
     expect(await backlogAt(after)).toEqual(times(10, 'alarm'))
   },
@@ -138,3 +138,16 @@ test('a delivery to a clean subscriber that keeps up checks the rules once', asy
   await client.expect('publish', 10)
   expect(checks).toBe(10)
 })
+
+test.each(['down', 'not yet heard from'])(
+  "a broker with another users file discards nothing while the client's broker is %s",
+  async (state) => {
+    const cluster = await startCluster()
+    const home = await ruledBroker(cluster, OPEN, { queueMax: 20, heartbeatMs: 60_000 })
+    await subscribeAndLeave(home)
+    await send(home, times(12, 'raw'))
+    if (state === 'down') await home.server.close()
+    await send(await ruledBroker(cluster, NO_RAW), ['alarm', 'raw'])
+    expect(await backlogAt(await ruledBroker(cluster, OPEN))).toEqual([...times(12, 'raw'), 'alarm', 'raw'])
+  },
+)

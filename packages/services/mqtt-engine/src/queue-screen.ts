@@ -5,7 +5,6 @@
  */
 import type { Dispatched } from './dispatcher.ts'
 import { isQueuedRoute, type Route } from './enqueue.ts'
-import type { FailureDetector } from './failure-detector.ts'
 import type { Host, Rights } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
 import type { Sessions } from './sessions.ts'
@@ -18,7 +17,6 @@ const UNCHECKED_SHARE = 0.1
 export interface QueueScreenDeps {
   readonly broker: Host
   readonly sessions: Sessions
-  readonly detector: FailureDetector
   readonly jobs: JobHandover
 }
 
@@ -100,7 +98,7 @@ export class QueueScreen {
   }
 
   async #check(watched: Watched): Promise<void> {
-    const [{ broker, sessions, detector, jobs }, { client, rights, cursor }] = [this.#deps, watched]
+    const [{ broker, sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
     const { session, ...found } = await sessions.read(client)
     if (!session) return
     const [subscriptions, capacity, count] = [
@@ -111,8 +109,7 @@ export class QueueScreen {
     // Only a queue with both allowed and denied messages needs protection.
     const isMixed = allowsSome(rights, subscriptions) && !allowsAll(rights, subscriptions)
     // The client's broker may have another users file, under which it still delivers these messages.
-    const owner = session.broker ?? ''
-    const mayDiscard = isMixed && (rights.knowsLoginRules || owner === broker.id || detector.isSuspect(owner))
+    const mayDiscard = isMixed && (rights.knowsLoginRules || session.broker === broker.id)
     watched.isEnforced = mayDiscard && (watched.isEnforced || 2 * (count + watched.offered) > capacity)
     if (mayDiscard && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
       const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
