@@ -1,7 +1,7 @@
 /** Access rules never cost a client its allowed messages. backlog.test.ts has random histories. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { type FailingBroker, HEARTBEAT_MS, startCluster } from './failing-brokers.ts'
+import { type FailingBroker, HEARTBEAT_MS, startCluster, tenant } from './failing-brokers.ts'
 import { ruledBroker } from './ruled-brokers.ts'
 import { publish } from './servers.ts'
 
@@ -151,3 +151,31 @@ test.each(['down', 'not yet heard from'])(
     expect(await backlogAt(await ruledBroker(cluster, OPEN))).toEqual([...times(12, 'raw'), 'alarm', 'raw'])
   },
 )
+
+test.each([
+  ['a/+', 'before'],
+  ['a/+', 'after'],
+  [GROUP, 'after'],
+])(
+  'a stale principal costs a subscriber of %s nothing if its former user was denied %s the login',
+  async (filter, when) => {
+    const cluster = await startCluster()
+    const one = await ruledBroker(cluster, when === 'before' ? NO_RAW : OPEN, { queueMax: 20 })
+    await subscribeAndLeave(one, filter)
+    await send(one, ['alarm'])
+    // Release 0.4.0 resumes a session without rewriting its subscriptions, even for another user.
+    const { session } = await one.state.inboxes.attach({ tenant, client: 'c', broker: one.id })
+    await one.state.inboxes.detach({ tenant, client: 'c', version: session?.version ?? null })
+    if (when === 'after') one.setRules(NO_RAW)
+    await send(one, times(15, 'raw'))
+    expect(await backlogAt(one, { username: 'other' })).toEqual(['alarm', ...times(15, 'raw')])
+  },
+)
+
+test('denied messages stay out of the queue of a resumed session', async () => {
+  const one = await ruledBroker(await startCluster(), NO_RAW, { queueMax: 10 })
+  await subscribeAndLeave(one)
+  await (await one.connect('c')).disconnect()
+  await send(one, [...times(10, 'raw'), 'alarm'])
+  expect(await backlogAt(one)).toEqual(['alarm'])
+})

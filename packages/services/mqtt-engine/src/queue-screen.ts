@@ -3,11 +3,12 @@
  * which the client connected deny it. A later rule may be a mistake that is soon undone, so it discards nothing until
  * half of the queue is needed. From then on it applies to the queued messages too.
  */
+import type { v1 } from '@base-kv/protocol/internal'
 import type { Dispatched } from './dispatcher.ts'
 import { isQueuedRoute, type Route } from './enqueue.ts'
 import type { Host, Rights } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
-import type { Sessions } from './sessions.ts'
+import { hasCurrentPrincipal, type Sessions } from './sessions.ts'
 import { allowsAll, allowsSome, delivers, isDenied, rightsOf } from './subscriber-rights.ts'
 import { Throttle } from './throttle.ts'
 
@@ -39,6 +40,8 @@ export class QueueScreen {
   readonly #deps: QueueScreenDeps
   readonly #watched = new WeakMap<Rights, Watched>()
   readonly #throttle = new Throttle()
+  /** Separate from `#throttle`, so that a read does not wait while other clients' queues are cleared. */
+  readonly #reads = new Throttle()
 
   constructor(deps: QueueScreenDeps) {
     this.#deps = deps
@@ -57,15 +60,48 @@ export class QueueScreen {
       if (check) checks.add(check)
     }
     await Promise.all(checks)
-    for (const one of batch) this.#withhold(one, found)
+    const denying = new Map<Rights, string>()
+    for (const one of batch) {
+      for (const route of one.routes) {
+        const rights = found.get(route)
+        if (rights && this.#denies(rights, route, one)) denying.set(rights, route.receiver ?? '')
+      }
+    }
+    if (denying.size === 0) return
+    const confirmed = await this.#confirm(denying)
+    for (const one of batch) this.#withhold(one, found, confirmed)
   }
 
-  #withhold(one: Dispatched, found: ReadonlyMap<Route, Rights | null>): void {
+  #denies(rights: Rights, { filter }: Route, { packet }: Dispatched): boolean {
+    const isEnforced = rights.areAsAtLogin || Boolean(this.#watched.get(rights)?.isEnforced)
+    return isEnforced && !delivers(rights, filter ?? '', packet.topic ?? '')
+  }
+
+  /** A route does not show who resumed its session last. @returns the rights that the clients' sessions confirm */
+  async #confirm(clients: ReadonlyMap<Rights, string>): Promise<Set<Rights>> {
+    const { broker, sessions } = this.#deps
+    const confirmed = new Set<Rights>()
+    const confirm = async ([rights, client]: [Rights, string]): Promise<void> => {
+      if (this.#areTrusted(rights, client, await this.#reads.run(() => sessions.read(client)))) confirmed.add(rights)
+    }
+    await Promise.all(Array.from(clients, (one) => confirm(one).catch((thrown: unknown) => broker.failed(thrown))))
+    return confirmed
+  }
+
+  /** Whether this broker may discard the client's messages on the basis of these rights. */
+  #areTrusted(rights: Rights, client: string, { session, subscriptions }: v1.GetSessionReply.$Properties): boolean {
+    const { broker } = this.#deps
+    // The client's broker may have another users file, under which it still delivers these messages.
+    if (!session || !(rights.knowsLoginRules || session.broker === broker.id)) return false
+    const current = subscriptions?.find((one) => hasCurrentPrincipal(one, session))
+    return rightsOf(broker, client, current?.options) === rights
+  }
+
+  #withhold(one: Dispatched, found: ReadonlyMap<Route, Rights | null>, confirmed: ReadonlySet<Rights>): void {
     const withheld = new Set<string>()
     const allowed = one.routes.filter((route) => {
       const rights = found.get(route)
-      if (!rights || !(rights.areAsAtLogin || this.#watched.get(rights)?.isEnforced)) return true
-      if (delivers(rights, route.filter ?? '', one.packet.topic ?? '')) return true
+      if (!rights || !confirmed.has(rights) || !this.#denies(rights, route, one)) return true
       withheld.add(route.receiver ?? '')
       return false
     })
@@ -98,7 +134,7 @@ export class QueueScreen {
   }
 
   async #check(watched: Watched): Promise<void> {
-    const [{ broker, sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
+    const [{ sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
     const { session, ...found } = await sessions.read(client)
     if (!session) return
     const [subscriptions, capacity, count] = [
@@ -108,8 +144,7 @@ export class QueueScreen {
     ]
     // Only a queue with both allowed and denied messages needs protection.
     const isMixed = allowsSome(rights, subscriptions) && !allowsAll(rights, subscriptions)
-    // The client's broker may have another users file, under which it still delivers these messages.
-    const mayDiscard = isMixed && (rights.knowsLoginRules || session.broker === broker.id)
+    const mayDiscard = isMixed && this.#areTrusted(rights, client, { session, subscriptions })
     watched.isEnforced = mayDiscard && (watched.isEnforced || 2 * (count + watched.offered) > capacity)
     if (mayDiscard && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
       const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }

@@ -108,26 +108,44 @@ export function storedSubscription(asked: Subscription, granted = asked): Stored
   }
 }
 
-type StoredOptions = Partial<Subscription> & { readonly principal?: string }
+type StoredOptions = Partial<Subscription> & {
+  readonly principal?: string
+  /** The session's `version.mod` during the connection that stored the principal. */
+  readonly loginMod?: number
+}
 
 const optionsOf = ({ options }: StoredSubscription): StoredOptions => (options?.length ? fromBytes(options) : {})
 
 export function subscriptionOf(stored: StoredSubscription): Subscription {
-  const { principal: _principal, ...options } = optionsOf(stored)
+  const { principal: _principal, loginMod: _loginMod, ...options } = optionsOf(stored)
   return { topic: stored.filter ?? '', qos: stored.qos ?? 0, ...options }
 }
 
 /** The host's name for the login that holds the subscription. Brokers up to 0.4.0 neither store nor use it. */
 export const principalOf = (stored: StoredSubscription): string | undefined => optionsOf(stored).principal
 
+/** Whether the session's last connection stored the principal. An older broker may have resumed it as another user. */
+export function hasCurrentPrincipal(
+  stored: StoredSubscription,
+  { version, detachedMs }: v1.Session.$Properties,
+): boolean {
+  // Attaching and detaching each raise the version by one.
+  return optionsOf(stored).loginMod === (version?.mod ?? 0) - (detachedMs ? 1 : 0)
+}
+
 /**
  * A principal that does not fit into a route is left out, and all messages of the subscription are then queued.
  * @returns the same object if nothing changes
  */
-export function withPrincipal(stored: StoredSubscription, principal: string | undefined): StoredSubscription {
-  const { principal: before, ...others } = optionsOf(stored)
-  if (principal === before) return stored
-  const options = toBytes(principal ? { ...others, principal } : others)
-  if (principal && options.length > stateLimits.nameBytesMax) return withPrincipal(stored, undefined)
+export function withPrincipal(
+  stored: StoredSubscription,
+  principal: string | undefined,
+  owned: OwnedSession,
+): StoredSubscription {
+  const { principal: before, loginMod: modBefore, ...others } = optionsOf(stored)
+  const loginMod = principal ? (owned.version?.mod ?? 0) : undefined
+  if (principal === before && loginMod === modBefore) return stored
+  const options = toBytes(principal ? { ...others, principal, loginMod } : others)
+  if (principal && options.length > stateLimits.nameBytesMax) return withPrincipal(stored, undefined, owned)
   return { filter: stored.filter ?? '', qos: stored.qos ?? 0, options }
 }

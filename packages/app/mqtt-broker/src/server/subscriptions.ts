@@ -97,10 +97,12 @@ export class Subscriptions {
       .catch((thrown: Error) => this.#deps.events.callFailed(thrown))
   }
 
-  /** Rewrites the stored subscriptions if the session now has another user, or its user has other rules. */
+  /** Other brokers trust a principal only if the session's last connection has stored it. */
   async #storePrincipal(): Promise<void> {
     const stored = this.#connection.session?.subscriptions ?? []
-    const changed = stored.map((one) => withPrincipal(one, this.#principal)).filter((one, at) => one !== stored[at])
+    const changed = stored
+      .map((one) => withPrincipal(one, this.#principal, this.#owned))
+      .filter((one, at) => one !== stored[at])
     for (let at = 0; at < changed.length; at += stateLimits.itemsMax)
       await this.#deps.sessions.subscribe(this.#owned, changed.slice(at, at + stateLimits.itemsMax))
   }
@@ -263,7 +265,9 @@ export class Subscriptions {
     try {
       await this.#deps.sessions.subscribe(
         this.#owned,
-        requests.map(({ subscription }) => withPrincipal(storedSubscription(subscription), this.#principal)),
+        requests.map(({ subscription }) =>
+          withPrincipal(storedSubscription(subscription), this.#principal, this.#owned),
+        ),
       )
     } catch (thrown) {
       refuse(first, thrown as Error)
