@@ -95,6 +95,10 @@ export class Access implements Permissions {
     return this.#principals?.version ?? 0
   }
 
+  rulesDigest(): string | undefined {
+    return this.#principals?.digest
+  }
+
   onRulesChanged(run: () => void): void {
     this.#rulesChanged = run
   }

@@ -10,7 +10,6 @@ import type { Account, Users } from './users.ts'
 /** No user has this name. */
 const ANONYMOUS = ''
 const DIGEST_CHARS = 11
-const DIGESTS_MAX = 64
 const CACHED_MAX = 100_000
 
 type Principal = readonly [name: string | null, accounts: readonly (readonly [name: string, digest: string])[]]
@@ -21,13 +20,13 @@ interface Known {
   readonly digest: string
   /** This broker has run with other rules for the account. */
   readonly hasChanged: boolean
-  /** The digests with which this broker has run, newest first. */
-  readonly digests: readonly string[]
 }
 
 /** Belongs to one version of the users file. */
 export class Principals {
   readonly version: number
+  /** Covers the subscribe rules of all accounts. */
+  readonly digest: string
   readonly #byName = new Map<string, Known>()
   readonly #byAccount = new Map<Account, Known>()
   readonly #rights = new Map<string, Rights>()
@@ -42,11 +41,12 @@ export class Principals {
       )
       const before = previous && previous.#byName.get(name)
       const hasChanged = previous !== null && (before?.digest !== digest || before.hasChanged)
-      const digests = [...new Set([digest, ...(before?.digests ?? [])])].slice(0, DIGESTS_MAX)
-      const known: Known = { name, account, digest, hasChanged, digests }
+      const known: Known = { name, account, digest, hasChanged }
       this.#byName.set(name, known)
       this.#byAccount.set(account, known)
     }
+    const all = Array.from(this.#byName.values(), ({ name, digest }) => `${digest}${name}`)
+    this.digest = hash('sha256', JSON.stringify(all.sort()), 'base64url')
   }
 
   /** @param name undefined for an anonymous client @returns undefined if the accounts are of an earlier version */
@@ -72,7 +72,6 @@ export class Principals {
       topics,
       areAsAtLogin,
       haveChanged: !areAsAtLogin || known.some((one) => one.hasChanged),
-      knowsLoginRules: accounts.every(([name, digest]) => this.#byName.get(name)?.digests.includes(digest)),
     }
     if (this.#rights.size >= CACHED_MAX) this.#rights.clear()
     this.#rights.set(key, rights)

@@ -124,6 +124,8 @@ test.each([true, false])('QoS 2 jobs that two brokers move at once run once (cle
   const workers = [await join('w1'), await join('w2')]
   const sources = [await one.connect('source'), await two.connect('other')]
   for (const broker of [one, two]) broker.setRules(NO_RAW)
+  // Lets each broker hear that the other has the same rules.
+  await sleep(100)
   for (const source of sources) source.send(publish('b', 1, { topic: 'b' }))
   await sleep(10 * HEARTBEAT_MS)
   expect(workers.flatMap(({ payloads }) => payloads).length).toBe(30)
@@ -178,4 +180,20 @@ test('denied messages stay out of the queue of a resumed session', async () => {
   await (await one.connect('c')).disconnect()
   await send(one, [...times(10, 'raw'), 'alarm'])
   expect(await backlogAt(one)).toEqual(['alarm'])
+})
+
+test.each([
+  ['publisher', 'live'],
+  ['publisher', 'stopped'],
+  ['client', 'live'],
+  ['client', 'stopped'],
+])("a reload of only the %s's broker discards nothing that the client's %s broker allows", async (who, state) => {
+  const [cluster, rules] = [await startCluster(), who === 'client' ? NO_RAW : OPEN]
+  const [one, home] = [await ruledBroker(cluster, rules), await ruledBroker(cluster, rules, { queueMax: 20 })]
+  await subscribeAndLeave(home)
+  if (who === 'client') home.setRules(OPEN)
+  else one.setRules(NO_RAW)
+  if (state === 'stopped') await home.server.close()
+  await send(one, times(15, 'raw'))
+  expect(await backlogAt(await ruledBroker(cluster, OPEN))).toEqual(times(15, 'raw'))
 })

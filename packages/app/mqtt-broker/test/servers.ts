@@ -41,6 +41,7 @@ export async function startServices(level = 3) {
       principalOf: () => undefined,
       rightsOf: () => null,
       rulesVersion: () => 0,
+      rulesDigest: () => undefined,
       onRulesChanged() {},
     }
     const events: ServerEvents = {

@@ -61,7 +61,7 @@ export class Engine {
       screen: (copies) => screen.apply(copies),
     })
     const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
-    const screen: QueueScreen = new QueueScreen({ broker, sessions, jobs })
+    const screen: QueueScreen = new QueueScreen({ broker, sessions, detector, jobs })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
     const life = new SessionLife(broker.id, { state, sessions, detector, jobs })

@@ -24,6 +24,7 @@ interface LastHeard {
   readonly hasStopped: boolean
   readonly detaches: boolean
   readonly handsOver: boolean
+  readonly rulesDigest: string | undefined
 }
 
 export class FailureDetector {
@@ -91,6 +92,11 @@ export class FailureDetector {
     return Boolean(this.#others.get(name)?.handsOver) && !this.isSuspect(name)
   }
 
+  /** The digest of the access rules that another broker last announced, even if it has since died. */
+  rulesDigestOf(name: string): string | undefined {
+    return this.#others.get(name)?.rulesDigest
+  }
+
   /** Whether this broker does the work that needs only one. Two can believe so during a failure. */
   get isCoordinator(): boolean {
     const precedes = (name: string): boolean => name < this.#broker.id && Boolean(this.#others.get(name)?.handsOver)
@@ -100,11 +106,17 @@ export class FailureDetector {
   #heard(
     name: string,
     hasStopped: boolean,
-    { detaches = false, handsOver = false }: LivePacket['properties'] = {},
+    { detaches = false, handsOver = false, rulesDigest }: LivePacket['properties'] = {},
   ): void {
     const atMs = this.#wallMs()
     if (name !== this.#broker.id) {
-      this.#others.set(name, { atMs, hasStopped, detaches, handsOver })
+      this.#others.set(name, {
+        atMs,
+        hasStopped,
+        detaches,
+        handsOver,
+        rulesDigest: hasStopped ? this.rulesDigestOf(name) : rulesDigest,
+      })
       return this.onHeard(name, hasStopped)
     }
     if (!this.#isWithin(GAP_HEARTBEATS, this.#lastMs)) this.#sinceMs = atMs

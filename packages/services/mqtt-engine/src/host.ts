@@ -24,13 +24,13 @@ export interface Rights {
   readonly areAsAtLogin: boolean
   /** Messages may have been queued under other rules. */
   readonly haveChanged: boolean
-  /** This broker has run with the rules of the client's login. If not, the client's broker may have another users file. */
-  readonly knowsLoginRules: boolean
 }
 
 export interface AccessRules {
   /** Rises when the rules change. It is 0 if there are none. */
   rulesVersion(): number
+  /** Equal on brokers that have the same subscribe rules. Undefined if there are none. */
+  rulesDigest(): string | undefined
   /** Returns the same object until the rules change, as memory permits. @param principal from a stored subscription */
   rightsOf(clientId: string, principal: string): Rights | null
   mayReceive(client: Client, topic: string): boolean

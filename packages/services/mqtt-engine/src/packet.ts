@@ -43,6 +43,8 @@ export interface LivePacket extends Packet {
     readonly detaches?: boolean
     /** In a heartbeat: the broker answers takeover notices, and reassigns the jobs of expired sessions. */
     readonly handsOver?: boolean
+    /** In a heartbeat: see `AccessRules.rulesDigest`. */
+    readonly rulesDigest?: string
     /** In the announcement of a connection: when it was opened, as Unix time, and whether its session is clean. */
     readonly connection?: { readonly openedMs: number; readonly isClean: boolean }
     /** In the copy for a clean group member: the incarnation of its route. */

@@ -59,7 +59,10 @@ export class Publisher {
     const [id, bytes] = [publishIds.get(given), sizeOf(given)]
     const one: Publication = { given, packet, id, bytes, client, done, routes: [], stale: [], overflowed: [] }
     const isHeartbeat = topic === `$SYS/${broker.id}/heartbeat`
-    if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) packet.properties = { detaches: true, handsOver: true }
+    if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) {
+      const rulesDigest = broker.access?.rulesDigest()
+      packet.properties = { detaches: true, handsOver: true, ...(rulesDigest && { rulesDigest }) }
+    }
     if (!isHeartbeat) return this.#lanes.add(one)
     // A late heartbeat would trigger wills, so it skips the line, under a name with a sequence of its own.
     Object.assign(packet, { brokerId: topic, brokerCounter: broker.nextNumber() })

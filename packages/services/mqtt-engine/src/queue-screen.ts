@@ -6,6 +6,7 @@
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Dispatched } from './dispatcher.ts'
 import { isQueuedRoute, type Route } from './enqueue.ts'
+import type { FailureDetector } from './failure-detector.ts'
 import type { Host, Rights } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
 import { hasCurrentPrincipal, type Sessions } from './sessions.ts'
@@ -18,6 +19,7 @@ const UNCHECKED_SHARE = 0.1
 export interface QueueScreenDeps {
   readonly broker: Host
   readonly sessions: Sessions
+  readonly detector: FailureDetector
   readonly jobs: JobHandover
 }
 
@@ -90,9 +92,12 @@ export class QueueScreen {
 
   /** Whether this broker may discard the client's messages on the basis of these rights. */
   #areTrusted(rights: Rights, client: string, { session, subscriptions }: v1.GetSessionReply.$Properties): boolean {
-    const { broker } = this.#deps
+    const { broker, detector } = this.#deps
+    if (!session) return false
+    const own = broker.access?.rulesDigest()
+    const announced = session.broker === broker.id ? own : detector.rulesDigestOf(session.broker ?? '')
     // The client's broker may have another users file, under which it still delivers these messages.
-    if (!session || !(rights.knowsLoginRules || session.broker === broker.id)) return false
+    if (announced ? announced !== own : !rights.areAsAtLogin) return false
     const current = subscriptions?.find((one) => hasCurrentPrincipal(one, session))
     return rightsOf(broker, client, current?.options) === rights
   }

@@ -74,7 +74,11 @@ export class MqttServer {
       retained,
       isSharing: () => options.sharedSubscriptions,
     }))
-    permissions.onRulesChanged(() => engine.rulesChanged())
+    permissions.onRulesChanged(() => {
+      engine.rulesChanged()
+      // The other brokers must learn the new digest before they discard more of this broker's clients' messages.
+      if (this.#heartbeat && !this.#isClosed) void this.#announce('heartbeat', options.id)
+    })
     const shared: SubscriptionsDeps = {
       options,
       sessions,
