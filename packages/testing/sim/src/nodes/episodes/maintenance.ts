@@ -82,6 +82,7 @@ export const stopNodes: Episode = async (deps) => {
   world.coverage.add(({ approved: 'stopApproved', anyway: 'stoppedAnyway', refused: 'stopRefused' } as const)[verdict])
   if (verdict === 'refused') return
   if (nodes.length > 1) world.coverage.add('machineStopped')
+  const doomed = doomedMachines(rig).filter((machine) => !nodes.includes(machine))
   // The operator is in no hurry, and the moves in progress may end first.
   if (verdict === 'approved' && prng.chance(0.8)) await waitForMoves(rig)
   await stop(nodes, rig)
@@ -92,7 +93,7 @@ export const stopNodes: Episode = async (deps) => {
     const isNew = (set: readonly Member[]): boolean => !votersBefore.has(nameOfSet(set.map(({ store }) => store)))
     return !areDrained && sets.some((set) => set.length > 0 && isNew(set))
   }
-  await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps, mayHaveMoved)
+  await mustServe('can-stop', `${verdict}: ${nodes.map(nameOf).join()}`, letters, deps, { mayHaveMoved, doomed })
 }
 
 /** Starts to move a range to `targets` and to random other nodes, which takes as long as for a large one. */
@@ -193,17 +194,19 @@ async function stop(nodes: readonly Machine[], rig: Rig): Promise<void> {
   for (const node of nodes) node.crash('stopped by the operator')
 }
 
-/** @param mayHaveMoved whether a membership change that the tool could not know of excuses the failure of a letter */
+/** No tool can know that a running node will exit at its next read or write. */
+const doomedMachines = ({ world }: Rig): Machine[] =>
+  world.machines.filter(({ process, isFull, failures }) => process && (isFull || failures.hasPermanent))
+
+/** `mayHaveMoved` tells whether a membership change that the tool could not know of excuses the failure of a letter. */
 async function mustServe(
   tool: string,
   answer: string,
   letters: Iterable<string>,
   { rig, probe }: EpisodeDeps,
-  mayHaveMoved = (_letter: string): boolean => false,
+  { mayHaveMoved = (_letter: string): boolean => false, doomed = doomedMachines(rig) } = {},
 ): Promise<void> {
-  const { machines, coverage } = rig.world
-  // No tool can know that a node will exit at its next read or write.
-  const doomed = machines.filter(({ process, isFull, failures }) => process && (isFull || failures.hasPermanent))
+  const { coverage } = rig.world
   const failures = await probe.failures(WRITABLE_WITHIN_MS, letters)
   const isExcused = (letter: string): boolean => {
     const exited = doomed.filter(({ process }) => !process)
