@@ -74,9 +74,7 @@ export function isStoreDue(before: Numbers, now: Numbers, last: Publication): bo
   if (isOld(last)) return differs(before, now)
   const steady = ({ 'cpu.usage': _usage, 'node.delayMs': _delay, ...rest }: Numbers): Numbers => rest
   const isDelayed = distance('node.delayMs') > 25 && differsBy(0.25, before['node.delayMs'], now['node.delayMs'])
-  return (
-    isDelayed || distance('cpu.usage') > Math.max(0.12, windowShare(last) / 2) || differs(steady(before), steady(now))
-  )
+  return isDelayed || distance('cpu.usage') > 0.12 || differs(steady(before), steady(now))
 }
 
 const isOld = ({ ageMs, members }: Publication): boolean => ageMs >= WAIT_MS_PER_MEMBER * (members - MEMBERS_FREE)
