@@ -78,6 +78,8 @@ describe('a valid file', () => {
         flushBytes: 8 << 20,
         diskFreeBytesMin: 256 << 20,
         ballastBytes: 64 << 20,
+        copyBytesPerSecond: 8 * 2 ** 20,
+        repairBytesPerSecond: 40 * 2 ** 20,
         logEngine: 'leveldb',
         scrubBytesPerSecond: 8 << 20,
         verifyAtStartBytesMax: 256 << 20,

@@ -30,6 +30,7 @@ export async function ruledBroker(
   const access = new Access(usersOf(denials), {
     tokens: new TokenVerifier({ clock: realClock, timers: realTimers, log: silentLog, directory: '.' }),
     certificateOf: ({ id, user }) => ({ commonName: user ?? id, dnsNames: [], uris: [] }),
+    caOf: () => 'trusted',
     onRevoked: (client) => client.close(),
   })
   return { ...(await cluster.broker(options, access)), setRules: (next) => access.setUsers(usersOf(next)) }

@@ -7,7 +7,11 @@ import { firstState } from '../src/range-state.ts'
 import type { ReplicaTarget } from '../src/membership/replica-change.ts'
 
 const [A, B, C] = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000000${n}`)) as [never, never, never]
-const parts = { merge: { underWay: false }, waiters: { next: async () => {} } } as never
+const parts = {
+  merge: { underWay: false },
+  waiters: { next: async () => {} },
+  snapshots: { outgoing: { progress: { begun: 0, atMs: 0 } } },
+} as never
 
 const config = initialConfig([A, B])
 const self = { store: A, replica: replicaId(1) }
