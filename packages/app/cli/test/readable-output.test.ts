@@ -122,7 +122,7 @@ test('a transfer to an unknown node lists the nodes', async () => {
   expect(stderr).toContain('no store "n9"; choose a node of this service: n1 (')
 })
 
-test('why names the restarts that keep a node out of the balancing, and the counts even out afterwards', async () => {
+test('a node that has restarted twice gives its share of the replicas to a new node at once', async () => {
   const c = await startNodes(3)
   for (let restarts = 0; restarts < 2; restarts++) {
     await sleep(20_000)
@@ -133,7 +133,5 @@ test('why names the restarts that keep a node out of the balancing, and the coun
   for (const key of 'fmt') await ok(c, `range split --key ${key}`)
   await c.add().start()
   await sleep(100_000)
-  expect(await ok(c, 'balancer why')).toContain('n1 keeps its replicas for now: n1 restarted recently')
-  await sleep(600_000)
   expect(JSON.parse(await ok(c, 'node list'))).toMatchObject(c.nodes.map(() => ({ replicas: 3 })))
 })
