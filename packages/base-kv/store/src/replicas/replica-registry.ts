@@ -229,8 +229,12 @@ export class ReplicaRegistry {
     this.reopening.add(range)
     await this.#exclusively(range.id, async () => {
       await closed
-      const found = await work()
-      this.reopening.delete(range)
+      let found: FoundRange
+      try {
+        found = await work()
+      } finally {
+        this.reopening.delete(range)
+      }
       if (this.#context.closed) return
       reopened = this.open(found)
       this.index.changed()
