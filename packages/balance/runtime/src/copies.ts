@@ -39,7 +39,7 @@ export function copyOf(command: Command, landscape: Landscape): Copy | null {
 
 const inFlight = new WeakMap<Landscape, readonly Copy[]>()
 
-/** The copies to learners and future members that do not have their range's data yet, whoever started them. */
+/** The copies to learners and future members that do not have their range's data yet, whether a balancer or an operator started them. */
 export function copiesInFlight(landscape: Landscape): readonly Copy[] {
   const copies = inFlight.get(landscape) ?? findCopies(landscape)
   inFlight.set(landscape, copies)
