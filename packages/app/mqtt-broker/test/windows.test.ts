@@ -2,8 +2,10 @@
 import { describe, expect } from '@jest/globals'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
+import { type FailingBroker, lasting, startCluster, tenant, type TestClient } from './failing-brokers.ts'
 import { publish } from './servers.ts'
+
+const WINDOW_OF_ONE = { protocolVersion: 5, properties: { sessionExpiryInterval: 60, receiveMaximum: 1 } }
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at))
 
@@ -90,9 +92,15 @@ describe('backpressure', () => {
   })
 })
 
-test.each([0, 2_000])(
-  'messages from the read-ahead are resent unchanged if the broker dies %i ms later',
-  async (ms) => {
+test.each([
+  [0, 'returns at once'],
+  [0, 'is marked as offline'],
+  [0, 'returns with a large window'],
+  [0, 'returns twice'],
+  [2_000, 'returns at once'],
+])(
+  'messages from the read-ahead are resent unchanged if the broker dies %i ms later and the client %s',
+  async (ms, what) => {
     const cluster = await startCluster()
     const [one, two] = await cluster.brokers()
     await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
@@ -102,7 +110,9 @@ test.each([0, 2_000])(
     const unacknowledged = (await before.expect('publish', 40)).slice(20)
     await sleep(ms)
     one.kill()
-    const after = await two.connect('c')
+    if (what === 'is marked as offline') await two.state.inboxes.detach({ tenant, client: 'c' })
+    if (what === 'returns twice') await (await two.connect('c', WINDOW_OF_ONE, ['publish'])).disconnect()
+    const after = await two.connect('c', what === 'returns with a large window' ? lasting(60) : {})
     expect((await after.payloadsUpTo('99')).slice(-80)).toEqual(numbers(100).slice(20))
     expect(after.all('publish').slice(-80, -60)).toMatchObject(
       unacknowledged.map(({ messageId }) => ({ messageId, dup: true })),
@@ -110,6 +120,14 @@ test.each([0, 2_000])(
     await until('the queue is empty', async () => !(await cluster.session('c'))?.qos12?.count)
   },
 )
+
+test('a message that is queued after the death of a broker without a backlog has no DUP flag', async () => {
+  const [one, two] = await (await startCluster()).brokers()
+  await (await one.connect('c')).subscribe('a/b', 1)
+  one.kill()
+  await stream(two, numbers(10))
+  expect((await (await two.connect('c')).expect('publish', 10)).filter(({ dup }) => dup)).toEqual([])
+})
 
 test('a long QoS 2 backlog costs an MQTT 3 client one write per window, of which it holds only one', async () => {
   const one = await (await startCluster()).broker()
@@ -166,4 +184,38 @@ test('an MQTT 3 worker that hangs at PUBREL keeps only one window of QoS 2 jobs'
   await one.connect('hung', { clean: true })
   await sleep(2_000)
   expect(other.payloads.length).toBe(80)
+})
+
+describe('retained messages that wait for the window of a persistent session', () => {
+  async function subscribeWithFullWindow() {
+    const [one, two] = await (await startCluster()).brokers()
+    const source = await one.connect('source')
+    source.send(...numbers(3).map((name) => publish(name, 2, { topic: `a/${name}`, retain: true })))
+    await source.expect('pubcomp', 3)
+    const client = await (await one.connect('c', WINDOW_OF_ONE, ['publish'])).subscribe('a/+', 2)
+    await sleep(6_000)
+    return { one, two, client }
+  }
+  const flagsOf = async (client: TestClient, count: number) =>
+    (await client.expect('publish', count)).map(({ qos, dup }) => [qos, dup])
+
+  test('have no DUP flag after a reconnect, until they were sent', async () => {
+    const { one, two, client } = await subscribeWithFullWindow()
+    await client.disconnect()
+    const second = await one.connect('c', lasting(60), ['publish'])
+    expect(await flagsOf(second, 3)).toEqual([true, false, false].map((dup) => [2, dup]))
+    one.kill()
+    expect(await flagsOf(await two.connect('c', lasting(60)), 3)).toEqual(Array(3).fill([2, true]))
+  })
+
+  test.each([0, 1])('follow a subscription that is lowered to QoS %i', async (qos) => {
+    const { one, two, client } = await subscribeWithFullWindow()
+    client.send({ cmd: 'subscribe', messageId: 9, subscriptions: [{ topic: 'a/+', qos, rh: 2 }] })
+    await client.expect('suback', 2)
+    client.send({ cmd: 'pubrec', messageId: client.all('publish')[0]?.messageId, reasonCode: 0 })
+    expect((await flagsOf(client, 2))[1]).toEqual([qos, false])
+    if (qos === 0) return
+    one.kill()
+    expect((await flagsOf(await two.connect('c', lasting(60)), 1))[0]).toEqual([1, true])
+  })
 })

@@ -93,7 +93,7 @@ export class Connection {
       : {
           queue: new StoredQueue(owned, { inboxes, throttle }),
           attached: session.queue,
-          record: new ExchangeRecord(owned, { inboxes, link: this.link }),
+          record: new ExchangeRecord(owned, session.queue.unmarkedEnd, { inboxes, link: this.link }),
         }
     this.#outbound = new Outbound(this.link, stored, this.#deps)
   }

@@ -3,7 +3,7 @@
  * queue full. Each step is stored before it is sent, so that any broker can complete the exchange [MQTT-4.4.0-1].
  *
  * They share one record, kept like an incoming packet under an identifier that no client can use. It takes no room in the
- * queue, needs no feature level, and earlier brokers ignore it.
+ * queue, needs no feature level, and earlier brokers ignore it. It also says how far the read-ahead may have got.
  */
 import { KvError } from '@base-kv/base/internal'
 import type { Inboxes } from '@base-kv/broker-state/internal'
@@ -25,10 +25,21 @@ export interface ExchangeRecordDeps {
   readonly link: Link
 }
 
-/** @returns the last PUBLISH or PUBREL of each open exchange, in the order sent @throws SessionLost */
-export async function readExchanges(owned: OwnedSession, inboxes: Inboxes): Promise<LinkPacket[]> {
+export interface Recorded {
+  /** The last PUBLISH or PUBREL of each open exchange, in the order sent. */
+  readonly exchanges: readonly LinkPacket[]
+  /** Queued messages with a lower sequence number may have been sent, although the queue does not mark them. */
+  readonly unmarkedEnd: number
+}
+
+/** The entry that holds `unmarkedEnd` has QoS 1 and no command, so a broker of release 0.4.0 skips it. */
+type Entry = LinkPacket & { readonly unmarkedEnd?: number }
+
+/** @throws SessionLost */
+export async function readRecord(owned: OwnedSession, inboxes: Inboxes): Promise<Recorded> {
   const { packet } = checkOwned(owned, await inboxes.getIncoming({ ...owned, messageId: RECORD_ID }))
-  return packet?.length ? fromBytes<LinkPacket[]>(packet) : []
+  const entries = packet?.length ? fromBytes<Entry[]>(packet) : []
+  return { exchanges: entries.filter(({ cmd }) => cmd), unmarkedEnd: entries.at(-1)?.unmarkedEnd ?? 0 }
 }
 
 export class ExchangeRecord {
@@ -36,13 +47,26 @@ export class ExchangeRecord {
   readonly #deps: ExchangeRecordDeps
   readonly #open = new Map<number, LinkPacket>()
   #bytes = 0
+  #unmarkedEnd: number
   #hasChanged = false
   readonly #writer = new CoalescingWriter()
   #saved: Promise<void> = Promise.resolve()
 
-  constructor(owned: OwnedSession, deps: ExchangeRecordDeps) {
+  constructor(owned: OwnedSession, unmarkedEnd: number, deps: ExchangeRecordDeps) {
     this.#owned = owned
+    this.#unmarkedEnd = unmarkedEnd
     this.#deps = deps
+  }
+
+  /** See `Recorded`. */
+  get unmarkedEnd(): number {
+    return this.#unmarkedEnd
+  }
+
+  saveUnmarkedEnd(sequence: number): Promise<void> {
+    this.#hasChanged ||= sequence !== this.#unmarkedEnd
+    this.#unmarkedEnd = sequence
+    return this.save()
   }
 
   /** Whether a write would carry enough new messages to be worth rewriting the others. */
@@ -55,7 +79,7 @@ export class ExchangeRecord {
   }
 
   /** Begins an exchange, or replaces its PUBLISH by PUBREL. */
-  set(packet: LinkPacket): void {
+  set(packet: LinkPacket, isUnsent = false): void {
     const { cmd, messageId = 0, topic, payload, qos, retain, properties, messageExpiry, subscriptionIds } = packet
     const kept = {
       cmd,
@@ -67,6 +91,8 @@ export class ExchangeRecord {
       properties,
       messageExpiry,
       subscriptionIds,
+      ...(packet.memberTopic && { memberTopic: packet.memberTopic }),
+      ...(isUnsent && { isUnsent }),
     } as LinkPacket
     const before = this.#open.get(messageId)
     this.#bytes += bufferedBytes(kept) - (before ? bufferedBytes(before) : 0)
@@ -97,9 +123,11 @@ export class ExchangeRecord {
 
   async #write(): Promise<void> {
     const record = { ...this.#owned, messageId: RECORD_ID }
+    const entries: Entry[] = [...this.#open.values()]
+    if (this.#unmarkedEnd > 0) entries.push({ qos: 1, unmarkedEnd: this.#unmarkedEnd })
     try {
-      if (this.#open.size > 0) {
-        const reply = await this.#deps.inboxes.putIncoming({ ...record, packet: toBytes([...this.#open.values()]) })
+      if (entries.length > 0) {
+        const reply = await this.#deps.inboxes.putIncoming({ ...record, packet: toBytes(entries) })
         if (checkOwned(record, reply).result === v1.InboxResult.INBOX_DONE) return
       }
     } catch (thrown) {

@@ -107,7 +107,7 @@ export class Outbound {
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
         waited: (ms) => this.#pace.credit(ms),
-        sendUnqueued: (packet) => this.#send(this.#isFull ? null : this.#prepareQueued(packet, false)),
+        sendUnqueued: (packet) => this.#sendOverflowed(packet),
       })
     this.retained = new RetainedSender({
       broker,
@@ -130,7 +130,7 @@ export class Outbound {
     for (const one of exchanges) {
       const { cmd, messageId = 0, qos = 0, topic = '', properties } = one
       const packet = cmd === 'publish' ? this.#authorize(one, qos, null) : null
-      if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: true })
+      if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: !one.isUnsent })
       else if (qos !== 1) this.#buffer.addRecorded({ cmd: 'pubrel', messageId })
       if (packet && properties?.retainedVersion) this.retained.noteResent(topic, properties.retainedVersion)
     }
@@ -297,6 +297,11 @@ export class Outbound {
     // For the record, so that a resend can be checked against the current version.
     if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
     this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
+  }
+
+  #sendOverflowed(packet: LinkPacket): void {
+    if (isMembersTopic(packet.topic ?? '')) packet.memberTopic = packet.topic
+    if (!this.#isFull) this.#send(this.#prepareQueued(packet, false))
   }
 
   #isRetransmission({ properties }: LivePacket): boolean {

@@ -68,6 +68,10 @@ export interface LinkPacket extends LivePacket {
   subscriptionIds?: readonly number[]
   /** For a clean group member: the message on its private topic, which another member gets if this one leaves. */
   job?: LivePacket
+  /** For a persistent group member: the private topic of a job that is not in its queue. */
+  memberTopic?: string | undefined
+  /** In an exchange record: the connection ended before the message was sent. */
+  isUnsent?: boolean | undefined
 }
 
 export interface Client {

@@ -84,8 +84,8 @@ export class QueueSender {
   #isSendingAhead = false
 
   constructor(deps: QueueSenderDeps) {
-    const { link, queue, attached } = (this.#deps = deps)
-    this.#ahead = new ReadAhead({ link, queue, pageRead: () => this.#schedule() })
+    const { link, queue, attached, record } = (this.#deps = deps)
+    this.#ahead = new ReadAhead({ link, queue, record, pageRead: () => this.#schedule() })
     this.#next = attached.start
     this.#end = attached.end
   }
@@ -190,9 +190,15 @@ export class QueueSender {
     this.#release.clear()
     // If this fails, the messages are redelivered.
     await Promise.allSettled([
-      this.#markSent(),
+      this.#markSent().then(() => this.#resetUnmarkedEnd()),
       remove.length + release.length > 0 && this.#deps.queue.advance({ remove, release, from: 0, limit: 0 }),
     ])
+  }
+
+  /** Once a closed connection has marked all that it sent, only an earlier one can have left messages unmarked. */
+  async #resetUnmarkedEnd(): Promise<void> {
+    const { link, attached, record } = this.#deps
+    if (link.client.closed) await record.saveUnmarkedEnd(attached.unmarkedEnd > this.#next ? attached.unmarkedEnd : 0)
   }
 
   /** The number of messages that the client can be sent now. */
@@ -391,8 +397,7 @@ export class QueueSender {
 
   /** Whether a failed broker may have sent the message from its read-ahead [MQTT-3.3.1-1]. */
   #mayLackMark(sequence: number, stored: Packet): boolean {
-    const { wasInterrupted, end } = this.#deps.attached
-    return wasInterrupted && sequence < end && this.#readsAhead && needsNoWrite({ stored })
+    return sequence < this.#deps.attached.unmarkedEnd && needsNoWrite({ stored })
   }
 
   #sendOverflowUpTo(last: Packet): void {

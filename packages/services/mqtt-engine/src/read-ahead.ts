@@ -1,5 +1,6 @@
-/** Holds the next messages of a session's queue in memory. Reading them changes nothing in the store. */
+/** Holds the next messages of a session's queue in memory. Reading them does not change the queue. */
 import { SlidingList } from '@base-kv/base/internal'
+import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from './host.ts'
 import { retryWhileOpen } from './retry.ts'
 import type { Fetched, StoredQueue } from './stored-queue.ts'
@@ -7,10 +8,13 @@ import type { Fetched, StoredQueue } from './stored-queue.ts'
 /** No further page is read while either is reached. */
 const HELD_MESSAGES = 500
 const HELD_BYTES = 2 * 1024 * 1024
+/** The record covers this many messages beyond a page, so that small pages do not cost a write each. */
+const RECORDED_BEYOND = 1_000
 
 export interface ReadAheadDeps {
   readonly link: Link
   readonly queue: StoredQueue
+  readonly record: ExchangeRecord
   /** A read has ended. */
   pageRead(): void
 }
@@ -65,9 +69,13 @@ export class ReadAhead {
   }
 
   async #read(): Promise<void> {
-    const { link, queue } = this.#deps
+    const { link, queue, record } = this.#deps
     this.#isReading = true
     const page = await retryWhileOpen(link.client, () => queue.peek(this.#next))
+    if (link.client.closed) return
+    const last = page.at(-1)?.sequence ?? -1
+    // If this broker dies, the next one must know which messages need the DUP flag [MQTT-3.3.1-1].
+    if (last >= record.unmarkedEnd) await record.saveUnmarkedEnd(last + RECORDED_BEYOND)
     this.#isReading = false
     this.#isUseful = page.length > 0 && page.every(needsNoWrite)
     for (const one of page) {

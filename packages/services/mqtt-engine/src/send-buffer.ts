@@ -39,7 +39,7 @@ export interface Backlog {
 interface Exchange {
   /** The last packet that was sent. */
   cmd: string
-  readonly qos: number
+  qos: number
   readonly retain: boolean
   /** Only at QoS 1. A QoS 2 message that was sent must not go to another member [MQTT-4.8.2-5]. */
   readonly job: LivePacket | undefined
@@ -116,6 +116,7 @@ export class SendBuffer {
   /** Adds the PUBLISH or PUBREL of an exchange that an earlier connection has recorded. */
   addRecorded(packet: LinkPacket): void {
     this.#begin(packet)
+    if (packet.isUnsent) void this.#recordWaiting(true)
     this.add(packet)
   }
 
@@ -165,7 +166,9 @@ export class SendBuffer {
 
   /** Call it when the connection has closed. @returns the jobs that another member can take, oldest first */
   close(): LivePacket[] {
-    const jobs = [...this.#exchanges.values(), ...this.#waiting.clear()].flatMap(({ job }) => job ?? [])
+    const waiting = this.#waiting.clear()
+    for (const packet of waiting) if (this.#isRecordedAhead(packet)) this.#deps.record?.set(packet, true)
+    const jobs = [...this.#exchanges.values(), ...waiting].flatMap(({ job }) => job ?? [])
     this.#bytes = this.#waitingCount = 0
     this.#drained()
     return jobs
@@ -202,10 +205,27 @@ export class SendBuffer {
     return true
   }
 
-  /** The client may have lowered its subscription while a clean session's message waited [MQTT-3.8.4-6]. */
+  /** Whether a waiting message has an exchange here, although no connection has sent it. */
+  #isRecordedAhead({ cmd, messageId = 0, dup }: LinkPacket): boolean {
+    return cmd === 'publish' && !dup && this.#exchanges.has(messageId)
+  }
+
+  /** The client may have lowered its subscription while a message that is not from the queue waited [MQTT-3.8.4-6]. */
   #lowered(packet: LinkPacket): LinkPacket {
-    if (packet.qos && !this.#deps.record)
-      packet.qos = Math.min(packet.qos, this.#deps.grantedQos(packet.job ?? packet) ?? 2)
+    const { qos, messageId = 0, memberTopic } = packet
+    if (!qos || this.#isRecording || (messageId && !this.#isRecordedAhead(packet))) return packet
+    packet.qos = Math.min(
+      qos,
+      this.#deps.grantedQos(memberTopic ? { topic: memberTopic } : (packet.job ?? packet)) ?? 2,
+    )
+    const exchange = this.#exchanges.get(messageId)
+    if (!exchange || packet.qos === qos) return packet
+    if (packet.qos === 0) this.#end(messageId)
+    else {
+      exchange.qos = packet.qos
+      this.#deps.record?.set(packet)
+      void this.#recordWaiting(true)
+    }
     return packet
   }
 
@@ -239,26 +259,29 @@ export class SendBuffer {
     const { record } = this.#deps
     if (packet.messageId) return !(this.#isRecording && this.#exchanges.has(packet.messageId))
     if (!record) return this.#identify(packet)
-    if (!this.#isRecording && record.hasRoom) void this.#recordWaiting(record)
+    if (record.hasRoom) void this.#recordWaiting(false)
     return false
   }
 
-  async #recordWaiting(record: ExchangeRecord): Promise<void> {
+  /** @param hasChanged the entry of a waiting message has changed, and must be stored before that message is sent */
+  async #recordWaiting(hasChanged: boolean): Promise<void> {
+    const { record } = this.#deps
+    if (!record || this.#isRecording) return
     this.#isRecording = true
     // Lets the rest of a page join.
     await Promise.resolve()
-    let count = 0
+    let mustSave = hasChanged
     for (let at = 0, packet; (packet = this.#waiting.windowed.at(at)); at++) {
       if (!packet.qos || packet.messageId) continue
       // A recorded message no longer expires once the client has left.
       const room = this.#deps.link.receiveMax + (packet.messageExpiry ? 0 : RECORDED_AHEAD) - this.#exchanges.size
       if (room <= 0 || !record.fits(packet) || !this.#identify(packet)) break
       this.#unwritten.add(packet.messageId ?? 0)
-      count++
+      mustSave = true
     }
-    if (count > 0) await record.save()
+    if (mustSave) await record.save()
     this.#isRecording = false
-    if (count > 0) this.#flush()
+    if (mustSave) this.#flush()
   }
 
   #identify(packet: LinkPacket): boolean {

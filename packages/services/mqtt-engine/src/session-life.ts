@@ -5,7 +5,7 @@
 import { allPages, type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { DeparturesScan } from './departures.ts'
-import { readExchanges } from './exchange-record.ts'
+import { readRecord } from './exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import type { SessionRequest } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
@@ -30,8 +30,8 @@ export interface AttachedQueue {
   readonly start: number
   readonly end: number
   readonly capacity: number
-  /** The previous connection did not release the session, so it may have sent messages without storing that. */
-  readonly wasInterrupted: boolean
+  /** An earlier connection may have sent the messages below this sequence number without marking them. */
+  readonly unmarkedEnd: number
 }
 
 export interface AttachedSession {
@@ -115,14 +115,16 @@ export class SessionLife {
       start: session?.qos12?.start ?? 0,
       end: session?.qos12?.next ?? 0,
       capacity: session?.queueMax ?? 0,
-      wasInterrupted: wasPresent && !found.session?.detachedMs,
+      unmarkedEnd: 0,
     }
     if (!wasPresent) return { owned, queue, isClean, wasPresent, subscriptions: [], exchanges: [] }
     const subscriptions =
       (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
     // Repairs a subscription whose broker crashed between its two writes.
     sessions.addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
-    return { owned, queue, isClean, wasPresent, subscriptions, exchanges: await readExchanges(owned, state.inboxes) }
+    const { exchanges, unmarkedEnd } = await readRecord(owned, state.inboxes)
+    const resumed = { ...queue, unmarkedEnd: Math.min(unmarkedEnd, queue.end) }
+    return { owned, queue: resumed, isClean, wasPresent, subscriptions, exchanges }
   }
 
   /** Call it before `release`. If that fails, `releaseOrphans` needs the time and the interval, which DISCONNECT may set. */
