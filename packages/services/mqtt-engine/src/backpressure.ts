@@ -7,8 +7,10 @@ import type { Host, Link } from './host.ts'
 import type { LivePacket, Packet } from './packet.ts'
 import { within } from './within.ts'
 
-/** The longest that one notice holds a publisher, and that one batch waits. */
+/** The longest that one notice holds a publisher. */
 const HOLD_MAX_MS = 5_000
+/** After this wait, a held publisher sends one message, which makes the subscriber's broker renew the hold. */
+const WAIT_MAX_MS = HOLD_MAX_MS / 2
 /** A message that arrives this long after a notice shows that the notice was lost or has run out. */
 const REPEAT_MS = HOLD_MAX_MS / 5
 /** Below the shortest keep-alive interval, because the socket of a held client may not be read. */
@@ -74,10 +76,10 @@ export class Backpressure {
     return this.#held.has(client.id) && !client.closed
   }
 
-  /** Resolves when the client may publish its next batch. */
+  /** Resolves when the client is released, or may publish one message although it is held. */
   async wait(link: Link): Promise<void> {
     const { id } = link.client
-    for (const untilMs = performance.now() + HOLD_MAX_MS; this.isHeld(link) && performance.now() < untilMs;) {
+    for (const untilMs = performance.now() + WAIT_MAX_MS; this.isHeld(link) && performance.now() < untilMs;) {
       link.refreshKeepAlive()
       await within(KEEP_ALIVE_MS, new Promise<void>((resolve) => this.#wakers.set(id, resolve)))
       this.#wakers.delete(id)

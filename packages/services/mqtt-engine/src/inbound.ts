@@ -119,11 +119,13 @@ export class Inbound {
     this.#running = null
   }
 
-  /** Has at most one step of each QoS 2 handshake. */
+  /** Has at most one step of each QoS 2 handshake, and one QoS 1 or 2 message of a held client. */
   #nextBatch(): Request[] {
     const ids = new Set<number>()
+    let messagesLeft = this.#isHeld ? 1 : Infinity
     return takeBatch(this.#waiting, (one) => {
       if (!isBatched(one) || ids.has(one.messageId)) return false
+      if (isPublish(one) && one.reply && messagesLeft-- === 0) return false
       if (one.reply === 'pubrec' || one.reply === 'pubcomp') ids.add(one.messageId)
       return true
     })
