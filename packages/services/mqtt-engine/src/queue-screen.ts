@@ -15,6 +15,8 @@ import { Throttle } from './throttle.ts'
 
 /** The share of a queue that this broker may fill between two checks. Other brokers fill it too. */
 const UNCHECKED_SHARE = 0.1
+/** How long one read of a session confirms denials. A client that connects meanwhile still gets the live messages. */
+const CONFIRMED_MS = 1_000
 
 export interface QueueScreenDeps {
   readonly broker: Host
@@ -23,13 +25,18 @@ export interface QueueScreenDeps {
   readonly jobs: JobHandover
 }
 
+/** The number of messages that one batch has for a client. */
+interface Offer {
+  readonly client: string
+  readonly count: number
+}
+
 /** What this broker knows about the queue of a client whose rules have changed. */
 interface Watched {
   readonly client: string
   readonly rights: Rights
-  /** The messages that this broker has had for the client: so far, at the last check, and before the next is due. */
+  /** The messages that this broker has had for the client: so far, and before the next check is due. */
   offered: number
-  checkedAt: number
   dueAt: number
   /** The changed rules apply to the queue. */
   isEnforced: boolean
@@ -41,6 +48,7 @@ interface Watched {
 export class QueueScreen {
   readonly #deps: QueueScreenDeps
   readonly #watched = new WeakMap<Rights, Watched>()
+  readonly #recentReads = new Map<Rights, Promise<v1.GetSessionReply.$Properties>>()
   readonly #throttle = new Throttle()
   /** Separate from `#throttle`, so that a read does not wait while other clients' queues are cleared. */
   readonly #reads = new Throttle()
@@ -54,14 +62,14 @@ export class QueueScreen {
     const { broker } = this.#deps
     if (!broker.access?.rulesVersion()) return
     const found = new Map<Route, Rights | null>()
-    const checks = new Set<Promise<void>>()
+    const offers = new Map<Rights, Offer>()
     for (const route of batch.flatMap(({ routes }) => routes.filter(isQueuedRoute))) {
-      const rights = found.get(route) ?? rightsOf(broker, route.receiver ?? '', route.options)
+      const client = route.receiver ?? ''
+      const rights = found.get(route) ?? rightsOf(broker, client, route.options)
       found.set(route, rights)
-      const check = rights?.haveChanged && this.#offer(route.receiver ?? '', rights)
-      if (check) checks.add(check)
+      if (rights?.haveChanged) offers.set(rights, { client, count: (offers.get(rights)?.count ?? 0) + 1 })
     }
-    await Promise.all(checks)
+    await Promise.all([...offers].flatMap(([rights, offer]) => this.#offer(rights, offer) ?? []))
     const denying = new Map<Rights, string>()
     for (const one of batch) {
       for (const route of one.routes) {
@@ -81,13 +89,21 @@ export class QueueScreen {
 
   /** A route does not show who resumed its session last. @returns the rights that the clients' sessions confirm */
   async #confirm(clients: ReadonlyMap<Rights, string>): Promise<Set<Rights>> {
-    const { broker, sessions } = this.#deps
+    const { broker } = this.#deps
     const confirmed = new Set<Rights>()
     const confirm = async ([rights, client]: [Rights, string]): Promise<void> => {
-      if (this.#areTrusted(rights, client, await this.#reads.run(() => sessions.read(client)))) confirmed.add(rights)
+      if (this.#areTrusted(rights, client, await this.#recentRead(rights, client))) confirmed.add(rights)
     }
     await Promise.all(Array.from(clients, (one) => confirm(one).catch((thrown: unknown) => broker.failed(thrown))))
     return confirmed
+  }
+
+  #recentRead(rights: Rights, client: string): Promise<v1.GetSessionReply.$Properties> {
+    const reads = this.#recentReads
+    if (reads.size === 0) setTimeout(() => reads.clear(), CONFIRMED_MS).unref()
+    const read = reads.get(rights) ?? this.#reads.run(() => this.#deps.sessions.read(client))
+    reads.set(rights, read)
+    return read
   }
 
   /** Whether this broker may discard the client's messages on the basis of these rights. */
@@ -116,29 +132,31 @@ export class QueueScreen {
     one.withheld = [...withheld]
   }
 
-  /** Counts one message. @returns the check that it must wait for, if any */
-  #offer(client: string, rights: Rights): Promise<void> | null {
+  /** @returns the check that the messages must wait for, if any */
+  #offer(rights: Rights, { client, count }: Offer): Promise<void> | null {
     const watched = this.#watched.get(rights) ?? {
       client,
       rights,
       offered: 0,
-      checkedAt: 0,
       dueAt: 0,
       isEnforced: false,
       cursor: null,
       check: null,
     }
     this.#watched.set(rights, watched)
-    if (++watched.offered > watched.dueAt) {
+    const { offered } = watched
+    watched.offered += count
+    if (watched.offered > watched.dueAt) {
       watched.check ??= this.#throttle
-        .run(() => this.#check(watched))
+        .run(() => this.#check(watched, offered))
         .catch((thrown: unknown) => this.#deps.broker.failed(thrown))
         .finally(() => (watched.check = null))
     }
     return watched.check
   }
 
-  async #check(watched: Watched): Promise<void> {
+  /** @param offeredBefore `Watched.offered` without the messages that wait for this check */
+  async #check(watched: Watched, offeredBefore: number): Promise<void> {
     const [{ sessions, jobs }, { client, rights, cursor }] = [this.#deps, watched]
     const { session, ...found } = await sessions.read(client)
     if (!session) return
@@ -150,8 +168,9 @@ export class QueueScreen {
     // Only a queue with both allowed and denied messages needs protection.
     const isMixed = allowsSome(rights, subscriptions) && !allowsAll(rights, subscriptions)
     const mayDiscard = isMixed && this.#areTrusted(rights, client, { session, subscriptions })
-    watched.isEnforced = mayDiscard && (watched.isEnforced || 2 * (count + watched.offered) > capacity)
-    if (mayDiscard && 2 * (count + watched.offered - watched.checkedAt) > capacity) {
+    const isHalfFull = 2 * (count + watched.offered - offeredBefore) > capacity
+    watched.isEnforced = mayDiscard && (watched.isEnforced || isHalfFull)
+    if (mayDiscard && isHalfFull) {
       const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
       const incarnation = session.version?.incarnation ?? 0
       const sequence = await jobs.clearDenied(owned, {
@@ -161,7 +180,6 @@ export class QueueScreen {
       })
       watched.cursor = { incarnation, sequence }
     }
-    watched.checkedAt = watched.offered
     watched.dueAt = watched.offered + capacity * UNCHECKED_SHARE
   }
 }
