@@ -1,7 +1,7 @@
 /** Access rules never cost a client its allowed messages. backlog.test.ts has random histories. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { type FailingBroker, HEARTBEAT_MS, startCluster, tenant } from './failing-brokers.ts'
+import { abandonConnect, type FailingBroker, HEARTBEAT_MS, startCluster, tenant } from './failing-brokers.ts'
 import { ruledBroker } from './ruled-brokers.ts'
 import { publish } from './servers.ts'
 
@@ -174,13 +174,16 @@ test.each([
   },
 )
 
-test('denied messages stay out of the queue of a resumed session', async () => {
-  const one = await ruledBroker(await startCluster(), NO_RAW, { queueMax: 10 })
-  await subscribeAndLeave(one)
-  await (await one.connect('c')).disconnect()
-  await send(one, [...times(10, 'raw'), 'alarm'])
-  expect(await backlogAt(one)).toEqual(['alarm'])
-})
+test.each([false, true])(
+  'denied messages stay out of the queue of a resumed session (abandoned: %s)',
+  async (drops) => {
+    const one = await ruledBroker(await startCluster(), NO_RAW, { queueMax: 10 })
+    await subscribeAndLeave(one)
+    await (drops ? abandonConnect(one, 'c') : (await one.connect('c')).disconnect())
+    await send(one, [...times(10, 'raw'), 'alarm'])
+    expect(await backlogAt(one)).toEqual(['alarm'])
+  },
+)
 
 test.each([
   ['publisher', 'live'],
@@ -196,4 +199,26 @@ test.each([
   if (state === 'stopped') await home.server.close()
   await send(one, times(15, 'raw'))
   expect(await backlogAt(await ruledBroker(cluster, OPEN))).toEqual(times(15, 'raw'))
+})
+
+test('a new denial discards nothing while the queue is at most half full', async () => {
+  const one = await ruledBroker(await startCluster(), OPEN, { queueMax: 40 })
+  await subscribeAndLeave(one)
+  one.setRules(NO_RAW)
+  for (const name of times(20, 'raw')) await send(one, [name])
+  one.setRules(OPEN)
+  expect(await backlogAt(one)).toEqual(times(20, 'raw'))
+})
+
+test('a stream of denied messages does not cost a read for each subscriber and message', async () => {
+  const one = await ruledBroker(await startCluster(), NO_RAW)
+  for (let at = 0; at < 20; at++)
+    await (await (await one.connect(`c${at}`, { username: 'c' })).subscribe('a/+', 1)).disconnect()
+  const source = await one.connect('source')
+  one.calls.length = 0
+  for (let count = 1; count <= 20; count++) {
+    source.send(publish('raw', 1, { topic: 'a/raw' }))
+    await source.expect('puback', count)
+  }
+  expect(one.calls.length).toBeLessThan(100)
 })

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
 import { type Arrival, type Message, SubscriberModel } from './backlog-model.ts'
-import { HEARTBEAT_MS, lasting, startCluster, type TestClient } from './failing-brokers.ts'
+import { abandonConnect, HEARTBEAT_MS, lasting, startCluster, type TestClient } from './failing-brokers.ts'
 import { type RuledBroker, ruledBroker } from './ruled-brokers.ts'
 
 const STEPS = 600
@@ -61,6 +61,7 @@ class History {
   readonly #unsentJobs = new Map<string, Message>()
   readonly #sentOnce = new Set<string>()
   #client: TestClient | null = null
+  #isClean = true
 
   constructor(mix: Mix, actors: Actors) {
     this.#mix = mix
@@ -88,6 +89,7 @@ class History {
     const receiveMaximum = protocolVersion === 5 ? oneOf([1, WINDOW]) : WINDOW
     const fields = { protocolVersion, clean, properties: { receiveMaximum, sessionExpiryInterval: clean ? 0 : 86_400 } }
     this.#note('connects', fields)
+    this.#isClean = clean
     this.#model.connect(clean, receiveMaximum)
     const client = (this.#client = await oneOf(this.#actors.brokers).connect('slow', fields, ['publish']))
     const isPresent = client.received[0]?.sessionPresent
@@ -99,6 +101,10 @@ class History {
     this.#note('disconnects')
     if (oneIn(2)) client.socket.destroy()
     else await client.disconnect()
+    if (this.#isClean || !oneIn(4)) return
+    await this.#check()
+    this.#note('drops a connection before CONNACK')
+    await abandonConnect(oneOf(this.#actors.brokers), 'slow')
   }
 
   async #subscribe(client: TestClient): Promise<void> {

@@ -69,3 +69,17 @@ function controlsOf({ faults, mq }: Broker) {
     },
   }
 }
+
+/** Resumes a session with a connection that drops while the session is being attached, so that it gets no CONNACK. */
+export async function abandonConnect(broker: Broker, clientId: string): Promise<void> {
+  const [{ faults }, client] = [broker, broker.open()]
+  const { around } = faults
+  faults.around = async (call, run) => {
+    if (call.write) client.socket.destroy()
+    await sleep(5)
+    return run()
+  }
+  client.send({ cmd: 'connect', clientId, clean: false })
+  await sleep(4_000)
+  faults.around = around
+}

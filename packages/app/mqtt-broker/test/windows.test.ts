@@ -2,7 +2,14 @@
 import { describe, expect } from '@jest/globals'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { type FailingBroker, lasting, startCluster, tenant, type TestClient } from './failing-brokers.ts'
+import {
+  abandonConnect,
+  type FailingBroker,
+  lasting,
+  startCluster,
+  tenant,
+  type TestClient,
+} from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
 const WINDOW_OF_ONE = { protocolVersion: 5, properties: { sessionExpiryInterval: 60, receiveMaximum: 1 } }
@@ -45,6 +52,17 @@ describe('backpressure', () => {
     two.faults.around = (_call, run) => sleep(600).then(run)
     await stream(one, numbers(300), 2)
     expect(await client.payloadsUpTo('299')).toEqual(numbers(300))
+    expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
+  })
+
+  test('a publisher with many messages in flight does not outrun a subscriber that takes 25 a second', async () => {
+    const cluster = await startCluster()
+    const [one, two] = await cluster.brokers({ queueMax: 1_500 })
+    const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1)
+    acknowledgeEvery(40, client)
+    ;(await one.connect('source')).send(...numbers(2_500).map((payload) => publish(payload)))
+    await sleep(60_000)
+    expect(client.payloads.length).toBeGreaterThan(1_400)
     expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
   })
 
@@ -127,6 +145,30 @@ test('a message that is queued after the death of a broker without a backlog has
   one.kill()
   await stream(two, numbers(10))
   expect((await (await two.connect('c')).expect('publish', 10)).filter(({ dup }) => dup)).toEqual([])
+})
+
+test('a connection that drops before CONNACK keeps the exchanges of overflowed messages', async () => {
+  const [one, two] = await (await startCluster()).brokers({ queueMax: 100 })
+  const before = await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1)
+  await stream(two, numbers(150))
+  for (let at = 0; at < 100; at++)
+    before.send({ cmd: 'puback', messageId: (await before.expect('publish', at + 1))[at]?.messageId })
+  await sleep(3_000)
+  one.kill()
+  await abandonConnect(two, 'c')
+  expect(await (await two.connect('c')).payloadsUpTo('149')).toEqual(numbers(150).slice(100))
+})
+
+test('a slow client costs less than one write for every two messages of its backlog', async () => {
+  const one = await (await startCluster()).broker()
+  await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
+  await stream(one, numbers(200))
+  one.calls.length = 0
+  const client = await one.connect('c', {}, ['publish'])
+  acknowledgeEvery(40, client)
+  await sleep(9_000)
+  expect(client.payloads).toEqual(numbers(200))
+  expect(one.calls.filter(({ write }) => write).length).toBeLessThan(100)
 })
 
 test('a long QoS 2 backlog costs an MQTT 3 client one write per window, of which it holds only one', async () => {

@@ -87,13 +87,17 @@ export class Connection {
 
   attach(session: AttachedSession): void {
     this.#session = session
-    const [{ owned, isClean }, { inboxes, throttle }] = [session, this.#deps]
+    const [{ owned, isClean, exchanges, queue }, { inboxes, throttle }] = [session, this.#deps]
     const stored = isClean
       ? null
       : {
           queue: new StoredQueue(owned, { inboxes, throttle }),
-          attached: session.queue,
-          record: new ExchangeRecord(owned, session.queue.unmarkedEnd, { inboxes, link: this.link }),
+          attached: queue,
+          record: new ExchangeRecord(
+            owned,
+            { exchanges, unmarkedEnd: queue.unmarkedEnd },
+            { inboxes, link: this.link },
+          ),
         }
     this.#outbound = new Outbound(this.link, stored, this.#deps)
   }

@@ -64,7 +64,7 @@ export class Engine {
     const screen: QueueScreen = new QueueScreen({ broker, sessions, detector, jobs })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
-    const life = new SessionLife(broker.id, { state, sessions, detector, jobs })
+    const life = new SessionLife(broker, { state, sessions, detector, jobs })
     const wills = (this.wills = new Wills({ tenant, broker, detector }, state))
     const scan = async (): Promise<void> => {
       // Wills first: a dead broker's last heartbeat times their delay better than the detaching of their sessions.

@@ -52,10 +52,12 @@ export class ExchangeRecord {
   readonly #writer = new CoalescingWriter()
   #saved: Promise<void> = Promise.resolve()
 
-  constructor(owned: OwnedSession, unmarkedEnd: number, deps: ExchangeRecordDeps) {
+  constructor(owned: OwnedSession, { exchanges, unmarkedEnd }: Recorded, deps: ExchangeRecordDeps) {
     this.#owned = owned
     this.#unmarkedEnd = unmarkedEnd
     this.#deps = deps
+    for (const one of exchanges) this.set(one, one.isUnsent)
+    this.#hasChanged = false
   }
 
   /** See `Recorded`. */

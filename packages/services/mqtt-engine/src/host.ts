@@ -33,6 +33,8 @@ export interface AccessRules {
   rulesDigest(): string | undefined
   /** Returns the same object until the rules change, as memory permits. @param principal from a stored subscription */
   rightsOf(clientId: string, principal: string): Rights | null
+  /** The name of the client's login for `rightsOf`. Undefined if there are no rules. */
+  principalOf(client: Client): string | undefined
   mayReceive(client: Client, topic: string): boolean
 }
 

@@ -122,7 +122,7 @@ export class Outbound {
 
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
-    return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) }
+    return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -132,6 +132,7 @@ export class Outbound {
       const packet = cmd === 'publish' ? this.#authorize(one, qos, null) : null
       if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: !one.isUnsent })
       else if (qos !== 1) this.#buffer.addRecorded({ cmd: 'pubrel', messageId })
+      else this.#record?.delete(messageId)
       if (packet && properties?.retainedVersion) this.retained.noteResent(topic, properties.retainedVersion)
     }
   }

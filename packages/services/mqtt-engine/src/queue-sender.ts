@@ -3,7 +3,8 @@
  * grown, so it cannot overtake the backlog, and missing it loses nothing.
  *
  * A message is taken from the queue only when the client's window has room for it. Usually a write does that. If the backlog
- * exceeds the window, QoS 1 messages come from the read-ahead instead, and are marked as sent afterwards.
+ * exceeds the window, QoS 1 messages come from the read-ahead instead, and are marked as sent only if the connection
+ * ends before they are acknowledged.
  */
 import { isMembersTopic } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
@@ -22,8 +23,6 @@ const WINDOW_BYTES = 8 * 1024 * 1024
 const ACK_DELAY_MS = 100
 /** This many are written without delay, because they occupy the queue. */
 const ACK_BATCH = 128
-/** How long messages from the read-ahead may stay unmarked. Most are acknowledged by then, and need no mark. */
-const MARK_DELAY_MS = 1_000
 
 export interface QueueSenderDeps {
   readonly broker: Host
@@ -78,7 +77,6 @@ export class QueueSender {
   #ackTimer: NodeJS.Timeout | undefined
   #round: Promise<void> | null = null
   #hasFailed = false
-  #markTimer: NodeJS.Timeout | undefined
   /** The current round takes messages from the queue, so the read-ahead must not. */
   #isTaking = false
   #isSendingAhead = false
@@ -109,6 +107,11 @@ export class QueueSender {
   get isHalfFull(): boolean {
     const { count, bytes } = this.#overflow
     return 2 * (this.#end - this.#next + count) > this.#deps.attached.capacity || 2 * bytes > OVERFLOW_BYTES_MAX
+  }
+
+  /** The number of messages that wait in memory because they are not in the queue. */
+  get overflowed(): number {
+    return this.#overflow.count
   }
 
   isInFlight(messageId: number): boolean {
@@ -271,7 +274,6 @@ export class QueueSender {
         this.#ahead.removeFirst()
         this.#next = one.sequence + 1
         this.#send(one)
-        this.#markTimer ??= setTimeout(() => void this.#markSent().catch(this.#fail), MARK_DELAY_MS)
       }
     } catch (thrown) {
       this.#fail(thrown)
@@ -282,8 +284,6 @@ export class QueueSender {
 
   async #markSent(): Promise<void> {
     const { link, queue, isUnwritten } = this.#deps
-    clearTimeout(this.#markTimer)
-    this.#markTimer = undefined
     const sent = [...this.#inFlight.values()].filter(({ isMarked, messageId }) => !isMarked && !isUnwritten(messageId))
     if (sent.length > 0) await retryWhileOpen(link.client, () => queue.markSent(sent))
     for (const one of sent) one.isMarked = true
@@ -362,7 +362,8 @@ export class QueueSender {
     await Promise.all(fetched.filter(this.#isAboveGrant).map(lower))
   }
 
-  #send({ sequence, messageId, origin, bytes, isResent, stored }: Fetched): void {
+  #send({ sequence, messageId, origin, bytes, isResent: isMarked, stored }: Fetched): void {
+    const isResent = isMarked || this.#mayLackMark(sequence, stored)
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
     this.#sendOverflowUpTo(stored)
@@ -371,7 +372,7 @@ export class QueueSender {
     const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
     if (packet) {
       packet.messageId = messageId
-      packet.dup = packet !== stored && packet.qos !== 0 && (isResent || this.#mayLackMark(sequence, stored))
+      packet.dup = packet !== stored && packet.qos !== 0 && isResent
       this.#deps.send(packet)
     }
     // The client may hold the identifier of a message that it can no longer be sent.

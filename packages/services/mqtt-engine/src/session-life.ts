@@ -7,7 +7,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { DeparturesScan } from './departures.ts'
 import { readRecord } from './exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'
-import type { SessionRequest } from './host.ts'
+import type { Host, SessionRequest } from './host.ts'
 import type { JobHandover } from './job-handover.ts'
 import { type OwnedSession, SessionLost } from './owned-session.ts'
 import type { Client, LinkPacket } from './packet.ts'
@@ -60,12 +60,12 @@ interface Disconnection {
 }
 
 export class SessionLife {
-  readonly #broker: string
+  readonly #broker: Host
   readonly #deps: SessionLifeDeps
   /** By client ID, until the session is released. */
   readonly #disconnections = new Map<string, Disconnection>()
 
-  constructor(broker: string, deps: SessionLifeDeps) {
+  constructor(broker: Host, deps: SessionLifeDeps) {
     this.#broker = broker
     this.#deps = deps
   }
@@ -93,6 +93,7 @@ export class SessionLife {
   async attach(to: Client, asked: SessionRequest, found: Found): Promise<AttachedSession> {
     const { state, sessions } = this.#deps
     const [{ options }, client] = [sessions, to.id]
+    const principal = this.#broker.access?.principalOf(to)
     const resumes = this.resumes(asked, found)
     const isClean = !resumes && asked.expirySeconds === 0
     const ends = Boolean(found.session && !resumes && !(isClean && isCleanSession(found.session)))
@@ -103,7 +104,7 @@ export class SessionLife {
     const { session } = await state.inboxes.attach({
       ...options,
       client,
-      broker: this.#broker,
+      broker: this.#broker.id,
       clean: asked.cleanStart || isClean,
       expirySeconds: isClean ? CLEAN_EXPIRY_SECONDS : storedExpiry(asked.expirySeconds),
       expiresAttached: isClean,
@@ -120,9 +121,13 @@ export class SessionLife {
     if (!wasPresent) return { owned, queue, isClean, wasPresent, subscriptions: [], exchanges: [] }
     const subscriptions =
       (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
-    // Repairs a subscription whose broker crashed between its two writes.
-    sessions.addRoutes(client, subscriptions, session?.stamp ?? 0).catch(() => {})
-    const { exchanges, unmarkedEnd } = await readRecord(owned, state.inboxes)
+    const [{ exchanges, unmarkedEnd }] = await Promise.all([
+      readRecord(owned, state.inboxes),
+      // A failure must not keep the client from its queue. Its next connection tries again.
+      sessions
+        .resume(owned, { subscriptions, stamp: session?.stamp ?? 0, principal })
+        .catch((thrown: unknown) => this.#broker.failed(thrown)),
+    ])
     const resumed = { ...queue, unmarkedEnd: Math.min(unmarkedEnd, queue.end) }
     return { owned, queue: resumed, isClean, wasPresent, subscriptions, exchanges }
   }
@@ -162,7 +167,7 @@ export class SessionLife {
       const expiry = known?.expirySeconds ?? expiryOf(session)
       const deadSeconds = Math.floor((known ? performance.now() - known.atMs : this.#disconnectedMs(session)) / 1_000)
       const isOrphan =
-        session.broker === this.#broker
+        session.broker === this.#broker.id
           ? !isConnected(client)
           : detector.isDead(session.broker) &&
             (expiry <= DEAD_BROKER_GRACE_SECONDS || deadSeconds >= DEAD_BROKER_GRACE_SECONDS)

@@ -24,6 +24,13 @@ export interface SessionOptions {
   readonly expirySeconds: number
 }
 
+export interface Resumption {
+  readonly subscriptions: readonly StoredSubscription[]
+  /** The version of the session's last change of subscriptions. */
+  readonly stamp: number
+  readonly principal: string | undefined
+}
+
 export class Sessions {
   readonly options: SessionOptions
   readonly #state: BrokerState
@@ -67,6 +74,30 @@ export class Sessions {
       throw refusal(Reason.quotaExceeded, new Error(message))
     }
     await this.addRoutes(owned.client, subscriptions, stamp ?? 0, rewrites)
+  }
+
+  /**
+   * Stores the principal of a connection that resumes a session, because other brokers trust only that of the last connection.
+   * It then writes the routes in the background, which also repairs a subscription whose broker crashed between its two writes.
+   */
+  async resume(owned: OwnedSession, { subscriptions, stamp, principal }: Resumption): Promise<void> {
+    const current = subscriptions.map((one) => withPrincipal(one, principal, owned))
+    const changed = current.filter((one, at) => one !== subscriptions[at])
+    let incarnation = stamp
+    try {
+      for (let at = 0; at < changed.length; at += stateLimits.itemsMax) {
+        const page = changed.slice(at, at + stateLimits.itemsMax)
+        const reply = await this.#state.inboxes.subscribe({
+          ...this.options,
+          ...owned,
+          subscriptions: page,
+          rewrites: true,
+        })
+        incarnation = reply.stamp || incarnation
+      }
+    } finally {
+      this.addRoutes(owned.client, current, incarnation).catch(() => {})
+    }
   }
 
   async unsubscribe(owned: OwnedSession, filters: readonly string[]): Promise<void> {

@@ -54,7 +54,6 @@ export interface Permissions extends AccessRules {
   mayPublish(client: ServerClient, topic: string): boolean
   maySubscribe(client: ServerClient, filter: string, isShared: boolean): boolean
   mayReceive(client: ServerClient, topic: string): boolean
-  /** The name of the client's login for `rightsOf`. Undefined if there are no rules. */
   principalOf(client: ServerClient): string | undefined
   onRulesChanged(run: () => void): void
 }

@@ -88,23 +88,11 @@ export class Subscriptions {
     }
     const stored = this.#connection.session?.subscriptions ?? []
     await Promise.all(stored.map((one) => restore({ ...subscriptionOf(one), topic: one.filter ?? '' })))
-    // A failure must not keep the client from its queue. Its next connection tries again.
-    await this.#storePrincipal().catch((thrown: Error) => this.#deps.events.callFailed(thrown))
     if (forbidden.length === 0) return
     await this.#deps.groups?.leave(this.#link, forbidden)
     await this.#connection
       .passOnJobs(forbidden.map(privateFilter))
       .catch((thrown: Error) => this.#deps.events.callFailed(thrown))
-  }
-
-  /** Other brokers trust a principal only if the session's last connection has stored it. */
-  async #storePrincipal(): Promise<void> {
-    const stored = this.#connection.session?.subscriptions ?? []
-    const changed = stored
-      .map((one) => withPrincipal(one, this.#principal, this.#owned))
-      .filter((one, at) => one !== stored[at])
-    for (let at = 0; at < changed.length; at += stateLimits.itemsMax)
-      await this.#deps.sessions.subscribe(this.#owned, changed.slice(at, at + stateLimits.itemsMax))
   }
 
   async subscribe(packet: mqtt.ISubscribePacket): Promise<void> {
