@@ -98,9 +98,9 @@ export class MqttClients {
     if (broker) return broker.ask(question, this.#deps.timers)
     throw new KvError(
       'TryLater',
-      `MQTT broker ${JSON.stringify(session.broker)} cannot be asked: it is down, or does not report to this node`,
+      `MQTT broker ${JSON.stringify(session.broker)} is unreachable: it is down, or does not report to this node`,
       {
-        hint: 'see `base-kv mqtt list`; a broker on the aedes adapter answers no questions',
+        hint: 'see `base-kv mqtt list`; a broker on the aedes adapter does not support this request',
       },
     )
   }
