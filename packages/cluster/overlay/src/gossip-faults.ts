@@ -1,8 +1,9 @@
 /** The reasons, other than being down, why this node cannot gossip with an address. */
 import type { Clock, KvError } from '@base-kv/base/internal'
+import { defaultSwimTiming } from '@base-kv/swim/internal'
 
-/** Longer than the pause between two attempts to reach a seed. */
-const KEPT_MS = 25_000
+/** A fault must stay listed until the next attempt to reach its seed has ended. */
+const KEPT_MS = 2.5 * defaultSwimTiming.seedRetryMaxMs
 const FAULTS_MAX = 100
 
 export type GossipFault = { readonly address: string } & (

@@ -4,7 +4,7 @@
  * The node calls `changed` to republish its descriptors, and receives `onChange` when membership or the landscape
  * changes. Data consistency never depends on gossip.
  */
-import { type HostId, KvError, type Log, withResolvers, WorkThrottle } from '@base-kv/base/internal'
+import { type HostId, KvError, type Log, sharedTimes, withResolvers, WorkThrottle } from '@base-kv/base/internal'
 import { HybridClock } from '@base-kv/hlc/internal'
 import { isRefusal, openChannel, type ServiceTable } from '@base-kv/rpc/internal'
 import type { Member } from '@base-kv/swim/internal'
@@ -31,8 +31,6 @@ import { Traffic } from './traffic.ts'
 const BOOTSTRAP_TICK_MS = 100
 /** Minimum interval between descriptor reports. */
 const REPORT_MS = 200
-/** Interval between reports when no change was signalled. */
-const REPORT_AT_LEAST_MS = 5_000
 const HOUSEKEEPING_MS = 10_000
 /** The pause after a report is this multiple of its duration, which bounds its CPU share. */
 const REPORT_SHARE = 50
@@ -369,7 +367,7 @@ export class Overlay {
     const refused = this.#writer.report(this.#deps.describe(), nowMs, members)
     const tookMs = this.#deps.clock.monotonicMs() - nowMs
     this.#reportAtMs = nowMs + this.#reportThrottle.pauseAfter(tookMs)
-    this.#reportLatestMs = nowMs + REPORT_AT_LEAST_MS
+    this.#reportLatestMs = nowMs + sharedTimes.idleReportIntervalMs
     if (refused > 0) this.#log.warn('too many ranges to publish all descriptors through gossip', { refused })
   }
 

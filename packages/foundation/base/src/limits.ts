@@ -128,6 +128,17 @@ export const limits = {
   raftFrameBytesMuch: current.raftFrameBytesSoft,
 } as const
 
+/** Times from which other packages derive their own. */
+export const sharedTimes = {
+  /** The interval at which a node reports its descriptors to gossip if no change was signalled. */
+  idleReportIntervalMs: 5_000,
+  /**
+   * How long retain.store keeps the tombstone of a retained message. Until then, the topic's versions only rise, even under
+   * a leader whose clock is behind. This time decides stored bytes, so it is part of the log format.
+   */
+  retainedTombstoneMs: 120_000,
+} as const
+
 /**
  * How long it may take to copy or check a range of this size. A busy store reads 8 MiB/s for all its long reads together,
  * and has up to four.

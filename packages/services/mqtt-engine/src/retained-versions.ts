@@ -2,10 +2,11 @@
  * Recognises a message that was published with RETAIN and arrives after a newer one of its topic. That can happen when
  * a broker stalls, when two brokers relay through different nodes, and when a QoS 0 message overtakes the queue.
  */
+import { sharedTimes } from '@base-kv/base/internal'
 import type { LivePacket } from './packet.ts'
 
-/** Shorter than the life of retain.store's tombstones, within which versions only rise. */
-const REMEMBER_MS = 60_000
+/** A broker must forget a version before its tombstone expires, because the topic's next version can then be lower. */
+const REMEMBER_MS = sharedTimes.retainedTombstoneMs / 2
 
 interface Newest {
   readonly version: number

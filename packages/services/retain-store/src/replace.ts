@@ -1,5 +1,5 @@
 /** The command that writes one retained message and reports the previous write to its broker. Requires level 3. */
-import { type Clock, contains, KvError } from '@base-kv/base/internal'
+import { type Clock, contains, KvError, sharedTimes } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { callerBehindMs, moveExpiry, outsideRange, readMessage } from '@base-kv/serving/internal'
@@ -9,8 +9,7 @@ import { checkTenant, checkTopic, entityKey, pathOf, type PathText, type TopicLi
 const VERSIONS_PER_MS = 1_000
 /** An older write is not reported as the previous one: its delivery has ended or stalled. */
 const RECENT_MS = 5_000
-/** Longer than brokers remember a version, so that a leader whose clock is behind cannot assign a lower one. */
-const TOMBSTONE_MS = 120_000
+const TOMBSTONE_MS = sharedTimes.retainedTombstoneMs
 
 const WRITER_BYTES_MAX = 64
 
