@@ -1,7 +1,7 @@
 /** The default split for load: it is made when it lets work move to a store with room, and that is worth its cost. */
 import type { StoreId } from '@base-kv/base/internal'
 import {
-  FIRST_LEVEL,
+  featureLevels,
   levelOf,
   LOAD_SCALES_MS,
   type RangeDescriptor,
@@ -268,7 +268,10 @@ function dividingHint({ store, range }: RouteEntry): SplitHint | Finding {
   const byCost = hintOf(range, 'cost_split')
   if (byCost) return spanningRequests(store, byCost) ?? (divides(range, byCost) ? byCost : indivisible(range, byCost))
   // A split or merge keeps the load, but not the keys.
-  if (levelOf(range) > FIRST_LEVEL && range.hints.every(({ splitKey, load }) => splitKey === null && load.keys !== 1))
+  if (
+    levelOf(range) >= featureLevels.crossRangeBatches &&
+    range.hints.every(({ splitKey, load }) => splitKey === null && load.keys !== 1)
+  )
     return { status: 'waiting', rule: 'splitShare', reason: 'its leader has not yet measured where to split it' }
   // Older nodes, and ranges with little load, report only the median keys of reads and of writes.
   const hints = range.hints.toSorted((a, b) => sustainedCost([b]) - sustainedCost([a]))

@@ -3,7 +3,7 @@
  * an operator pinned the split between them.
  */
 import { compareKeys, formatSize } from '@base-kv/base/internal'
-import { FIRST_LEVEL, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape/internal'
+import { featureLevels, levelOf, LOAD_SCALES_MS, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Finding, Move, Outcome, RuleSpec, View } from '@base-kv/runtime/internal'
 import {
   durationText,
@@ -124,12 +124,12 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
   const leaderPin = view.pins?.leaders.get(right.range.id)
   if (leaderPin) return pinned(leaderPin, `the leader of range ${right.range.id}`)
   const [a, b] = [levelOf(left.range), levelOf(right.range)]
-  if (a === b && !(view.isDefaulted && a === FIRST_LEVEL)) return null
+  if (a === b && !(view.isDefaulted && a < featureLevels.defaultMerges)) return null
   return {
     status: 'blocked',
     rule: 'level',
     measured: Math.min(a, b),
-    limit: Math.max(a, b, FIRST_LEVEL + 1),
+    limit: Math.max(a, b, featureLevels.defaultMerges),
     reason: 'merging waits for `base-kv cluster upgrade`',
   }
 }

@@ -1,7 +1,7 @@
 /** Splits ranges that are too large, hot by an operator's rule, or worth splitting for load (load-split.ts). */
 import { formatSize, type StoreId } from '@base-kv/base/internal'
 import {
-  FIRST_LEVEL,
+  featureLevels,
   levelOf,
   type RangeDescriptor,
   type RouteEntry,
@@ -234,7 +234,7 @@ class SplitPlan {
       return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
     const reason = `the range holds ${formatSize(dataSize)} and splits above ${formatSize(size.limit)} (${basis})`
     if (dataSize <= size.limit) return { ...size, status: 'ok', reason }
-    const isUpgraded = levelOf(range) > FIRST_LEVEL
+    const isUpgraded = levelOf(range) >= featureLevels.crossRangeBatches
     if (!isUpgraded && !this.#isSet('maxSizePerRange')) {
       return {
         ...size,

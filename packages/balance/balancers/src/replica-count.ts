@@ -2,7 +2,7 @@
  * Places replicas by the priorities in criteria.ts.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
-import { FIRST_LEVEL, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
+import { featureLevels, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
 import { notNegative, oddFrom1, type RangeUsage, rangeUsage, wholeFrom } from '@base-kv/runtime/internal'
 import { copysetModes } from './copysets.ts'
@@ -82,7 +82,7 @@ function awaitSplits(plan: ReplicaPlan): void {
   if (!splitSizeBytes || waitMs <= 0) return
   const defaults = new SplitDefaults(view)
   const isTooLarge = ({ range, leader }: RangeUsage): boolean =>
-    levelOf(range) > FIRST_LEVEL &&
+    levelOf(range) >= featureLevels.crossRangeBatches &&
     (range.middleKey !== undefined || leader === null) &&
     (range.statistics.dataSize ?? 0) > Math.max(splitSizeBytes, defaults.sizeLimit(range).limit)
   // The right half of a split has no leader at first.

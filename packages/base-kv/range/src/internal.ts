@@ -40,3 +40,5 @@ export { DetachedRecords } from './apply/service-records.ts'
 export { emptyRequestTable } from './apply/request-table.ts'
 export type { BackupHold, PinnedRange } from './snapshot/backup-hold.ts'
 export { logBytesMaxOf } from './log/log-budget.ts'
+// Coprocessors compare their range's level with this table.
+export { featureLevels } from '@base-kv/landscape/internal'

@@ -1,7 +1,7 @@
 /** One write that records a subscriber's acknowledgements and hands out its next messages. Requires level 2. */
 import { QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
 import type { ClientKeys } from './inbox-keys.ts'
 import { isPastExpiry, MessageQueue } from './message-queue.ts'
 import { encodeSession } from './session-record.ts'
@@ -45,7 +45,7 @@ export function deliver(request: v1.DeliverRequest, keys: ClientKeys, state: Ran
     if (messageId === null) return { result: LIMIT_REACHED }
     if (!dup) {
       // A message expires only until its delivery begins [MQTT-3.3.2-5], [MQTT-4.3.3-7].
-      if ((state.level ?? 1) >= 4) message.expiresMs = 0
+      if ((state.level ?? 1) >= featureLevels.noExpiryInDelivery) message.expiresMs = 0
       queue.assignId(message, messageId)
       queue.replace(message)
     }

@@ -12,7 +12,13 @@ import {
   SWEEP,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
+import {
+  type Coprocessor,
+  featureLevels,
+  type RangeReader,
+  type RangeWriter,
+  unknownCommand,
+} from '@base-kv/range/internal'
 import {
   callerBehindMs,
   withDefaults,
@@ -70,7 +76,7 @@ const FREES_SPACE: ReadonlySet<number> = new Set([
   deliveryCalls.deliver.kind,
 ])
 
-const LEVEL_2: ReadonlySet<number> = new Set([
+const BATCHED_DELIVERY: ReadonlySet<number> = new Set([
   InboxCommand.insertOnce,
   deliveryCalls.deliver.kind,
   deliveryCalls.receive.kind,
@@ -180,7 +186,8 @@ export class InboxCoprocessor implements Coprocessor {
   }
 
   check(kind: number, body: Uint8Array, level = 1): KvError | null {
-    if (level < 2 && LEVEL_2.has(kind)) return needsUpgrade('batched MQTT delivery')
+    if (level < featureLevels.batchedDelivery && BATCHED_DELIVERY.has(kind))
+      return needsUpgrade('batched MQTT delivery')
     if (kind === InboxCommand.insertOnce) {
       const request = readMessage(v1.InsertOnceRequest, body)
       return request instanceof KvError ? request : (checkIds(request) ?? this.#checkInsert(request.insert))

@@ -10,7 +10,13 @@ import {
 } from '@base-kv/base/internal'
 import { RetainCommand, RetainQuery, SWEEP } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { type Coprocessor, type RangeReader, type RangeWriter, unknownCommand } from '@base-kv/range/internal'
+import {
+  type Coprocessor,
+  featureLevels,
+  type RangeReader,
+  type RangeWriter,
+  unknownCommand,
+} from '@base-kv/range/internal'
 import {
   callerBehindMs,
   type EndStep,
@@ -80,7 +86,9 @@ export class RetainCoprocessor implements Coprocessor {
 
   check(kind: number, body: Uint8Array, level = 1): KvError | null {
     if (kind === RetainCommand.replace)
-      return level < 3 ? needsUpgrade('ordered retained messages') : checkReplace(body, this.#limits)
+      return level < featureLevels.orderedRetained
+        ? needsUpgrade('ordered retained messages')
+        : checkReplace(body, this.#limits)
     if (kind === RetainCommand.expire) {
       const request = readMessage(v1.ExpireRetainedRequest, body)
       return request instanceof KvError ? request : null

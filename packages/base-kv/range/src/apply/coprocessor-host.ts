@@ -12,7 +12,7 @@ import {
   type Random,
   sameBytes,
 } from '@base-kv/base/internal'
-import { noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape/internal'
+import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape/internal'
 import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage/internal'
 import type {
   CommitHook,
@@ -80,7 +80,7 @@ export class CoprocessorHost {
     // Once commands can span ranges, only the current requests count: an import would otherwise prevent splits for minutes.
     this.#costSplit = new CostSplit({
       random,
-      isCut: (key) => state.level() < 2 && isCut(key),
+      isCut: (key) => state.level() < featureLevels.crossRangeBatches && isCut(key),
       align: (key) => this.#align(key),
     })
     this.#records = serviceRecords(
@@ -237,7 +237,7 @@ export class CoprocessorHost {
   }
 
   #changeRecords(change: () => void): void {
-    if (this.#state.level() < 2) return
+    if (this.#state.level() < featureLevels.serviceRecords) return
     if (this.#failed) throw this.#failed
     this.#isMutating = true
     change()
@@ -259,7 +259,7 @@ export class CoprocessorHost {
     }
     this.#failed = null
     try {
-      const records = this.#state.level() < 2 ? undefined : this.#records
+      const records = this.#state.level() < featureLevels.serviceRecords ? undefined : this.#records
       this.#coprocessor.reset?.(this.#state.boundary(), { occasion, state: this.#quietReader, records, publish })
     } catch (thrown) {
       if (!(thrown instanceof KvError) || thrown.code !== 'Corrupt') throw thrown

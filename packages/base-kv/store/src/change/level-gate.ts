@@ -11,7 +11,7 @@
  * level 1 announce nothing. A release that does not support the requested level sends no reply.
  */
 import { KvError, type StoreId } from '@base-kv/base/internal'
-import { FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { featureLevels, FIRST_LEVEL, LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { type Range, revisionFloorAt } from '@base-kv/range/internal'
 import type { StoreContext } from '../store-context.ts'
 import type { PeerMessage } from '../transport/peer-messages.ts'
@@ -124,7 +124,7 @@ export class LevelGate {
     const { storage, deps } = this.#context
     this.#upgrading.add(range)
     // A range that already has revisions continues them, regardless of this node's clock.
-    const floor = range.level === FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0
+    const floor = range.level < featureLevels.revisions ? revisionFloorAt(deps.clock.wallMs()) : 0
     await range.admin.upgrade({ level: storage.level, floor }).catch(ignoreKvError)
     this.#upgrading.delete(range)
     // Requeue at the back, so that ranges that keep refusing do not starve the others.

@@ -1,6 +1,6 @@
 /** The store's part in a recovery (range/src/change/recovery-plan.ts): reopens the replica under a new ID. */
 import { KvError, type RangeId, shortRangeId } from '@base-kv/base/internal'
-import { FIRST_LEVEL, type ReplicaDescriptor } from '@base-kv/landscape/internal'
+import { featureLevels, type ReplicaDescriptor } from '@base-kv/landscape/internal'
 import {
   mergedAway,
   type Neighbour,
@@ -54,7 +54,7 @@ const planOf = ({ id: store, storage, deps }: StoreContext, id: RangeId, neighbo
     store,
     storage.replica(id),
     storage.log.reader(id),
-    storage.level > FIRST_LEVEL ? revisionFloorAt(deps.clock.wallMs()) : 0,
+    storage.level >= featureLevels.revisions ? revisionFloorAt(deps.clock.wallMs()) : 0,
     neighbours,
   )
 

@@ -5,7 +5,7 @@
  * at least one therefore sees the other and gives up.
  */
 import { type Boundary, KvError, logIndex, rangeId, type RangeId, shortRangeId, term } from '@base-kv/base/internal'
-import { FIRST_LEVEL } from '@base-kv/landscape/internal'
+import { featureLevels } from '@base-kv/landscape/internal'
 import { initialConfig } from '@base-kv/raft/internal'
 import {
   emptyRequestTable,
@@ -152,7 +152,7 @@ export class RangeRecreator {
       confirmed: true,
       boundary,
       level,
-      floor: level > FIRST_LEVEL ? floor : 0,
+      floor: level >= featureLevels.revisions ? floor : 0,
     })
     logger.warn('re-creating lost keys as an empty range', { range: id })
     const range = await this.#replicas.createFilled(id, {

@@ -60,7 +60,7 @@ export const recreateMutants: readonly Mutant[] = [
     id: 'recreate-without-floor',
     bug: 'a re-created range issues revisions again',
     among: 'data-scenarios',
-    edits: inStore('recreate-ranges.ts', 'floor: level > FIRST_LEVEL ? floor : 0', 'floor: 0'),
+    edits: inStore('recreate-ranges.ts', 'floor: level >= featureLevels.revisions ? floor : 0', 'floor: 0'),
     seed: 36,
   },
   {
