@@ -58,6 +58,8 @@ async function startRanges(keys: readonly string[], options: StoreClusterOptions
   return { c, leader }
 }
 
+// The leader needs one cycle to propose and one to apply, and each follower one to append. Followers could append outside a
+// cycle, but that saves only about 5% of the time per entry, and needs a second path that the scheduler's crash guard misses.
 test('an entry costs its three replicas about four Ready cycles: two at the leader and one at each follower', async () => {
   const keys = 'abcdefgh'.split('')
   const { c, leader } = await startRanges(keys)
