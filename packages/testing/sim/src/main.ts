@@ -32,7 +32,7 @@ await endWith(async () => {
       : among === 'data'
         ? (await import('./nodes/runner.ts')).dataRunner()
         : among === 'data-scenarios'
-          ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner
+          ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner(mutant)
           : among === 'nodes' && !options.brokers
             ? (await import('./nodes/runner.ts')).nodesRunner()
             : (await import('./nodes/runner.ts')).brokersRunner(among === 'nodes' ? undefined : among)

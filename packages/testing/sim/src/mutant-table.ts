@@ -4,6 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { mutants, type Mutant } from './mutants.ts'
 import { ownProcess } from './own-process.ts'
 
+/** A scripted scenario varies little with the seed, so a longer search would only delay the report of a survivor. */
+const SCENARIO_SEEDS_MAX = 25
+
 export interface MutantResult {
   readonly id: string
   /** How many seeds were run. */
@@ -59,7 +62,10 @@ export async function replayMutants(options: {
   const seeds = new Map<string, number>()
   console.log(row('mutant', 'seed', 'checker', 'bug'))
   await runMutants(
-    (mutant) => (options.search ? options : { from: mutant.seed, seeds: options.seeds }),
+    (mutant) => ({
+      from: options.search ? options.from : mutant.seed,
+      seeds: mutant.scenario ? Math.min(options.seeds, SCENARIO_SEEDS_MAX) : options.seeds,
+    }),
     2,
     (mutant, result) => {
       if (result.seed === null) survivors++

@@ -11,7 +11,7 @@ import { storesRunner } from './stores/runner.ts'
 
 void endWith(async () => {
   const options = readOptions()
-  if (options.data) return runStoreSeeds(options.data === 'data' ? dataRunner() : scenarioRunner, options)
+  if (options.data) return runStoreSeeds(options.data === 'data' ? dataRunner() : scenarioRunner(), options)
   if (options.nodes || options.brokers) return runStoreSeeds(options.brokers ? brokersRunner() : nodesRunner(), options)
   return options.stores ? runStoreSeeds(storesRunner(options.liveness), options) : runCores(options)
 })

@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals'
 import { gossipMutants } from '../src/gossip/gossip-mutants.ts'
 import { mutants } from '../src/mutants.ts'
 import { applyEdit } from '../src/mutants/apply-edit.ts'
+import { dataScenarios } from '../src/nodes/data/scenario-runner.ts'
 
 const packages = fileURLToPath(new URL('../../../', import.meta.url))
 
@@ -29,4 +30,12 @@ test('an edit survives reformatting, and is refused when it is ambiguous or no l
 
 test('IDs are unique', () => {
   expect(new Set(mutants.map(({ id }) => id)).size).toBe(mutants.length)
+})
+
+test('exactly the mutants of scripted scenarios name a scenario, and it exists', () => {
+  const names = new Set<string | undefined>(dataScenarios.map(([name]) => name))
+  const wrong = mutants.filter(({ among, scenario }) =>
+    among === 'data-scenarios' ? !names.has(scenario) : scenario !== undefined,
+  )
+  expect(wrong.map(({ id }) => id)).toEqual([])
 })

@@ -1,11 +1,12 @@
 import type { Mutant } from './mutant.ts'
 
-/** One bug per safety rule of transactions, watch and expiry. For scripted scenarios, the seed selects the scenario. */
+/** One bug per safety rule of transactions, watch and expiry. */
 export const dataMutants: readonly Mutant[] = [
   {
     id: 'split-resets-counter',
     bug: 'the right half of a split starts its counter again',
     among: 'data-scenarios',
+    scenario: 'revisions rise across delete, split, merge, transactions and restart',
     edits: [{ package: 'kv-store', file: 'state/kv-state.ts', find: 'right.inherit(this)', replace: '' }],
     seed: 1,
   },
@@ -13,6 +14,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'merge-keeps-left-counter',
     bug: 'a merge ignores the counter of the absorbed range',
     among: 'data-scenarios',
+    scenario: 'revisions rise across delete, split, merge, transactions and restart',
     edits: [{ package: 'kv-store', file: 'state/kv-state.ts', find: 'this.inherit(right)', replace: '' }],
     seed: 1,
   },
@@ -20,6 +22,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'txn-takes-last-counter',
     bug: 'a transaction takes its revision from the last range only',
     among: 'data-scenarios',
+    scenario: 'revisions rise across delete, split, merge, transactions and restart',
     edits: [
       {
         package: 'kv-store',
@@ -34,6 +37,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'finish-keeps-counter',
     bug: 'finishing does not raise the counter to the revision',
     among: 'data-scenarios',
+    scenario: 'revisions rise across delete, split, merge, transactions and restart',
     edits: [
       {
         package: 'kv-store',
@@ -48,6 +52,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'split-drops-intents',
     bug: 'intents do not move to the right half of a split',
     among: 'data-scenarios',
+    scenario: 'intents and decisions follow their keys through splits',
     edits: [
       {
         package: 'kv-store',
@@ -62,6 +67,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'split-drops-decisions',
     bug: 'decisions do not follow their home key through a split',
     among: 'data-scenarios',
+    scenario: 'intents and decisions follow their keys through splits',
     edits: [{ package: 'kv-store', file: 'txn/txn-table.ts', find: 'right.setDecision(decision)', replace: '' }],
     seed: 2,
   },
@@ -69,6 +75,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'finish-ignores-split',
     bug: 'a decision is deleted although a split-off range still has intents',
     among: 'data-scenarios',
+    scenario: 'intents and decisions follow their keys through splits',
     edits: [{ package: 'kv-store', file: 'txn/coordinator.ts', find: 'if (covered.end < end)', replace: 'if (false)' }],
     seed: 2,
   },
@@ -76,6 +83,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'merge-drops-intents',
     bug: 'a merge drops the intents of the absorbed range',
     among: 'data-scenarios',
+    scenario: 'intents and decisions follow their keys through a merge',
     edits: [
       {
         package: 'kv-store',
@@ -90,6 +98,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'merge-drops-decisions',
     bug: 'a merge drops the decisions of the absorbed range',
     among: 'data-scenarios',
+    scenario: 'intents and decisions follow their keys through a merge',
     edits: [
       {
         package: 'kv-store',
@@ -104,6 +113,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'write-ignores-intent',
     bug: 'a write passes a transaction that is about to write the key',
     among: 'data-scenarios',
+    scenario: 'an abandoned transaction holds its locks, is aborted, and cannot commit later',
     edits: [
       {
         package: 'kv-store',
@@ -118,6 +128,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'write-ignores-shared-lock',
     bug: 'a write passes a transaction that has read the key',
     among: 'data-scenarios',
+    scenario: 'an abandoned transaction holds its locks, is aborted, and cannot commit later',
     edits: [{ package: 'kv-store', file: 'txn/txn-table.ts', find: '|| this.#shared.has(key)', replace: '' }],
     seed: 4,
   },
@@ -125,6 +136,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'decide-after-abort',
     bug: 'an aborted transaction can still commit',
     among: 'data-scenarios',
+    scenario: 'an abandoned transaction holds its locks, is aborted, and cannot commit later',
     edits: [{ package: 'kv-store', file: 'txn/txn-apply.ts', find: 'if (!isPending)', replace: 'if (false)' }],
     seed: 4,
   },
@@ -132,6 +144,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'get-ignores-intent',
     bug: 'a get does not wait for a committed transaction',
     among: 'data-scenarios',
+    scenario: 'reads wait for a committed transaction, which an abort cannot undo',
     edits: [{ package: 'kv-store', file: 'kv-reads.ts', find: '!replica?.state.txns.hasLocks ||', replace: 'true ||' }],
     seed: 5,
   },
@@ -139,6 +152,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'scan-ignores-intent',
     bug: 'a scan does not wait for a committed transaction',
     among: 'data-scenarios',
+    scenario: 'reads wait for a committed transaction, which an abort cannot undo',
     edits: [{ package: 'kv-store', file: 'kv-replica.ts', find: 'txns.blocksScan(span)', replace: 'false' }],
     seed: 5,
   },
@@ -146,6 +160,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'abort-after-commit',
     bug: 'an abort deletes a committed decision',
     among: 'data-scenarios',
+    scenario: 'reads wait for a committed transaction, which an abort cannot undo',
     edits: [
       { package: 'kv-store', file: 'txn/txn-apply.ts', find: 'decision && decision.revision > 0', replace: 'false' },
     ],
@@ -155,6 +170,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'restore-drops-committed',
     bug: 'a restore drops the intents of a committed transaction',
     among: 'data-scenarios',
+    scenario: 'a restore completes committed transactions and drops the others',
     edits: [{ package: 'kv-store', file: 'state/restore.ts', find: 'if (decision)', replace: 'if (false)' }],
     seed: 6,
   },
@@ -162,6 +178,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'decide-without-request-id',
     bug: 'each attempt of a retried transaction commits',
     among: 'data-scenarios',
+    scenario: 'concurrent and later attempts of one request are applied once',
     edits: [
       {
         package: 'kv-store',
@@ -176,6 +193,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'finish-trusts-reply',
     bug: 'a retry applies its own intents because the first attempt committed',
     among: 'data-scenarios',
+    scenario: 'concurrent and later attempts of one request are applied once',
     edits: [
       {
         package: 'kv-store',
@@ -190,6 +208,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'remove-ignores-revision',
     bug: 'a range delete removes a key that was written since',
     among: 'data-scenarios',
+    scenario: 'a delayed removal spares a key that was written since',
     edits: [
       {
         package: 'kv-store',
@@ -204,6 +223,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'split-doubles-history',
     bug: 'a split does not clip history pages, so a merge duplicates events',
     among: 'data-scenarios',
+    scenario: 'every cursor resumes exactly, across split, merge and restart',
     edits: [
       {
         package: 'kv-store',
@@ -218,6 +238,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'merge-drops-history',
     bug: 'a merge drops the history of the absorbed range',
     among: 'data-scenarios',
+    scenario: 'every cursor resumes exactly, across split, merge and restart',
     edits: [
       {
         package: 'kv-store',
@@ -232,6 +253,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'read-across-merged-pages',
     bug: 'one poll mixes the counters of both sides of a merge',
     among: 'data-scenarios',
+    scenario: 'every cursor resumes exactly, across split, merge and restart',
     edits: [
       {
         package: 'kv-store',
@@ -246,6 +268,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'page-ends-inside-command',
     bug: 'a full page skips the remaining events of its last command',
     among: 'data-scenarios',
+    scenario: 'every cursor resumes exactly, across split, merge and restart',
     edits: [
       {
         package: 'kv-store',
@@ -260,6 +283,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'event-cursor-skips-rest',
     bug: 'the cursor of an event skips the other events of its command',
     among: 'data-scenarios',
+    scenario: 'every cursor resumes exactly, across split, merge and restart',
     edits: [
       { package: 'kv-store', file: 'watch/cursor.ts', find: 'counter: position - 1', replace: 'counter: position' },
     ],
@@ -269,6 +293,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'dropped-page-keeps-floor',
     bug: 'dropping history leaves a silent gap',
     among: 'data-scenarios',
+    scenario: 'a full history fails only the watches that lost events',
     edits: [
       { package: 'kv-store', file: 'watch/feeds.ts', find: 'Math.max(floor.counter, last)', replace: 'floor.counter' },
     ],
@@ -278,6 +303,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'poll-without-feed',
     bug: 'a cursor is accepted although its feed has lapsed',
     among: 'data-scenarios',
+    scenario: 'a feed lasts while it is watched, and its lapse is an explicit error',
     edits: [{ package: 'kv-store', file: 'watch/feeds.ts', find: 'tiles(floors, mark) &&', replace: '' }],
     seed: 11,
   },
@@ -285,6 +311,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'recover-keeps-feeds',
     bug: 'cursors survive a recovery that lost writes',
     among: 'data-scenarios',
+    scenario: 'a recovery invalidates cursors and does not reuse revisions',
     edits: [
       { package: 'kv-store', file: 'kv-coprocessor.ts', find: 'this.#replica?.state.feeds.clear()', replace: '' },
     ],
@@ -294,6 +321,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'counter-ignores-floor',
     bug: 'a recovered range issues lost revisions again',
     among: 'data-scenarios',
+    scenario: 'a recovery invalidates cursors and does not reuse revisions',
     edits: [{ package: 'kv-store', file: 'kv-replica.ts', find: 'reader.floor ?? 0', replace: '0' }],
     seed: 12,
   },
@@ -301,6 +329,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'deadline-by-own-clock',
     bug: 'a slow clock on the leader shortens a TTL',
     among: 'data-scenarios',
+    scenario: 'a long TTL survives a restart, and one wrong clock does not shorten it',
     edits: [
       {
         package: 'kv-store',
@@ -315,6 +344,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'expiry-by-own-clock',
     bug: 'a fast clock on the leader shortens a TTL',
     among: 'data-scenarios',
+    scenario: 'a long TTL survives a restart, and one wrong clock does not shorten it',
     edits: [
       { package: 'kv-store', file: 'expiry/expirer.ts', find: 'time.passedMs', replace: 'this.#deps.clock.wallMs()' },
     ],
@@ -324,6 +354,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'expire-ignores-renewal',
     bug: 'an expire command deletes a key that was renewed since',
     among: 'data-scenarios',
+    scenario: 'a renewal defeats an expire command that is already on its way',
     edits: [
       {
         package: 'kv-store',
@@ -338,6 +369,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'lease-by-key-only',
     bug: 'a new key revives an ended lease',
     among: 'data-scenarios',
+    scenario: 'leased keys live as long as their lease, which never returns',
     edits: [
       { package: 'kv-store', file: 'kv-replica.ts', find: 'entry?.revision !== revision ||', replace: '!entry ||' },
     ],
@@ -347,6 +379,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'release-without-guard',
     bug: 'a former holder releases the lock of its successor',
     among: 'data-scenarios',
+    scenario: 'a paused lock holder is fenced',
     edits: [{ package: 'client', file: 'claim.ts', find: 'checks: [{ key, revision }],', replace: '' }],
     seed: 17,
   },
@@ -354,6 +387,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'scan-backdates-timer',
     bug: 'a key found by a scan counts as older than it is',
     among: 'data-scenarios',
+    scenario: 'keys that overflow the timer queue still expire, and not early',
     edits: [
       {
         package: 'kv-store',
@@ -368,6 +402,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'overflow-is-forgotten',
     bug: 'a key without room in the timer queue never expires',
     among: 'data-scenarios',
+    scenario: 'keys that overflow the timer queue still expire, and not early',
     edits: [
       {
         package: 'kv-store',
@@ -382,6 +417,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'prepare-trusts-boundaries',
     bug: 'keys that a split moved away from a prepare are never prepared',
     among: 'data-scenarios',
+    scenario: 'keys that a split moves away from a prepare are prepared in a further round',
     edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'parts.unshift(...rests.flat())', replace: '' }],
     seed: 19,
   },
@@ -389,6 +425,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'home-prepare-trusts-boundaries',
     bug: 'keys that a split moved away from the home are never prepared',
     among: 'data-scenarios',
+    scenario: 'keys that a split moves away from a prepare are prepared in a further round',
     edits: [
       {
         package: 'kv-store',
@@ -403,6 +440,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'gets-ignore-split',
     bug: 'values are matched with the keys that were sent, not those that were prepared',
     among: 'data-scenarios',
+    scenario: 'keys that a split moves away from a prepare are prepared in a further round',
     edits: [
       {
         package: 'kv-store',
@@ -417,6 +455,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'decision-omits-spans',
     bug: 'the decision is deleted although a range that it does not list has intents',
     among: 'data-scenarios',
+    scenario: 'keys that a split moves away from a prepare are prepared in a further round',
     edits: [
       {
         package: 'kv-store',
@@ -431,6 +470,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'commit-despite-conflict',
     bug: 'a transaction commits without a range that refused its prepare',
     among: 'data-scenarios',
+    scenario: 'a delayed finish of an attempt that met a conflict spares the next attempt',
     edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'throw new Conflict(error)', replace: 'return []' }],
     seed: 21,
   },
@@ -438,6 +478,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'retry-keeps-attempt-id',
     bug: 'after a conflict, locks are released and taken again under the same ID',
     among: 'data-scenarios',
+    scenario: 'a delayed finish of an attempt that met a conflict spares the next attempt',
     edits: [
       {
         package: 'kv-store',
@@ -458,6 +499,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'long-wait-holding-later-key',
     bug: 'a prepare waits at length although the attempt holds a later key',
     among: 'data-scenarios',
+    scenario: 'two batches whose homes lock in opposite orders both commit',
     edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: ' && part.start >= this.#lockedEnd', replace: '' }],
     seed: 22,
   },
@@ -465,6 +507,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'long-wait-beside-later-prepare',
     bug: 'a prepare waits at length although a later key is requested with it',
     among: 'data-scenarios',
+    scenario: 'two batches whose parallel prepares cross both commit',
     edits: [{ package: 'kv-store', file: 'txn/attempt.ts', find: 'part === round.at(-1) && ', replace: '' }],
     seed: 23,
   },
@@ -472,6 +515,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'late-prepare-keeps-locks',
     bug: 'a prepare that returns after its attempt has failed is left to the janitor',
     among: 'data-scenarios',
+    scenario: 'a failed attempt releases its locks without waiting for a slow range',
     edits: [
       {
         package: 'kv-store',
@@ -486,6 +530,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'unknown-prepare-counts-as-done',
     bug: 'a transaction commits although the outcome of a prepare is unknown',
     among: 'data-scenarios',
+    scenario: 'a prepare with an unknown outcome that is applied after the abort leaves nothing',
     edits: [
       {
         package: 'kv-store',
@@ -500,6 +545,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'reply-limit-per-range',
     bug: 'the limit on the values read applies to each range alone',
     among: 'data-scenarios',
+    scenario: 'the limit on the values read applies to all ranges together',
     edits: [
       {
         package: 'kv-store',
@@ -571,6 +617,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'span-not-locked',
     bug: 'a key can be added to a span between its check and the commit',
     among: 'data-scenarios',
+    scenario: 'a checked span stays locked through a split and a merge, until its transaction commits',
     edits: [{ package: 'kv-store', file: 'txn/txn-table.ts', find: '|| this.#isInSharedSpan(key)', replace: '' }],
     seed: 90,
   },
@@ -578,6 +625,7 @@ export const dataMutants: readonly Mutant[] = [
     id: 'intent-forgets-counters',
     bug: 'an increment across ranges adds to 0 instead of the stored value',
     among: 'data-scenarios',
+    scenario: 'a checked span stays locked through a split and a merge, until its transaction commits',
     edits: [{ package: 'kv-store', file: 'txn/txn-apply.ts', find: ', counters: result.counters', replace: '' }],
     seed: 90,
   },

@@ -10,6 +10,11 @@ export interface Mutant {
   readonly edits: readonly Edit[]
   /** The mode that runs it, instead of bare cores. An MQTT service selects complete nodes with brokers. */
   readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
+  /**
+   * With `data-scenarios`: the name of the scenario that catches the bug. The seed then varies only its timing.
+   * @internal
+   */
+  readonly scenario?: string
   /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
 }

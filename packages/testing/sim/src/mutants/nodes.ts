@@ -20,6 +20,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'degraded-voters-count',
     bug: 'can-stop counts every voter that answers',
     among: 'data-scenarios',
+    scenario: 'an approved stop leaves the range writable while a disk hangs',
     edits: [
       {
         package: 'health',

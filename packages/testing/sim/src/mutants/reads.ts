@@ -106,6 +106,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'check-any-term',
     bug: "a follower confirms a store's leadership check whatever its own term and leader",
     among: 'data-scenarios',
+    scenario: 'followers of a new leader do not confirm the reads of the old one',
     edits: [
       {
         package: 'range',
@@ -120,6 +121,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'check-reply-reused',
     bug: 'the reply to an earlier leadership check confirms later reads',
     among: 'data-scenarios',
+    scenario: 'confirmations of earlier reads do not confirm later ones',
     edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.#lastId', replace: 'id = 1' }],
     seed: 29,
   },
@@ -127,6 +129,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'check-quorum-one-less',
     bug: 'a leadership check is confirmed by a majority less one',
     among: 'data-scenarios',
+    scenario: 'followers of a new leader do not confirm the reads of the old one',
     edits: [
       { file: 'reads.ts', find: 'count >= majorityOf(peers.length)', replace: 'count >= majorityOf(peers.length) - 1' },
     ],
@@ -143,6 +146,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'follower-read-unapplied',
     bug: 'a follower answers before it has applied the read index',
     among: 'data-scenarios',
+    scenario: 'a lagging follower does not answer from its old state',
     edits: [
       {
         package: 'store',
@@ -157,6 +161,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'follower-read-no-quorum',
     bug: 'a leader gives a read index without confirming its leadership',
     among: 'data-scenarios',
+    scenario: 'a deposed leader gives its learner no read index',
     edits: [
       {
         package: 'range',
@@ -171,6 +176,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'follower-read-reply-reused',
     bug: 'a read index for an earlier process confirms a read after a restart',
     among: 'data-scenarios',
+    scenario: 'a read index for an earlier process does not confirm a read',
     edits: [
       {
         package: 'store',

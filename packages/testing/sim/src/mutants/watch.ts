@@ -6,6 +6,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'initial-keys-skip-changes',
     bug: 'a page of initial keys moves the cursor past earlier changes',
     among: 'data-scenarios',
+    scenario: 'changes during the initial keys are all delivered, from every cursor',
     edits: [
       { package: 'kv-store', file: 'watch/watch-stream.ts', find: 'loop.scansNext ? clip', replace: 'true ? clip' },
       {
@@ -22,6 +23,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'initial-keys-repeat-changes',
     bug: 'a key that has changed is also delivered as an initial key',
     among: 'data-scenarios',
+    scenario: 'changes during the initial keys are all delivered, from every cursor',
     edits: [{ package: 'kv-store', file: 'watch/progress.ts', find: '(revision ?? 0) <= since', replace: 'true' }],
     seed: 40,
   },
@@ -29,6 +31,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'connected-feed-is-dropped',
     bug: 'the leader makes room by dropping feeds that have watchers',
     among: 'data-scenarios',
+    scenario: 'a full range refuses a new watch, until the node of other watches has died',
     edits: [
       { package: 'kv-store', file: 'watch/feed-admission.ts', find: 'heldUntilMs <= idleSinceMs', replace: 'true' },
     ],
@@ -38,6 +41,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'paused-watch-looks-closed',
     bug: 'a watch that is not reading loses its feed',
     among: 'data-scenarios',
+    scenario: 'closed watches do not evict a connected one, even one that is not reading',
     edits: [
       {
         package: 'kv-store',
@@ -52,6 +56,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'closed-watch-keeps-feed',
     bug: 'a closed watch holds its feed until a timeout',
     among: 'data-scenarios',
+    scenario: 'closed watches do not evict a connected one, even one that is not reading',
     edits: [{ package: 'kv-store', file: 'watch/holder.ts', find: 'released: true', replace: 'released: false' }],
     seed: 41,
   },
@@ -59,6 +64,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'dead-node-keeps-feeds',
     bug: 'the watches of a dead node fill a range permanently',
     among: 'data-scenarios',
+    scenario: 'a full range refuses a new watch, until the node of other watches has died',
     edits: [
       { package: 'kv-store', file: 'watch/feed-admission.ts', find: 'nowMs + HOLDER_TIMEOUT_MS', replace: 'Infinity' },
     ],
@@ -68,6 +74,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'merge-evicts-feeds',
     bug: 'a merge evicts feeds that have watchers',
     among: 'data-scenarios',
+    scenario: 'a merge of full ranges and a new leader keep every connected watch',
     edits: [
       {
         package: 'kv-store',
@@ -82,6 +89,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'burst-overruns-watcher',
     bug: 'writers never wait for a watcher that keeps up',
     among: 'data-scenarios',
+    scenario: 'a burst ends neither a watch that keeps up nor a quiet one',
     edits: [
       {
         package: 'kv-store',
@@ -96,6 +104,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'proposed-writes-not-counted',
     bug: 'writes that are not applied yet do not count towards the backlog',
     among: 'data-scenarios',
+    scenario: 'a burst ends neither a watch that keeps up nor a quiet one',
     edits: [
       {
         package: 'kv-store',
@@ -110,6 +119,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'new-leader-admits-burst',
     bug: 'a new leader admits a burst before it knows the watchers',
     among: 'data-scenarios',
+    scenario: 'a burst ends neither a watch that keeps up nor a quiet one',
     edits: [
       {
         package: 'kv-store',
@@ -124,6 +134,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'slow-watcher-blocks-writers',
     bug: 'writers keep waiting for a slow watcher',
     among: 'data-scenarios',
+    scenario: 'slow and stalled watches delay writers briefly, and fail alone',
     edits: [{ package: 'kv-store', file: 'watch/page-writer.ts', find: 'this.keepsUp = false', replace: '' }],
     seed: 45,
   },
@@ -131,6 +142,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'refresh-stops-at-dead-range',
     bug: 'an unavailable range keeps the feeds of later ranges from being refreshed',
     among: 'data-scenarios',
+    scenario: 'a range without a quorum interrupts only its own keys',
     edits: [
       {
         package: 'kv-store',
@@ -145,6 +157,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'interruption-not-reported',
     bug: 'the client is not told that a range is unavailable',
     among: 'data-scenarios',
+    scenario: 'a range without a quorum interrupts only its own keys',
     edits: [
       {
         package: 'kv-store',
@@ -173,6 +186,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'fence-ignores-intents',
     bug: 'a fence does not wait for a committed transaction to finish',
     among: 'data-scenarios',
+    scenario: 'a mirror waits for the finish of a committed transaction',
     edits: [{ package: 'kv-store', file: 'watch/intent-waits.ts', find: 'awaited.length === 0', replace: 'true' }],
     seed: 61,
   },
@@ -180,6 +194,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'round-ends-before-delivery',
     bug: 'a round ends before the events that its fences found are delivered',
     among: 'data-scenarios',
+    scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [
       {
         package: 'kv-store',
@@ -194,6 +209,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'siblings-not-pending',
     bug: 'a boundary separates the events of a transaction that arrive in two rounds',
     among: 'data-scenarios',
+    scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [
       {
         package: 'kv-store',
@@ -208,6 +224,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'later-transactions-not-pending',
     bug: 'a transaction that follows a pending one on one key is applied on its other keys',
     among: 'data-scenarios',
+    scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [{ package: 'kv-store', file: 'watch/undecided.ts', find: 'queue.push(later)', replace: 'void later' }],
     seed: 58,
   },
@@ -215,6 +232,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'first-boundary-too-early',
     bug: 'the first boundary separates a transaction from the initial keys',
     among: 'data-scenarios',
+    scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [{ package: 'kv-store', file: 'watch/undecided.ts', find: ' && this.#early === 0', replace: '' }],
     seed: 58,
   },
@@ -222,6 +240,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'old-leader-events-not-awaited',
     bug: 'a round ignores the events with which an old leader answers a fence',
     among: 'data-scenarios',
+    scenario: 'a mirror is balanced when leaders do not know fences',
     edits: [
       { package: 'kv-store', file: 'watch/boundary-rounds.ts', find: 'events?.at(-1)?.position ?? 0', replace: '0' },
     ],
@@ -231,6 +250,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'mirror-applies-pending',
     bug: 'the mirror applies pending events',
     among: 'data-scenarios',
+    scenario: 'mirrors that load under load are balanced, although one range is delivered late',
     edits: [{ package: 'client', file: 'mirror.ts', find: 'pending.length === 0', replace: 'true' }],
     seed: 58,
   },
@@ -238,6 +258,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'watcher-delays-other-keys',
     bug: 'writes wait for a watcher of other keys although the history has room',
     among: 'data-scenarios',
+    scenario: 'a stalled watcher delays writes of other watched keys only when they fill the history',
     edits: [{ package: 'kv-store', file: 'watch/backpressure.ts', find: 'holdsAny(span, sorted)', replace: 'true' }],
     seed: 74,
   },
@@ -245,6 +266,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'reconnecting-renews-credit',
     bug: 'watchers that reconnect can delay writers without a limit',
     among: 'data-scenarios',
+    scenario: 'a stalled watcher gains no credit by reconnecting',
     edits: [{ package: 'kv-store', file: 'watch/wait-credit.ts', find: 'this.#creditMs <= 0', replace: 'false' }],
     seed: 75,
   },
@@ -252,6 +274,7 @@ export const watchMutants: readonly Mutant[] = [
     id: 'resumed-watch-holds-back-writers',
     bug: 'a watch that catches up holds back new transactions',
     among: 'data-scenarios',
+    scenario: 'a watch that resumes beside a lock does not hold back transactions on other keys',
     edits: [{ package: 'kv-store', file: 'watch/replica-polls.ts', find: '= poll.scans', replace: '= true' }],
     seed: 76,
   },

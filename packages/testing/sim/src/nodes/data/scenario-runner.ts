@@ -3,6 +3,7 @@ import { assert } from '@base-kv/base/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { Violation } from '../../checkers/violation.ts'
 import { explain } from '../../explain.ts'
+import type { Mutant } from '../../mutants.ts'
 import { noBalancers, startNodes } from '../../scripted/node-cluster.ts'
 import { Simulation } from '../../scripted/simulation.ts'
 import type { Runner } from '../../stores/commands.ts'
@@ -28,7 +29,6 @@ import { watchScenarios } from './watch-scenarios.ts'
 
 const TIMEOUT_MS = 180_000
 
-/** Seed 1 runs the first, and so on cyclically. */
 export const dataScenarios = Object.entries({
   ...txnScenarios,
   ...watchScenarios,
@@ -62,12 +62,14 @@ export async function playScenario(scenario: Scenario): Promise<void> {
   await cluster.stage.replicas.compare(cluster.stage.world.machines)
 }
 
-export const scenarioRunner: Runner = {
-  flags: ['--data-scenarios'],
+/** Runs a mutant's scenario with every seed. Without a mutant, seed 1 runs the first scenario, and so on cyclically. */
+export const scenarioRunner = (mutant?: Mutant): Runner => ({
+  flags: mutant ? ['--mutant', mutant.id] : ['--data-scenarios'],
   wanted: [],
   async run(seed, write) {
-    const [name, scenario] = dataScenarios.at((seed - 1) % dataScenarios.length) ?? []
-    assert(scenario !== undefined, 'every seed selects a scenario')
+    const candidates = dataScenarios.filter(([name]) => !mutant || name === mutant.scenario)
+    const [name, scenario] = candidates.at((seed - 1) % candidates.length) ?? []
+    assert(scenario !== undefined, () => `no scenario is named "${mutant?.scenario}"`)
     const simulation = new Simulation(seed, write)
     let violation: Outcome['violation'] = null
     await simulation
@@ -80,4 +82,4 @@ export const scenarioRunner: Runner = {
     assert(stage !== undefined, 'a scenario starts a cluster')
     return { ...stage.outcome(violation), seed, operations: 1 }
   },
-}
+})
