@@ -14,7 +14,10 @@ import { copiesInFlight, type Copy, copyOf, isStuck, largestRangeBytes } from '.
 import { Headroom } from './headroom.ts'
 import type { StoreFitness, Urgency } from './store-fitness.ts'
 
-/** Of each store, for receiving and again for sending. A range that moves to another copyset is sent three times. */
+/**
+ * A store has this many slots for receiving copies, and as many for sending. A range that moves to another copyset is
+ * sent three times.
+ */
 const COPY_SLOTS = 3
 /**
  * Until gossip has spread, leaders may admit different copies. If that could overfill a disk, a copy starts only when it has

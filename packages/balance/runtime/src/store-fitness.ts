@@ -28,7 +28,7 @@ export class StoreFitness {
     )
   }
 
-  /** Of the copies that give a range these voters. */
+  /** The urgency of the copies that give a range these voters. */
   urgencyOf({ voters }: ClusterConfig, target: Pick<ClusterConfig, 'voters'>): Urgency {
     if (target.voters.every((id) => voters.includes(id))) return Urgency.balance
     const { landscape } = this.#view

@@ -19,7 +19,7 @@ export interface StoreHealth {
   readonly outageMs?: number
   /** How long the store was down in the outages that closely preceded its present state. Absent if there were none. */
   readonly downtimeMs?: number
-  /** Of an absent store: the machine that it ran on, if it named one and this node saw it. */
+  /** The machine on which an absent store ran, if the store named one and this node saw it. */
   readonly machine?: string
 }
 

@@ -74,7 +74,10 @@ export interface ReplicaDescriptor {
   readonly lags?: readonly MemberLag[]
   /** How long committed entries have waited to be applied here; 0 below two seconds. Absent up to release 0.2.0. */
   readonly applyLagMs?: number
-  /** It leads and commits none of its work, or has lost its leader other than by a planned change. Absent up to release 0.4.0. */
+  /**
+   * Whether the replica leads and commits none of its work, or has lost its leader other than by a planned change.
+   * Absent up to release 0.4.0.
+   */
   readonly stalled?: boolean
   /** Data that the service publishes with the range; may be empty. */
   readonly fact: Uint8Array

@@ -31,7 +31,10 @@ export interface Impairment {
   readonly kind: 'slowDisk' | 'stalled' | 'lagging'
   /** Completes a sentence that begins with the node's name. */
   readonly symptom: string
-  /** Set if only its applied data is stalled. It then still acknowledges entries, but can install no snapshot. */
+  /**
+   * Set if only the flush of the voter's applied data is stalled. The voter then still acknowledges entries, but can
+   * install no snapshot.
+   */
   readonly isLogWorking?: true
 }
 

@@ -20,13 +20,16 @@ export const supportsPlacement = (stores: readonly StoreDescriptor[]): boolean =
 /** The same for the rules of version 3, whose moves an older node would undo. */
 export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 3)
 
-/** The same for version 4. An older leader would split a large range again. */
+/** Whether the stores support placement version 4. An older leader would split a large range again. */
 export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
-/** Also version 4. An older leader would move data back to a crowded disk, and load back to a slow node. */
+/**
+ * Whether the stores support placement version 4. An older leader would move data back to a crowded disk, and load back
+ * to a slow node.
+ */
 export const supportsHeadroom = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
-/** The same for version 5. An older leader would split a merged range again. */
+/** Whether the stores support placement version 5. An older leader would split a merged range again. */
 export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 5)
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>

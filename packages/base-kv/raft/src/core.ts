@@ -140,7 +140,7 @@ export class Core {
 
   /** The latest time passed to any input. Never decreases. */
   nowMs = Number.NEGATIVE_INFINITY
-  /** Ticks drive it. */
+  /** Detects a pause of the process from the gap between two ticks. */
   readonly pauses: PauseDetector
   timerStartMs = 0
   timeoutMs = 0
@@ -233,7 +233,10 @@ export class Core {
     return this.nowMs - (this.diskBusySinceMs ?? this.nowMs)
   }
 
-  /** The same, or the age of a stalled flush if that is higher. A leader needs both, because it must apply to answer. */
+  /**
+   * The age of the log's sync in flight or of a stalled flush, whichever is higher. Either holds up a leader, because
+   * it must apply a write before it answers.
+   */
   get stalledMs(): number {
     return Math.max(this.logStalledMs, this.nowMs - (this.flushStalledSinceMs ?? this.nowMs))
   }

@@ -300,7 +300,8 @@ class Raft implements RaftMachine {
     const { core } = this
     const { leading, nowMs } = core
     assert(leading, 'a leader leads')
-    // Waiting work wakes a range in the middle of a sync, and its followers report their own only after their next tick.
+    // A write can wake a hibernating range during a slow sync. The followers report their sync times only after their
+    // next tick, so until then they may seem faster than they are.
     const hasStaleReports = hasWork && nowMs - leading.leaseFromMs < 3 * core.options.heartbeatIntervalMs
     if (!hasStaleReports && shouldGiveWay(core, leading)) {
       handOver(core, leading, (peer) => isFasterVoter(core, peer))

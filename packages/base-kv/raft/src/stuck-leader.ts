@@ -12,11 +12,14 @@ import { isActive, isHung, isQuorum, timeForSyncsMs } from './slow-disk.ts'
 
 /** In election timeouts: how long an entry may take beyond its syncs. Under overload it waits in queues for seconds. */
 const STUCK_AFTER = 10
-/** The same, while the leader's own sync hangs. */
+/** In election timeouts: replaces `STUCK_AFTER` while the leader's own sync hangs. */
 const STUCK_ON_DISK_AFTER = 2
-/** In election timeouts: a follower campaigns after at most two. */
+/** In election timeouts: how long a stuck leader stays silent. A follower campaigns after at most two. */
 const SILENT_FOR = 3
-/** In election timeouts: the pause after a silence that no other voter used. A follower may need it to catch up. */
+/**
+ * In election timeouts: the extra wait before the next silence if no voter took over. A follower may need that time to
+ * catch up.
+ */
 const RETRY_AFTER = 12
 /** In election timeouts: a follower that is catching up acknowledges more entries this often, beyond its syncs. */
 const CATCH_UP_WITHIN = 2
@@ -54,7 +57,7 @@ function isHeldUp(core: Core, peer: PeerProgress): boolean {
   return isCatchingUp || (peer.match < core.commit && core.options.isLowOnSpace?.(peer.member) === true)
 }
 
-/** On a follower. A snapshot that has stopped arriving may be the leader's fault. */
+/** Whether this follower's snapshot has made progress lately. One that has stopped arriving may be the leader's fault. */
 export const isSnapshotArriving = ({ nowMs, pullProgressMs, options }: Core): boolean =>
   pullProgressMs !== null && nowMs - pullProgressMs < SNAPSHOT_PART_WITHIN * options.electionTimeoutMs
 

@@ -135,7 +135,7 @@ export class RangeAdmin {
     const { host } = this.#context
     const stalled = host.stalledVoter?.(config.voters)
     if (!stalled) return
-    // The voter reports its recovery in reply to heartbeats.
+    // Wake the range, because only a reply to its heartbeats can show that the voter's disk has recovered.
     this.#context.wake()
     const message = `${storeLabel(stalled, host.nodeOf(stalled))} has a stalled disk, and a new range would have no quorum without it`
     throw new KvError('TryLater', message, { hint: 'repair the disk or start the missing nodes; see `base-kv status`' })

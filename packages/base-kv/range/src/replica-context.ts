@@ -48,7 +48,10 @@ export class ReplicaContext {
   closed: KvError | null = null
   /** Whether this leader is running a split, upgrade or membership change. At most one runs at a time. */
   isChanging = false
-  /** Of the membership change in progress. The descriptor publishes it, so that the balancers know where the range is going. */
+  /**
+   * The target of the membership change in progress. The descriptor publishes it, so that the balancers know where the
+   * range is going.
+   */
   target: ReplicaTarget | undefined
   /** Number of backups and read snapshots that are pausing proposals. Commands queue up meanwhile. */
   proposalHolds = 0

@@ -19,7 +19,7 @@ export const usualSyncMs = ({ log }: Storage): number => log.recentSyncsMs?.[0] 
 export const diskStalledMs = (storage: Storage, nowMs: number): number =>
   nowMs - Math.min(storage.log.busySinceMs ?? nowMs, flushStalledSinceMs(storage, nowMs) ?? nowMs)
 
-/** What a sync takes at this moment. Raft compares it between voters. */
+/** How long a sync takes at this moment. Raft compares this time between voters. */
 export const currentSyncMs = (storage: Storage, nowMs: number): number =>
   syncTimeMs(diskStalledMs(storage, nowMs), usualSyncMs(storage))
 

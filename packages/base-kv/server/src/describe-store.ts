@@ -71,7 +71,10 @@ export async function describeStore(
   }).finish()
 }
 
-/** Keeps the boundary, by which clients route. The description of damage may quote a key. */
+/**
+ * Removes the user keys from a descriptor, except for its boundary, by which clients route. The description of damage
+ * is replaced, because it may quote a key.
+ */
 function withoutKeys({ middleKey: _middleKey, ...range }: RangeDescriptor): RangeDescriptor {
   const hints = range.hints.map(({ type, load }) => ({ type, load, splitKey: null }))
   return { ...range, hints, fact: new Uint8Array(0), damage: range.damage && 'the replica is damaged' }

@@ -13,7 +13,7 @@ const LEVELDB_LOG_FORMAT = 3
 const LEVEL_2_FORMAT = 2
 /** The format of a store at feature level 3, with either log engine. Only `logEngine` distinguishes them. */
 export const LEVEL_3_FORMAT = 4
-/** The same for feature level 4. */
+/** The format of a store at feature level 4. */
 const LEVEL_4_FORMAT = 5
 const LATEST_FORMAT = LEVEL_4_FORMAT
 const FILE = 'identity.json'

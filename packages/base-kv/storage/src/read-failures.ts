@@ -21,7 +21,7 @@ export function stopOnFailedReads(
   const failing =
     (database: 'log' | 'data'): Fail =>
     (thrown) => {
-      // A late read of a closed database fails too, and so does that of a closed view, but without a cause.
+      // A read of a closed database or view also fails, but is no I/O error. The error of a closed view has no cause.
       if (!isClosed && thrown instanceof KvError && thrown.code === 'StorageFailed' && thrown.cause !== undefined)
         poison.trip(database, thrown, 'reading')
       throw thrown

@@ -32,7 +32,10 @@ export interface StoreFiles {
   /** The store has no identity yet, so databases may be absent. */
   readonly isNew: boolean
   readonly logEngine: LogEngineName
-  /** For the data. The log is always verified completely, since a start reads all its entries anyway. */
+  /**
+   * How to verify the `data` database. The log is always verified completely, since a start reads all its entries
+   * anyway.
+   */
   readonly data?: CheckOptions
   readonly isDiskLow?: boolean
 }

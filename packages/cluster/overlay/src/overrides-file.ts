@@ -33,7 +33,7 @@ export function mergedOverrides(texts: readonly string[]): Map<string, Uint8Arra
     try {
       for (const [key, register] of parseRegisters(text)) merged.join(key, register)
     } catch {
-      // Its node reports that when it starts.
+      // The file's node reports the parse error when it starts.
     }
   }
   return new Map(Array.from(merged.entries, ([key, { value }]) => [key, value]))

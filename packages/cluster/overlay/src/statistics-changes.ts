@@ -6,17 +6,20 @@
 import { HINT_WINDOW_MS } from '@base-kv/landscape/internal'
 
 export const PUBLISH_PAUSE_MS = HINT_WINDOW_MS
-/** Up to this many members, no change waits longer than the pause. */
+/** In a cluster of up to this many members, no change waits longer than `PUBLISH_PAUSE_MS`. */
 const MEMBERS_FREE = 5
 const WAIT_MS_PER_MEMBER = 3_000
-/** Less than the band within which the balancers leave load alone. */
+/** The relative change of load that counts as significant. It is less than the imbalance that the balancers tolerate. */
 const LOAD_SHARE = 0.15
 /**
  * Moves are planned on the means. The figures of a single window vary far more, so in a large cluster they are published early
  * only if they change by this share for each member.
  */
 const WINDOW_SHARE = { perMember: 0.01, max: 0.4 }
-/** Of the difference between two counts of random arrivals, this is about three standard deviations. */
+/**
+ * This multiple of a count's square root is about three standard deviations of the difference between two counts of
+ * random arrivals.
+ */
 const NOISE_FACTOR = 4
 
 type Numbers = Readonly<Record<string, number | undefined>>
@@ -87,7 +90,7 @@ function hintDiffers(before: Hint, now: Hint, share: number): boolean {
   const perSecond = ({ reads = 0, writes = 0 }: Numbers): number => ((reads + writes) * 1_000) / HINT_WINDOW_MS
   if (rateDiffers(a.rate, b.rate, share) || rateDiffers(a.sustainedRate, b.sustainedRate, share)) return true
   if (rateDiffers(perSecond(a), perSecond(b), share)) return true
-  // A hint with a rate of its own says nothing certain while that rate is within the noise.
+  // While a hint's rate cannot be told from zero, its other figures are noise.
   if (a.rate && !rateDiffers(a.rate, 0)) return false
   const shareDiffers = (name: string): boolean => Math.abs((a[name] ?? 0) - (b[name] ?? 0)) > 0.2
   return (

@@ -21,7 +21,7 @@ const current = {
   /** The keys in all span checks of one transaction, and their size with their values. */
   txnSpanKeysMax: 10_000,
   txnSpanBytesMax: 16 * MIB,
-  /** What a caller may add to the second for which its turn at a key lasts. */
+  /** A transaction's turn at a key lasts one second, and its caller may extend it by up to this much. */
   turnHoldMsMax: 4_000,
   /** Keys in one Remove request. */
   removeKeysMax: 256,

@@ -12,7 +12,7 @@ export function parseNumber(text: string): number | undefined {
   return NUMBER.test(text.trim()) && Number.isFinite(value) ? value : undefined
 }
 
-/** To whole milliseconds or bytes. Zero often means "off", so no other quantity may become zero. */
+/** Rounds to whole milliseconds or bytes. Zero often means "off", so no other quantity may become zero. */
 function rounded(value: number): number | undefined {
   const whole = Math.round(value)
   return Number.isFinite(whole) && (whole !== 0 || value === 0) ? whole : undefined

@@ -16,7 +16,7 @@ export function parseCertificates(pem: Buffer): X509Certificate[] {
 
 export const expiryMsOf = ({ validTo }: X509Certificate): number => Date.parse(validTo)
 
-/** Of several that expire together, the one that comes first. */
+/** The certificate that expires first. If several expire together, it is the first of them in the list. */
 export const firstToExpire = (certificates: readonly X509Certificate[]): X509Certificate | undefined =>
   certificates.toSorted((a, b) => expiryMsOf(a) - expiryMsOf(b))[0]
 
@@ -100,7 +100,7 @@ const trustStores = new WeakMap<Buffer, { readonly pem: Buffer; readonly untilMs
  * @returns the same object for as long as the result stays the same
  */
 export function trustStoreOf(ca: Buffer): Buffer {
-  // Programs in JavaScript also pass what else Node.js accepts.
+  // JavaScript callers can pass any other form of `ca` that Node.js accepts.
   if (!Buffer.isBuffer(ca)) return typeof ca === 'string' ? trustStoreOf(Buffer.from(ca)) : ca
   const known = trustStores.get(ca)
   if (known && Date.now() < known.untilMs) return known.pem

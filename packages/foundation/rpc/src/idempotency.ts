@@ -9,7 +9,7 @@ const KEY_CHARS_MAX = 255
 /** A search is repeated only if the range has evicted most of its table meanwhile. */
 const SEARCHES_MAX = 8
 
-/** Owns the keys of all callers while access control is off. */
+/** The owner of all idempotency keys while access control is off. */
 export const ANONYMOUS = 'anonymous'
 
 export interface WriteId {

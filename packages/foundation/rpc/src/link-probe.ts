@@ -20,7 +20,7 @@ export class LinkProbe {
   readonly #timeoutMs: number
   readonly #slowAfterMs: number
   readonly #listeners: Listeners
-  /** Of the last two probes that were answered in time. */
+  /** The round trips of the last two probes that were answered in time. */
   #roundTripsMs: readonly number[] = []
   #host = ''
   #isEnabled = false

@@ -10,7 +10,7 @@ export interface RpcServerOptions {
   /** Whether a TLS client may connect without a certificate. Default: `required` (mutual TLS). */
   readonly clientCertificate?: 'required' | 'optional'
   readonly services: readonly ServiceTable[]
-  /** Runs before `admit`, which waits for the promise. That must not reject. */
+  /** Runs before `admit`, which waits for the returned promise. The promise must not reject. */
   readonly verify?: (call: CallContext) => Promise<void> | undefined
   /** Runs before any request is read, also for health and reflection. An error refuses the call. */
   readonly admit?: (call: CallContext) => KvError | Permit | undefined

@@ -17,7 +17,7 @@ export interface TlsOptions {
 /** A client that authenticates with a token needs only the CA. */
 export type ClientTlsOptions = Pick<TlsOptions, 'ca'> &
   Partial<TlsOptions> & {
-    /** Of an encrypted `key`. */
+    /** The passphrase of an encrypted `key`. */
     readonly passphrase?: string | undefined
   }
 

@@ -17,7 +17,7 @@ export const tokenOptions = (
 ): Pick<ChannelOptions, 'token' | 'currentToken'> =>
   typeof token === 'function' ? { currentToken: token } : token ? { token } : {}
 
-/** A failure of the function may pass, as when its identity provider is down. */
+/** Calls the token function. Its failure counts as temporary, because its identity provider may only be down. */
 export async function askForToken(current: TokenFunction, deadlineMs = Infinity): Promise<string | KvError> {
   const options = { hint: 'check the function in the option token', reason: 'noToken' } as const
   const timeoutMs = Math.min(deadlineMs, ANSWER_WITHIN_MS)

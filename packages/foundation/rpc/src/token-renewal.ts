@@ -38,7 +38,10 @@ export class TokenRenewal {
     this.#expect(Infinity)
   }
 
-  /** It asks after half of the remaining time, again and again, because it cannot know when the function has a new token. */
+  /**
+   * Calls the token function each time that half of the token's remaining life has passed, because nothing signals when
+   * it has a new token.
+   */
   #expect(expiresMs: number): void {
     clearTimeout(this.#timer)
     const leftMs = expiresMs - Date.now()

@@ -125,7 +125,7 @@ export const mergedAway = (range: RangeId): KvError =>
     },
   )
 
-/** A configuration needs a voter. */
+/** A placeholder that matches no store, because a configuration must have at least one voter. */
 const NO_STORE = storeId('00000000-0000-4000-8000-ffffffffffff')
 const COMMAND_BYTES = 64
 

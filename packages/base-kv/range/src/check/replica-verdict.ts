@@ -51,7 +51,7 @@ function outweighs(version: readonly ReplicaReport[], rival: readonly ReplicaRep
   return countIndependent(known(version)) > countIndependent(known(rival)) + rival.length - known(rival).length
 }
 
-/** The size of the largest selection in which no two have a store in common. */
+/** The size of the largest set of provenances in which no two have a store in common. */
 function countIndependent([first, ...rest]: readonly Provenance[]): number {
   if (first === undefined) return 0
   const unrelated = rest.filter((other) => !other.some((store) => first.includes(store)))

@@ -32,7 +32,10 @@ interface MembershipParts {
 /** Why a leader transfers its leadership by itself. */
 const MOVE_AWAY = { space: 'the disk is nearly full', compaction: 'the compaction backlog is large' } as const
 export type MoveAwayCause = keyof typeof MOVE_AWAY
-/** How often it may do so. If it leads again sooner with the same problem, writes can fail for the rest of this time. */
+/**
+ * The shortest interval between two such transfers. If the replica leads again sooner with the same problem, writes can
+ * fail for the rest of this time.
+ */
 const MOVE_AWAY_INTERVAL_MS = 5_000
 /** How long a new member may take to confirm its feature level. */
 const ADMISSION_TIMEOUT_MS = 5_000
@@ -68,7 +71,7 @@ export class Membership {
     if (this.#cancellation || isVoter || !this.#context.target?.voters.includes(store)) return
     logger.info('cancelling a move to a node that is leaving', { range: id, store })
     const message = `the move was cancelled, because ${storeLabel(store, host.nodeOf(store))} was drained or decommissioned`
-    // Clients would repeat the move after TryLater.
+    // The code is not TryLater, because clients would then retry the cancelled move.
     this.#cancellation = new KvError('BadRequest', message, { hint: 'choose another node, or undrain it first' })
   }
 

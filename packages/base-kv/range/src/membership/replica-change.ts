@@ -19,7 +19,10 @@ export interface ReplicaTarget {
 export interface ReplicaChangeHost {
   /** The size of the range, which sets how long the change may make no progress. */
   readonly dataBytes?: number
-  /** Of the snapshots that this replica sends. @internal */
+  /**
+   * The progress of the snapshots that this replica sends.
+   * @internal
+   */
   sendProgress?(): SendProgress
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult

@@ -12,7 +12,7 @@ interface Mark {
 }
 
 export class PullProgress {
-  /** Of keys and values, including those of earlier pulls that this one has resumed. */
+  /** The key and value bytes that have arrived, including those of earlier pulls that this one has resumed. */
   bytes = 0
   #older: Mark
   #newer: Mark

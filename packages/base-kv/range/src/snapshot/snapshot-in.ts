@@ -93,7 +93,7 @@ export class SnapshotIn {
   #postponed: { readonly index: LogIndex; readonly boundary: Boundary } | null = null
   /** The sender of the latest pull, and when it last made progress. Null once a snapshot is installed. */
   #sender: { readonly store: StoreId; readonly progressMs: number } | null = null
-  /** Of the snapshot that is being loaded, or that can be resumed. */
+  /** The progress of the snapshot that is being loaded, or that can be resumed. */
   #progress: PullProgress | null = null
   /** Nothing may be applied while this is set. */
   installing = false

@@ -29,7 +29,7 @@ export interface SnapshotHead {
   readonly view: string
   /** Whether the pairs start after the requested resume position. */
   readonly resumed: boolean
-  /** The sender's. Absent means unknown. */
+  /** The provenance of the sender's replica. Absent means unknown. */
   readonly provenance?: Provenance | undefined
 }
 

@@ -14,7 +14,7 @@ export const unknownProvenance: Provenance = []
 const STORES_MAX = 32
 const ID_BYTES = 16
 
-/** The provenance of data that has passed through both. `own` supplies the first store. */
+/** The provenance of data that has passed through the stores of both lists. `own` supplies the first store. */
 export function joinProvenance(own: Provenance, other: Provenance): Provenance {
   const stores = [...new Set([...own, ...other])]
   return own.length === 0 || other.length === 0 || stores.length > STORES_MAX ? unknownProvenance : stores

@@ -6,26 +6,35 @@
  * without anybody having to measure that. docs/internals/storage.md explains the weights.
  */
 const MIB = 1024 * 1024
-/** In memtables. An idle database keeps up to three tables in level 0, and its memtable. */
+/**
+ * The debt, in memtables, below which writes are not limited. Even an idle database keeps its memtable and up to three
+ * tables in level 0.
+ */
 const DEBT_FREE = 5
 const RATE_MAX = 128 * MIB
 const RATE_MIN = 256 * 1024
-/** LevelDB compacts the level that most exceeds its target, so those above twice their target go before eight tables in level 0. */
+/**
+ * A level's bytes count as debt beyond this multiple of its target size. LevelDB compacts the level that most exceeds
+ * its target, so it prefers such a level even to a level 0 with eight tables.
+ */
 const TARGET_FACTOR = 2
 /** By level, from 1: roughly the share of a byte's compactions that is still ahead of it. Level 6 is never compacted. */
 const WEIGHTS = [1, 0.8, 0.5, 0.3, 0.2]
-/** In memtables. Level 0 must be able to grow, or LevelDB would never prefer it to a deep level that is far too large. */
+/**
+ * The most debt, in memtables, that the deeper levels can add. Level 0 must be able to grow, or LevelDB would never
+ * prefer it to a deep level that is far too large.
+ */
 const DEEP_DEBT_MAX = 6
-/** While one memtable waits for its flush, the rest of the other one must last this long. */
+/** While one memtable waits for its flush, writes are slowed so that the free space in the other lasts this long. */
 const ROOM_SECONDS = 0.5
 
 export interface LevelShape {
   /** The size at which a memtable is full. */
   readonly memtableBytes: number
-  /** In the memtable that takes writes, and in the one that is being flushed; without the last batch. */
+  /** The bytes in the memtable that takes writes and in the one that is being flushed, without the last batch. */
   readonly bufferedBytes: number
   readonly levelZeroTables: number
-  /** By level, from 1. */
+  /** The size of each level, starting with level 1. */
   readonly levelBytes: readonly number[]
 }
 

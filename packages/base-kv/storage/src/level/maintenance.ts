@@ -56,7 +56,7 @@ export class Maintenance {
       { checkMs: options.reclaimCheckMs ?? CHECK_MS },
       { ...deps, data: data.tables, raftLog: raftLog?.tables },
     )
-    // The start has skipped tables.
+    // Scrub at once if this start has left tables unverified.
     if (scrub.earlyEnds > 0) this.#scrubber.begin()
     const saveLater = (): void => {
       this.#cancelSave = deps.timers.after(SAVE_SCRUB_MS, () => {

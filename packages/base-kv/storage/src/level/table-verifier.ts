@@ -12,7 +12,10 @@ import type { TableLinks } from './table-links.ts'
 const TRUSTED_MS = 60_000
 /** Consumed tables are verified this many at a time, so that a slow event loop does not make them fall behind compaction. */
 const CONSUMED_AT_ONCE = 4
-/** The rate at which their space is freed, which delays the syncs of the Raft log. No compaction reads as fast. */
+/**
+ * Limits how fast consumed tables are deleted, because freeing space delays the syncs of the Raft log. No compaction
+ * consumes tables as fast.
+ */
 const FREED_BYTES_PER_MS = 1024 * 1024
 
 export class TableVerifier {

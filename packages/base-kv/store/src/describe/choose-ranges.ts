@@ -26,7 +26,10 @@ export type Chosen = { readonly place: RangePlace } & (
 
 export interface Replicas {
   readonly ranges: ReadonlyMap<RangeId, Range>
-  /** Closed for a recovery. If they were left out, a recovery on another store would take their keys for lost. */
+  /**
+   * The replicas that are closed for a recovery. If they were left out, a recovery on another store would consider
+   * their keys lost.
+   */
   readonly reopening: ReadonlySet<Range>
   readonly corrupt: ReadonlyMap<RangeId, FoundRange>
   readonly index: { find(key: Uint8Array): Range | undefined }

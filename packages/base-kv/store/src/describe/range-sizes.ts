@@ -23,7 +23,10 @@ const SCAN_INTERVAL_MIN_MS = 2_000
 const RETRY_AFTER_ERROR_MS = 60_000
 /** A sample of this many pairs has a standard error of 25%. */
 const ROUGH_PAIRS_MIN = 16
-/** A scan discards such a sample and can take minutes, so it waits this long for further splits that need the sample. */
+/**
+ * How long a range with a rough sample waits for its scan. Further splits may need that sample, and a scan discards it
+ * and can take minutes.
+ */
 const ROUGH_FOR_MS = 10_000
 const DRIFT_MAX = 0.2
 /** Ranges up to this size are counted after their changes. They have a budget of their own, split evenly. */

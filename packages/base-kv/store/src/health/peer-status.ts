@@ -17,7 +17,7 @@ export interface ClockSample {
 
 /** The rate at which a store's compaction can take writes. */
 export interface WriteLimit {
-  /** For all writers together. Infinity if there is no limit. */
+  /** The rate that all writers share. Infinity if there is no limit. */
   readonly bytesPerSecond: number
   readonly writers: number
 }
@@ -26,9 +26,9 @@ export const NO_WRITE_LIMIT: WriteLimit = { bytesPerSecond: Infinity, writers: 1
 
 /** The link to a node, which all its stores share. Link probes write it. */
 export class LinkStatus {
-  /** From then on, this node's probes have been late for too long. Infinity while they pass. */
+  /** The time from which the link counts as slow because this node's probes are late. Infinity while they pass. */
   slowFromMs = Number.POSITIVE_INFINITY
-  /** Until then, the peer's report that its own probes are late holds. */
+  /** The time until which the link counts as slow because the peer has reported that its probes are late. */
   reportedSlowUntilMs = Number.NEGATIVE_INFINITY
   clock: ClockSample | null = null
 

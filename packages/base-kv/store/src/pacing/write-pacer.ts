@@ -24,7 +24,7 @@ const REPORT_KEPT_FOR = 4
 const WINDOW_MS = 1_000
 /** A writer counts if it has sent at least this share of the bytes that the busiest writer has sent. */
 const WRITER_SHARE_MIN = 1 / 8
-/** The writer and the queue of a store's incoming snapshots. */
+/** The name under which a store's incoming snapshots are queued and counted as one writer. */
 const SNAPSHOTS = 'snapshots'
 
 /** Cached, because every paced write needs it. */
@@ -43,15 +43,15 @@ function voterSetOf(config: Config): string {
 
 export class WritePacer {
   readonly #context: StoreContext
-  /** By set of voters. Each has the configuration of a range with those voters. */
+  /** One queue for each set of voters, with the configuration of a range that has those voters. */
   readonly #queues = new Map<string, { readonly queue: WriteQueue; readonly config: Config | null }>()
-  /** The errors that name a store, because an overloaded node cannot afford a stack trace per rejection. */
+  /** One cached error for each store, because an overloaded node cannot afford a stack trace per rejection. */
   readonly #refusals = new Map<StoreId, KvError>()
   #own = NO_WRITE_LIMIT
   #isPeerInDebt = false
   /** Number of queues in which writes wait for compaction, as of the last refresh. */
   #pacedQueues = 0
-  /** Since when this store's limit has been that of deep debt. Infinity if it is higher. */
+  /** When this store fell into deep debt. Infinity while it is not in deep debt. */
   #deepSinceMs = Number.POSITIVE_INFINITY
   #refreshedMs = Number.NEGATIVE_INFINITY
   /** Bytes by writer in the current window, counted only while this store is in debt. */
@@ -97,7 +97,7 @@ export class WritePacer {
     this.#isPeerInDebt &&= peers.stores().some((store) => (this.#limitOf(store) ?? NO_WRITE_LIMIT) !== NO_WRITE_LIMIT)
     this.#pacedQueues = 0
     for (const [name, { queue, config }] of this.#queues) {
-      // A new queue starts with unused time, so one is kept while there is debt.
+      // An empty queue is kept while there is debt, because a new one would allow another burst.
       if (queue.isEmpty && !this.isActive) this.#queues.delete(name)
       else queue.pace = this.#paceOf(config)
       if (!queue.isEmpty && queue.pace.bytesPerSecond < Infinity) this.#pacedQueues++
@@ -109,7 +109,8 @@ export class WritePacer {
   report(nowMs: number): { readonly writeLimit: number; readonly writers: number } {
     // The replicas of this store may have been hibernating, and it then rarely ticks.
     this.tick(nowMs)
-    // A hung disk leaves the debt as it is, and its leaders must not wait for it at that rate.
+    // A store whose disk hangs reports no limit. Its debt cannot fall, so the limit would slow its leaders
+    // indefinitely.
     const isHung = nowMs - (this.#context.storage.data.busySinceMs ?? nowMs) >= impairmentLimits.stalledMs
     const { bytesPerSecond, writers } = this.#own
     if (bytesPerSecond === Infinity || isHung) return { writeLimit: 0, writers: 0 }
@@ -188,8 +189,9 @@ export class WritePacer {
   }
 
   /**
-   * A successor then leaves this store out, even while another voter is down. It must have reported that it has no deep debt
-   * itself. A hibernating range takes no writes, and is left to the balancers.
+   * Transfers each range in which this store is an outlier to a voter that has reported no deep debt. The new leader
+   * ignores this store's limit, even while another voter is down. A hibernating range takes no writes, and is left to
+   * the balancers.
    */
   #giveUpLeaderships(nowMs: number): void {
     const { id, hibernation } = this.#context

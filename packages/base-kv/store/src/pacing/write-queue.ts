@@ -1,7 +1,8 @@
 /**
- * Holds writes back until they have been paid for with time, and their range has room. Writes of about the same size wait in
- * one line, and the lines share the time equally. A small write therefore never waits for large ones, and large ones never
- * starve. Within a line the ranges alternate, so that a range does not wait for the backlog of another.
+ * A token bucket whose tokens are milliseconds: a write costs its size divided by the allowed rate. It waits until that
+ * much time has been credited, and its range's window of unanswered writes has room. Writes of about the same size wait
+ * in one line, and the lines share the time equally. A small write therefore never waits for large ones, and large ones
+ * never starve. Within a line the ranges alternate, so that a range does not wait for the backlog of another.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
 
@@ -10,7 +11,10 @@ const TICK_MS = 10
 const BURST_MS = 50
 /** A write that finds its line empty may borrow this much, so that an occasional one does not wait for a tick. */
 const OVERDRAFT_MS = 10
-/** However slow the store is, a write at the head of its line ends its wait before the caller's deadline. */
+/**
+ * The most that one write costs. However slow the store is, the write at the head of a line thus proceeds before its
+ * caller's deadline.
+ */
 const COST_MAX_MS = 1_000
 /** A range without a backlog may fill the queue to this multiple of its size, so that another's flood does not shut it out. */
 const NO_BACKLOG_ROOM = 1.5
@@ -19,7 +23,10 @@ const SHORT_BACKLOG_ROOM = 1.25
 /** A backlog is short while it takes about this share of the queue's size, or less. */
 const SHORT_BACKLOG_SHARE = 1 / 64
 
-/** Raft sends a follower no more at once. Further writes would wait in the range instead, in front of the small ones. */
+/**
+ * The unanswered bytes of a range at which large writes wait. Raft sends a follower no more at once, so further writes
+ * would only queue in the range, in front of the small ones.
+ */
 export const WINDOW_BYTES = limits.inflightAppendBytesMax
 /** Writes up to this size ignore the window. Admission control bounds their number. */
 export const SMALL_BYTES = 1024
@@ -82,7 +89,7 @@ const hasRoom = ({ bytes, range }: QueuedWrite, admittedBytes = 0): boolean =>
 const hasWrites = ({ writes }: Backlog): boolean => writes.length > 0
 
 export class WriteQueue {
-  /** It also applies to the writes that are waiting. */
+  /** A new pace also applies to the writes that are already waiting. */
   pace: Pace
   readonly #clock: Clock
   readonly #timers: Timers
@@ -147,7 +154,10 @@ export class WriteQueue {
     return Math.min(COST_MAX_MS, (1_000 * bytes) / this.pace.bytesPerSecond)
   }
 
-  /** @returns the time */
+  /**
+   * Adds the time since the last call to the spare time.
+   * @returns the current monotonic time
+   */
   #credit(): number {
     const nowMs = this.#clock.monotonicMs()
     // A tick that comes late on a busy node must not cost the lines their time.

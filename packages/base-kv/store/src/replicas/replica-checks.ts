@@ -28,7 +28,8 @@ export class ReplicaChecks implements BackgroundReading {
     this.#nextPollMs = nowMs + POLL_MS
     if (this.#current?.driver.check.underWay) return
     this.#current = null
-    // The most overdue one, or the later ranges would never be checked if a round takes longer than the interval.
+    // Choose the most overdue range. In list order, the last ranges would never be checked if a round took longer than
+    // the interval.
     let earliestMs = Number.POSITIVE_INFINITY
     for (const range of ranges) {
       const { dueMs } = range.driver.check

@@ -68,11 +68,14 @@ export interface SnapshotPaceDeps {
 export class SnapshotPace {
   readonly #options: SnapshotPaceOptions
   readonly #deps: SnapshotPaceDeps
-  /** The least shares. They may exceed 1, because much of the cost is on other threads. */
+  /**
+   * The minimum shares of the event loop's time that copies get. They may exceed 1, because much of the cost is on
+   * other threads.
+   */
   readonly #floors: { readonly usual: number; readonly urgent: number }
   /** When the chunks admitted so far are paid for. */
   readonly #freeAtMs = { usual: 0, urgent: 0 }
-  /** What the foreground load leaves, from 0 to 1. */
+  /** The share of the event loop's time that the foreground load leaves for copies, from 0 to 1. */
   #share = 0
   #measureAtMs = 0
   #bytesSinceMeasured = 0
