@@ -26,7 +26,7 @@ export const rangeMergeRules: readonly RuleSpec[] = [
     initial: 16 * 1_048_576,
     ...notNegative,
     about:
-      'Two adjacent cold ranges are merged only if together they hold at most this many bytes. By default, larger ranges merge too if that copies no more than this, and if every node holds them or has over 4 GiB of data.',
+      'Two adjacent cold ranges are merged if together they hold at most this many bytes. Unless you set this rule, larger ranges can merge too if little data has to be copied.',
   },
   {
     key: 'coldForMs',

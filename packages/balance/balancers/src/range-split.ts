@@ -35,7 +35,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 0.8,
     ...share,
     about:
-      'CPU usage at which a node is too busy for a split. If you set this rule, a hot range is not split while its leader is that busy. If you do not, a split for maxLoadPerRange, maxIODensityPerRange or a popular MQTT filter waits while all voters are that busy. The default splitting of hot ranges does not wait.',
+      'If you set this rule, a hot range is not split while the CPU usage of its leader is at least this high. The default value does not delay the automatic splitting of hot ranges.',
   },
   {
     key: 'maxIODensityPerRange',
@@ -59,7 +59,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
     about:
-      'Number of ranges on a store at which splitting stops. If you set this rule, all ranges count. By default, large and pinned ranges do not count, four times as many are allowed if the additional ones are cold, and a range that is too large is still split.',
+      'Number of ranges on a store at which splitting stops. The default limits only splits for load, and counts only small, busy ranges. If you set this rule, it limits all splits and counts all ranges.',
   },
   {
     key: 'maxSizePerRange',
@@ -67,14 +67,14 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: '64 MiB to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split. 0 disables splits for size. The default grows with the data on the nodes, is at least 2 GiB where every node holds every range and has ample disk space, and requires feature level 2 or higher.',
+      'Size in bytes above which a range is split. The default grows with the amount of data, and is usually at least 2 GiB in a cluster of three nodes. 0 disables splits for size.',
   },
   {
     key: 'maxLoadPerRange',
     initial: 1_000,
     ...notNegative,
     about:
-      'If you set this rule, a range is split when more than this many of its keys are read or written per second. By default, a range is split when its leader is busy and another node can take over part of the load. A node is busy if it is short of CPU, or does more work than 1,000 reads of small values per second. 0 disables these splits.',
+      'By default, a range is split when its leader is busy and another node can take over part of the load. If you set this rule, a range is instead split when more than this many of its keys are read or written per second. 0 disables these splits.',
   },
 ]
 

@@ -37,7 +37,7 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
     initialText: '1 to 30 minutes',
     ...notNegative,
     about:
-      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It is 30 minutes if a whole machine is down and rebuilding would put two voters of a range on one machine. By default, the outages of a node that keeps crashing add up; a wait that you set applies to each outage alone.',
+      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It can be 30 minutes if a whole machine is down.',
   },
   {
     key: 'copysets',
