@@ -317,7 +317,7 @@ export const schema: readonly SettingSpec[] = [
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
     tradeOff:
       '`journal` uses append-only files, which need no compaction. Only such a store can be ' +
-      '[rolled back](upgrade.md#rollback) to release 0.1.0.',
+      '[rolled back](internals/older-releases.md#rollback) to release 0.1.0.',
   },
   {
     key: 'storage.scrubBytesPerSecond',
