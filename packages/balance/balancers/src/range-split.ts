@@ -59,7 +59,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
     about:
-      'Number of ranges on a store at which splitting stops. The default limits only splits for load, and counts only small, busy ranges. If you set this rule, it limits all splits and counts all ranges.',
+      'Number of ranges on a store at which splitting stops. The default limits only splits for load, and counts mainly small, busy ranges. If you set this rule, it limits all splits and counts all ranges.',
   },
   {
     key: 'maxSizePerRange',

@@ -6,7 +6,7 @@ import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
 import { failoverTable } from './failover-suite.ts'
-import { fillTable } from './fill-suite.ts'
+import { type FillResults, fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
@@ -110,6 +110,11 @@ function overloadTable({ steps, verdicts }: OverloadResults): Table {
   return [['Under overload', 'Measured'], ...shown.map(({ what, found }) => [what, found])]
 }
 
+/** The manual describes only the current release. The rows of another one have its version after the name. */
+const withoutBaseline = ({ rows }: FillResults): Pick<FillResults, 'rows'> => ({
+  rows: rows.filter(({ system }) => !system.startsWith('base-kv ')),
+})
+
 export const sections: Readonly<Record<string, () => string>> = {
   headline: () => markdown(throughputTable(read('latest').points.filter(({ name }) => HEADLINES.has(name)))),
   'failover-headline': () => markdown(failoverTable(read('failover'), false)),
@@ -120,8 +125,8 @@ export const sections: Readonly<Record<string, () => string>> = {
   latency: () => markdown(latencyTable(read('latest').points)),
   memory: () => markdown(memoryTable(read('latest'))),
   growth: () => tables(growthTables(read('growth'))),
-  'fill-one': () => markdown(fillTable(read('growth-fill-1'))),
-  'fill-three': () => markdown(fillTable(read('growth-fill-3'))),
+  'fill-one': () => markdown(fillTable(withoutBaseline(read('growth-fill-1')))),
+  'fill-three': () => markdown(fillTable(withoutBaseline(read('growth-fill-3')))),
   sharding: () => {
     const results = read<ShardingResults>('sharding')
     const list = [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results))
