@@ -169,7 +169,7 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
   withExamples(exportKeys, 'export --prefix user/ > users.jsonl')
 
   const importKeys = command('import', 'Write keys from an export, CSV, .env or JSON file; overwrites existing keys')
-    .argument('[file]', 'exports of base-kv, etcd and Consul need no --from; - for standard input', '-')
+    .argument('[file]', 'an export, or a .csv, .tsv, .env or .json file, needs no --from; - for standard input', '-')
     .option('--if-absent', 'leave existing keys as they are')
     .addOption(
       new Option(
@@ -195,9 +195,9 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     importKeys,
     'import users.jsonl',
     'import etcd.json --leased skip',
-    'import prices.csv --from csv --key-column sku --value-column price',
-    'import .env --from env',
-    'import settings.json --from json --nested flatten',
+    'import prices.csv --key-column sku --value-column price',
+    'import .env',
+    'import settings.json --nested flatten',
   )
 
   for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys, importKeys])

@@ -7,27 +7,29 @@ import type { ReadFlags } from '../src/import/record.ts'
 import { openSource } from '../src/import/source.ts'
 
 type Content = string | Buffer
+type Flags = ReadFlags & { readonly fileName?: string }
 
-function open(content: Content, flags: ReadFlags, chunkBytes: number) {
+function open(content: Content, { fileName, ...flags }: Flags, chunkBytes: number, late: string[] = []) {
   const bytes = Buffer.from(content)
   const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
     bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
   )
   const input = pipeInput(Readable.from(chunks)[Symbol.asyncIterator](), flags.encoding)
-  return openSource(input, flags)
+  return openSource({ ...input, fileName }, flags, (warning) => late.push(warning))
 }
 
 /** @returns each record as `key=value`, followed by `@ttlMs` if it expires, and then the warnings */
 async function read(content: Content, flags: ReadFlags, chunkBytes = 65_536): Promise<string[]> {
-  const { chunks, summary } = await open(content, flags, chunkBytes)
+  const late: string[] = []
+  const { chunks, summary } = await open(content, flags, chunkBytes, late)
   const found: string[] = []
   for await (const chunk of chunks)
     for (const { key, value, ttlMs } of chunk)
       found.push(`${Buffer.from(key).toString()}=${Buffer.from(value).toString()}${ttlMs ? `@${ttlMs}` : ''}`)
-  return [...found, ...(summary?.warnings ?? [])]
+  return [...found, ...(summary?.warnings ?? []), ...late]
 }
 
-function accepts(common: ReadFlags, cases: [Content, (string | RegExp)[], ReadFlags?][]): void {
+function accepts(common: Flags, cases: [Content, (string | RegExp)[], Flags?][]): void {
   for (const [content, expected, flags] of cases) {
     test(`reads ${JSON.stringify([String(content), flags])}`, async () => {
       const matchers = expected.map((one) => (typeof one === 'string' ? one : expect.stringMatching(one)))
@@ -38,11 +40,7 @@ function accepts(common: ReadFlags, cases: [Content, (string | RegExp)[], ReadFl
 }
 
 /** By default, the refusal must come before the first record is handed over for writing. */
-function refuses(
-  common: ReadFlags,
-  cases: [Content, RegExp, ReadFlags?][],
-  run: typeof open | typeof read = open,
-): void {
+function refuses(common: ReadFlags, cases: [Content, RegExp, Flags?][], run: typeof open | typeof read = open): void {
   for (const [content, expected, flags] of cases) {
     test(`refuses ${JSON.stringify([String(content), flags])}`, async () => {
       for (const chunkBytes of [1, 1_000]) {
@@ -93,6 +91,30 @@ describe("base-kv's own format", () => {
   })
 })
 
+describe('the choice of the format', () => {
+  const ENTRY = '{"key":"a","value":"1"}'
+  accepts({}, [
+    ['key,value\na,1', ['a=1'], { fileName: 'A.CSV' }],
+    ['{id},1', ['{id}=1'], { fileName: 'a.csv', header: 'none' }],
+    ['a\t1,5', ['a=1,5'], { fileName: 'a.tsv', header: 'none' }],
+    ['a=1', ['a=1'], { fileName: 'prod.env' }],
+    ['a=1', ['a=1'], { fileName: '.env.local' }],
+    ['a=1', ['a=1'], { fileName: 'a.csv', from: 'env' }],
+    [ENTRY, ['key=a', 'value=1'], { from: 'json' }],
+    ['{"kvs":[]}', ['kvs=[]'], { from: 'json', nested: 'json' }],
+    [ENTRY, ['a=1'], { fileName: 'export.csv' }],
+  ])
+  accepts({ fileName: 'a.json' }, [
+    ['{"key":"a","value":"1","host":"db"}', ['key=a', 'value=1', 'host=db']],
+    ['{"key":"a","value":"1","count":2}', ['key=a', 'value=1', 'count=2']],
+    [ENTRY, ['a=1']],
+    ['', []],
+    ['[]', []],
+    ['[{"key":"a","flags":0,"value":"MQ=="}]', ['a=1']],
+    ['{"kvs":[{"key":"YQ==","value":"MQ=="}]}', ['a=1']],
+  ])
+})
+
 describe('encodings', () => {
   const utf16 = (mark: string) => Buffer.from(`${mark}a=ü😀\r\n`, 'utf16le')
   const ANSI = Buffer.from('a=1\nM\xfcller=\x80', 'latin1')
@@ -135,7 +157,6 @@ describe('etcd', () => {
     [response('{"key":"\\\\x61"}'), /"key" is not base64/],
     [response(A).slice(0, -2), /the input ends/],
     [`{${HEADER},"members":[]}`, /unknown field "members"/],
-    [response(A), /fields of an export/, { from: 'json', nested: 'json' }],
     ['', /not an etcd export/, { from: 'etcd' }],
   ])
 })
@@ -150,6 +171,10 @@ describe('Consul', () => {
   accepts({}, [
     [entries({ key: 'app/', value: '' }, { key: 'hex:6b' }), ['app/=', 'hex:6b=1']],
     [entries({ flags: 42 }, { key: 'b', flags: 1 }), ['a=1', 'b=1', /line 2, item 1 and 1 more: .*flags/]],
+    [entries({ flags: undefined }), ['a=MQ==', /--from consul/]],
+    [entries({ flags: undefined }), ['a=MQ==', /--from consul/], { fileName: 'consul.json' }],
+    [entries({ flags: undefined }), ['a=MQ=='], { from: 'jsonl' }],
+    [entries({ flags: undefined }, { flags: undefined, value: 'a b' }), ['a=MQ==', 'a=a b']],
     [entries({ flags: undefined }), ['a=1'], { from: 'consul' }],
   ])
   refuses({}, [
@@ -176,7 +201,6 @@ describe('a JSON object', () => {
     ['{"a":"\\ud800"}', /not valid Unicode/],
     ['{\n// note\n"a":1}', /line 2: .*comments/],
     ['{"a":1}\n{"b":2}', /text follows/],
-    ['{"key":"a","value":"1"}', /fields of an export/],
   ])
 })
 
@@ -221,6 +245,11 @@ describe('CSV', () => {
     ['key,value\na,1,\nkey,value\nb,2', ['a=1', 'b=2', /repeated header/]],
     [',key,note,value,ttlMs\n0,a,x,1,5000\n1,b,,2,', ['a=1@5000', 'b=2', /not imported: "note"$/]],
     ['a,1\nb,x;y', ['a=1', 'b=x;y', /no header was found/]],
+    ['DB_HOST,localhost\nMODE,value', ['DB_HOST=localhost', 'MODE=value', /no header was found.*--header 1/]],
+    ['EMPTY,\nname,x', ['EMPTY=', 'name=x', /no header was found/]],
+    ['app/mode,value', ['app/mode=value', /no header was found/]],
+    ['Setting,Value\nmotd,hello', ['motd=hello', /"Setting" is taken as the header/]],
+    ['Report;\nValue;Setting\n1,5;a', ['a=1,5', /line 2: .*header/, /line 1: a title/]],
     ['colour,red', ['colour=red'], { header: 'none' }],
     ['Date,today\nSetting,Content\na,1', ['a=1'], { header: '2' }],
     ['Price,SKU\n1,a', ['a=1'], { keyColumn: 'sku' }],
@@ -228,12 +257,11 @@ describe('CSV', () => {
     ['a;1,5', ['a=1,5'], { header: 'none', delimiter: ';' }],
   ])
   refuses({ from: 'csv' }, [
-    ['colour,red', /line 1: .*heading or data.*--header 1.*--header none/],
     ['key,value\na,1\n\ufeffb,2', /line 3: .*byte order mark/],
     ['key,value\na,1\x1a', /line 2: .*Ctrl-Z/],
     ['| key | value |\n|---|:--|\n| a | 1 |', /line 2: .*Markdown/],
-    ['Item no.,Price ($)', /heading or data/],
-    ['Report\na,1', /line 1: .*remove any titles/],
+    ['Setting,Value,Note', /3 columns.*"Setting"/],
+    ['Report\na,1', /line 1: .*too few cells/],
     ['a,1\nkey,value', /line 1: .*above the header.*--header 2/],
     ['a;1,5\nb;2,5', /could be "," or ";".*--delimiter/],
     ['a\nb', /only one column/],

@@ -108,7 +108,10 @@ export async function importKeys(
   const { openSource } = await import('../import/source.ts')
   await withKeys(flags, async (client) => {
     try {
-      const { summary, chunks } = await openSource(openInput(path, flags.encoding), flags)
+      const { summary, chunks } = await openSource(openInput(path, flags.encoding), flags, (warning) => {
+        progress.clear()
+        printWarning(warning)
+      })
       // The value limit is a setting of the nodes, and a TTL depends on the cluster's feature level.
       for (const sample of summary?.samples ?? []) await checkWithCluster(client, sample)
       for (const warning of summary?.warnings ?? []) printWarning(warning)

@@ -116,37 +116,41 @@ async function takeSample(input: Input, dialect: Dialect, fromLine: number, flag
 
 function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn: Warn): Row | undefined {
   const isTitle = ({ cells }: Row): boolean => cells.filter(isFilled).length < 2
-  const unclear = (row: Row, message: string, line: number): KvError =>
-    invalid(
-      `line ${row.line}`,
-      message,
-      `add --header ${line} if line ${line} names the columns, or remove any titles and add --header none if there is no header`,
-    )
-  const widerThanTitle = rows.find((row) => !isTitle(row)) ?? first
-  const header = named ?? ([flags.keyColumn, flags.valueColumn].some(isName) ? widerThanTitle : undefined)
-  if (!header) {
-    const shown = quoted(first.cells.find(isFilled) ?? '')
-    if (isTitle(first) || !looksLikeData(first))
-      throw unclear(first, `the row that starts with ${shown} could be a heading or data`, widerThanTitle.line)
-    warn(`line ${first.line}`, `no header was found, so the row that starts with ${shown} is imported as data`)
-    return undefined
+  const shown = ({ cells }: Row): string => `the row that starts with ${quoted(cells.find(isFilled) ?? '')}`
+  const header = named ?? rows.find((row) => !isTitle(row)) ?? first
+  if (!named && ![flags.keyColumn, flags.valueColumn].some(isName)) {
+    if (!namesValueColumn(header)) {
+      warn(
+        `line ${first.line}`,
+        `no header was found, so ${shown(first)} is imported as data; --header ${header.line} would skip it`,
+      )
+      return undefined
+    }
+    warn(`line ${header.line}`, `${shown(header)} is taken as the header; --header none would import it`)
   }
   for (const row of rows.slice(0, rows.indexOf(header))) {
-    if (!isTitle(row)) throw unclear(row, 'this row is above the header, but could be data', header.line)
+    if (!isTitle(row)) {
+      throw invalid(
+        `line ${row.line}`,
+        'this row is above the header, but could be data',
+        `add --header ${header.line} if line ${header.line} names the columns, or --header none if there is no header`,
+      )
+    }
     warn(`line ${row.line}`, 'a title above the header is skipped')
   }
   return header
 }
 
-/** A path such as app/port, a URL or a number is unlikely in a header, but may be part of a comment. */
-const looksLikeData = ({ cells }: Row): boolean =>
-  !cells[0]?.startsWith('#') && cells.some((cell) => /^(?:[a-z\d_.:-]*\/\S*|-?\d[\d.,]*)$/.test(cell.trim()))
+/** True for `Setting,Value`, but not for data such as `key1,value` or `app/mode,value`. */
+const namesValueColumn = (row: Row): boolean => namesOf(row).includes('value') && !/[\d/]/.test(row.cells.join())
 
 /** @param row the header, or else the first row @param names empty if there is no header */
 function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn: Warn) {
   const place = `line ${row.line}`
   const listed =
-    names.length > 0 ? `, by number or from ${row.cells.filter(isFilled).map(quoted).join(', ')}` : ' by number'
+    names.length > 0
+      ? `, by number or from ${row.cells.filter(isFilled).map(quoted).join(', ')}`
+      : ', by their names in the header, or by number if there is none'
   const hint = `choose the columns with --key-column and --value-column${listed}`
   const indexOf = (name: string): number | undefined => {
     if (names.indexOf(name) !== names.lastIndexOf(name)) throw invalid(place, `two columns are named "${name}"`, hint)

@@ -1,4 +1,5 @@
 import { createReadStream, statSync } from 'node:fs'
+import { basename } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import { decodeText } from './decode-text.ts'
 import type { Input } from './record.ts'
@@ -8,7 +9,7 @@ const KEPT_BYTES_MAX = 2 ** 30
 /** @param path a file, a named pipe, or `-` for standard input */
 export function openInput(path: string, encoding: string | undefined): Input {
   if (path === '-' || !isFile(path)) return pipeInput(readBytes(path), encoding)
-  return { isFile: true, text: () => decodeText(readBytes(path), encoding), stopKeeping() {} }
+  return { fileName: basename(path), text: () => decodeText(readBytes(path), encoding), stopKeeping() {} }
 }
 
 /** Keeps the data in memory, because it may hold secrets that a temporary file would leave on the disk. */
@@ -30,7 +31,7 @@ export function pipeInput(source: AsyncIterator<Buffer>, encoding: string | unde
       yield next.value
     }
   }
-  return { isFile: false, text: () => decodeText(bytes(), encoding), stopKeeping: () => void (isKeeping = false) }
+  return { fileName: undefined, text: () => decodeText(bytes(), encoding), stopKeeping: () => void (isKeeping = false) }
 }
 
 function isFile(path: string): boolean {

@@ -1,17 +1,22 @@
 /** The format of `export`, and the array that `scan -o json` prints. */
 import { bytesField } from '../commands/key-flags.ts'
 import { JsonCursor } from './json-cursor.ts'
-import { atPlace, invalid, quoted, type Reader, ttlField } from './record.ts'
+import { atPlace, decodeBase64, invalid, quoted, type Reader, ttlField } from './record.ts'
 
 const SHAPE = 'write one object per line, or one array of them, such as {"key":"a","value":"1"}'
 const OTHER_FORMATS = `${SHAPE}; for another format, add --from csv, --from env or --from json (one object of keys and values)`
+const BASE64_WARNING =
+  'every value could be base64, but is stored as written; if this is a Consul export, import it again with --from consul (--from jsonl omits this warning)'
 
-export const readJsonLines: Reader = async function* (input, flags) {
+export const readJsonLines: Reader = async function* (input, flags, warn) {
   const cursor = new JsonCursor(input)
   let hint = OTHER_FORMATS
+  // Without its flags, a Consul export has the same fields as this format, so only the user can tell them apart.
+  let mayBeConsul = flags.from === undefined
+  let firstValuePlace: string | undefined
   for await (const place of cursor.records()) {
     // `scan --metadata` adds `revision` and `lease`. The cluster assigns new revisions.
-    const { key, value, ttlMs, revision: _, lease, ...others } = await cursor.object(place, hint)
+    const { key, value, ttlMs, revision, lease, ...others } = await cursor.object(place, hint)
     const [unknown] = Object.keys(others)
     if (unknown !== undefined) throw invalid(place, `unknown field ${quoted(unknown)}`, foreignHint(others) ?? hint)
     if (lease != null)
@@ -25,7 +30,10 @@ export const readJsonLines: Reader = async function* (input, flags) {
     }
     yield { place, key: bytes(key, 'key'), value: bytes(value, 'value'), ttlMs: ttlField(place, ttlMs) }
     hint = SHAPE
+    mayBeConsul &&= ttlMs === undefined && revision === undefined && decodeBase64(value) !== undefined
+    if (value !== '') firstValuePlace ??= place
   }
+  if (mayBeConsul && firstValuePlace) warn(firstValuePlace, BASE64_WARNING)
 }
 
 /** A user who only removed the unknown fields of these records would store their base64 text. */
@@ -33,6 +41,6 @@ function foreignHint(fields: object): string | undefined {
   if ('mod_revision' in fields || 'kvs' in fields)
     return "this looks like etcd's base64 data; import the unchanged output of `etcdctl get -w json` on its own"
   if ('flags' in fields || 'ModifyIndex' in fields)
-    return "this looks like Consul's base64 data; import the unchanged output of `consul kv export` on its own"
+    return "this looks like Consul's base64 data; import the unchanged output of `consul kv export` on its own, with --from consul"
   return undefined
 }

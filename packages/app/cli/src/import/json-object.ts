@@ -1,17 +1,14 @@
 /** One JSON object, whose members are the keys and values. */
 import { JsonCursor } from './json-cursor.ts'
 import { type ImportRecord, invalid, quoted, type Reader, type ReadFlags, textBytes } from './record.ts'
-import { recognise } from './recognise.ts'
 
 const DEPTH_MAX = 100
 const HINT =
-  '--from json reads one object, such as {"a":"1","b":"2"}; remove it for an export of base-kv, etcd or Consul'
+  'the json format is one object, such as {"a":"1","b":"2"}; for an export, use --from jsonl, --from etcd or --from consul'
 
 export const readJsonObject: Reader = async function* (input, { nested }) {
-  const isExport = (await recognise(input)) !== undefined
   const cursor = new JsonCursor(input)
   await cursor.requireObject(cursor.place, HINT)
-  if (isExport) throw invalid(cursor.place, 'the object has the fields of an export', HINT)
   yield* members(cursor, [], nested)
   if ((await cursor.peek()) !== '') throw invalid(cursor.place, 'text follows the end of the object', HINT)
 }

@@ -2,12 +2,13 @@
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { parseTtl } from '../commands/key-flags.ts'
 import { JsonCursor } from './json-cursor.ts'
-import { type ImportRecord, invalid, quoted, type Reader, textBytes } from './record.ts'
+import { decodeBase64, type ImportRecord, invalid, quoted, type Reader, textBytes } from './record.ts'
 
 const ETCD_HINT = 'import the unchanged output of `etcdctl get --prefix "" -w json`'
 const CONSUL_HINT = 'import the unchanged output of `consul kv export`'
 const ETCD_KEY_FIELDS = ['key', 'value', 'lease', 'create_revision', 'mod_revision', 'version']
-const CONSUL_FIELDS = ['key', 'value', 'flags', 'namespace', 'partition']
+export const ETCD_FIELDS: readonly string[] = ['header', 'kvs', 'more', 'count']
+export const CONSUL_FIELDS: readonly string[] = ['key', 'value', 'flags', 'namespace', 'partition']
 
 export const readEtcd: Reader = async function* (input, { leased, emptyValues }, warn) {
   const leaseTtlMs = parseLeased(leased)
@@ -50,7 +51,7 @@ async function* etcdResponse(
   let keys = 0
   let hasValue = false
   for await (const name of cursor.members()) {
-    refuseUnknown(cursor.place, [name], ['header', 'kvs', 'more', 'count'], ETCD_HINT)
+    refuseUnknown(cursor.place, [name], ETCD_FIELDS, ETCD_HINT)
     if (name !== 'kvs') {
       summary[name] = (await cursor.value(cursor.place)).json
       continue
@@ -112,8 +113,7 @@ function refuseUnknown(place: string, names: readonly string[], known: readonly 
 }
 
 function base64Field(place: string, name: string, field: unknown, hint: string): Uint8Array {
-  // Buffer.from skips invalid characters, so the result is encoded again and compared.
-  const bytes = typeof field === 'string' ? Buffer.from(field, 'base64') : undefined
-  if (bytes && bytes.toString('base64') === field) return bytes
+  const bytes = decodeBase64(field)
+  if (bytes) return bytes
   throw invalid(place, `"${name}" is ${field === undefined ? 'missing' : 'not base64'}`, hint)
 }

@@ -1,27 +1,54 @@
+/** Finds the format of an input for which `--from` is not given. */
 import { JsonCursor } from './json-cursor.ts'
-import type { Format, Input } from './record.ts'
+import { CONSUL_FIELDS, ETCD_FIELDS } from './other-stores.ts'
+import type { Format, Input, ReadFlags } from './record.ts'
 
-/** More than a record of any of these formats has. */
-const FIELDS_MAX = 8
+type Found = Pick<ReadFlags, 'delimiter'> & { readonly format: Format }
 
-/** Tells the exports of etcd, Consul and base-kv apart by the fields of the first object. */
-export async function recognise(input: Input): Promise<Format | undefined> {
+/** The first match counts. */
+const FILE_NAMES: readonly (readonly [RegExp, Found])[] = [
+  [/\.csv$/i, { format: 'csv' }],
+  [/\.tsv$/i, { format: 'csv', delimiter: 'tab' }],
+  [/\.json$/i, { format: 'json' }],
+  [/\.env$|^\.env\./i, { format: 'env' }],
+]
+const OWN_FIELDS = ['key', 'value', 'ttlMs', 'revision', 'lease']
+const EXPORT_FIELDS = new Set([...OWN_FIELDS, ...CONSUL_FIELDS, ...ETCD_FIELDS])
+
+/** An export is recognised by its content, because all three kinds are usually saved as `.json`. Any other file goes by its name. */
+export async function recognise(input: Input): Promise<Found> {
+  const named = FILE_NAMES.find(([pattern]) => pattern.test(input.fileName ?? ''))?.[1]
   const cursor = new JsonCursor(input)
   try {
-    await cursor.records().next()
-    if ((await cursor.peek()) !== '{') return undefined
-    const names = new Set<string>()
-    for await (const name of cursor.members()) {
-      if (name === 'kvs' && (await cursor.peek()) === '[') return 'etcd'
-      if (names.add(name).size > FIELDS_MAX) return undefined
-      // Only etcd's header is nested, and a nested value of another format could be of any size.
-      if (name !== 'header' && (await cursor.peek()) === '{') break
-      const { text } = await cursor.value(cursor.place)
-      if (name === 'header' && /"(?:cluster_id|revision)"/.test(text)) return 'etcd'
-    }
-    if (!names.has('key') || !names.has('value')) return undefined
-    return names.has('flags') ? 'consul' : 'jsonl'
+    const isObject = (await cursor.peek()) === '{'
+    const format = await exportFormat(cursor)
+    if (format) return { format }
+    return named && (named.format !== 'json' || isObject) ? named : { format: 'jsonl' }
+  } catch (thrown) {
+    // A CSV file may start with a bracket without being JSON. Its reader meets any other fault again.
+    if (named && named.format !== 'json') return named
+    throw thrown
   } finally {
     await cursor.close()
   }
+}
+
+/** Tells the exports of etcd, Consul and base-kv apart by the fields of the first object. */
+async function exportFormat(cursor: JsonCursor): Promise<Format | undefined> {
+  await cursor.records().next()
+  if ((await cursor.peek()) !== '{') return undefined
+  const names = new Set<string>()
+  for await (const name of cursor.members()) {
+    const next = await cursor.peek()
+    if (name === 'kvs' && next === '[') return 'etcd'
+    // Only etcd's header is nested, and a nested value of another format could be of any size.
+    if (!EXPORT_FIELDS.has(name) || (name !== 'header' && (next === '{' || next === '['))) return undefined
+    names.add(name)
+    const { text } = await cursor.value(cursor.place)
+    if (name === 'header' && /"(?:cluster_id|revision)"/.test(text)) return 'etcd'
+  }
+  if (!names.has('key') || !names.has('value')) return undefined
+  const hasOnly = (fields: readonly string[]): boolean => [...names].every((name) => fields.includes(name))
+  if (hasOnly(OWN_FIELDS)) return 'jsonl'
+  return names.has('flags') && hasOnly(CONSUL_FIELDS) ? 'consul' : undefined
 }

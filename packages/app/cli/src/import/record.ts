@@ -21,7 +21,8 @@ export interface ReadFlags extends LiteralFlag {
 
 /** Text that can be read several times: to recognise its format, to check it, and to write it. */
 export interface Input {
-  readonly isFile: boolean
+  /** The last part of the path; undefined for a pipe. */
+  readonly fileName: string | undefined
   /** Starts at the beginning. */
   text(): AsyncIterable<string>
   /** Announces that the next reading is the last, so that a pipe's data need not be kept. */
@@ -58,6 +59,13 @@ export const countLineBreaks = (text: string): number => text.match(/\r\n?|\n/g)
 export function textBytes(place: string, text: string): Uint8Array {
   if (text.isWellFormed()) return Buffer.from(text)
   throw invalid(place, 'the text is not valid Unicode', 'remove the unpaired surrogate escape')
+}
+
+/** @returns undefined unless the field is exactly what a base64 encoder writes */
+export function decodeBase64(field: unknown): Uint8Array | undefined {
+  // Buffer.from skips invalid characters, so the result is encoded again and compared.
+  const bytes = typeof field === 'string' ? Buffer.from(field, 'base64') : undefined
+  return bytes?.toString('base64') === field ? bytes : undefined
 }
 
 export function ttlField(place: string, field: unknown): number | undefined {

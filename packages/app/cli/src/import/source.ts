@@ -55,18 +55,28 @@ export interface Source {
   readonly chunks: AsyncIterable<ImportRecord[]>
 }
 
-/** Reads the input once before it returns, so that an invalid one changes nothing. @throws KvError BadRequest */
-export async function openSource(input: Input, flags: ReadFlags): Promise<Source> {
-  const format = flags.from ?? (await recognise(input)) ?? 'jsonl'
+/**
+ * Reads the input once before it returns, so that an invalid one changes nothing.
+ * @param onLateWarning receives the warnings about an input that has no summary
+ * @throws KvError BadRequest
+ */
+export async function openSource(
+  input: Input,
+  given: ReadFlags,
+  onLateWarning: (warning: string) => void,
+): Promise<Source> {
+  const { format, ...implied } = given.from ? { format: given.from } : await recognise(input)
+  const flags: ReadFlags = { ...implied, ...given }
   for (const [name, flag, owner] of FORMAT_FLAGS) {
     if (flags[name] === undefined || owner === format) continue
     throw new KvError('BadRequest', `${flag} applies only to the ${owner} format`, {
       hint: `remove it, or use --from ${owner}`,
     })
   }
-  const summary = input.isFile || format !== 'jsonl' ? await checkAll(input, format, flags) : undefined
+  const summary = input.fileName !== undefined || format !== 'jsonl' ? await checkAll(input, format, flags) : undefined
   input.stopKeeping()
-  return { summary, chunks: inChunks(READERS[format](input, flags, () => {})) }
+  const warn: Warn = summary ? () => {} : (place, message) => onLateWarning(`${place}: ${message}`)
+  return { summary, chunks: inChunks(READERS[format](input, flags, warn)) }
 }
 
 async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise<Summary> {
