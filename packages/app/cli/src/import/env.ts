@@ -1,9 +1,8 @@
 /**
- * A .env file. dotenv decodes the values, but it skips or cuts what it does not understand and reports no errors, so each
- * assignment is checked first. Messages never quote a value, which may be a secret.
+ * A .env file. Libraries such as dotenv skip or cut what they do not understand and report no errors, so none is used.
+ * Messages never quote a value, which may be a secret.
  */
 import { KvError } from '@base-kv/base/internal'
-import { parse } from 'dotenv'
 import { refuseJoinMarks } from './joined-files.ts'
 import { countLineBreaks, type Input, invalid, type Reader, textBytes } from './record.ts'
 
@@ -35,8 +34,7 @@ export const readEnv: Reader = async function* (input, _flags, warn) {
     if (name === undefined) continue
     const fault = inQuotes === undefined ? faultOfUnquoted(rest) : faultOfQuoted(inQuotes, rest)
     if (fault) throw invalid(place, `the value of ${name} ${fault}`, QUOTE_HINT)
-    // The name is replaced, because dotenv would skip one such as app/port.
-    const { value = '' } = parse(`value=${inQuotes ?? rest}`)
+    const value = inQuotes === undefined ? rest.replace(/#.*/s, '').trim() : unquote(inQuotes)
     if (!inQuotes?.startsWith("'") && /\$[{(A-Za-z_]/.test(value))
       warn(place, 'the value is stored with its $ as written, because variables are not expanded')
     if (inQuotes?.startsWith('"') && inQuotes.includes('\\n'))
@@ -45,6 +43,11 @@ export const readEnv: Reader = async function* (input, _flags, warn) {
       warn(place, 'the value is stored as written, although a shell would read this line differently')
     yield { place, key: textBytes(place, name), value: textBytes(place, value) }
   }
+}
+
+function unquote(text: string): string {
+  const inner = text.slice(1, -1)
+  return text.startsWith('"') ? inner.replaceAll('\\n', '\n').replaceAll('\\r', '\r') : inner
 }
 
 function faultOfUnquoted(text: string): string | undefined {
