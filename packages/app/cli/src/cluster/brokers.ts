@@ -1,7 +1,7 @@
 /** Starts and stops the MQTT brokers of a local cluster. Broker bN is added and removed with node nN, and uses every node. */
 import { rmSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
+import { poll } from '../poll.ts'
 import { writeBrokerConfig } from './broker-config-file.ts'
 import { brokerProblem } from './broker-status.ts'
 import {
@@ -58,16 +58,18 @@ export async function untilBrokersReady(
 ): Promise<void> {
   for (const name of spawned.keys()) {
     const broker = findBroker(needCluster(folder), name)
-    for (const stall = new StallTimer(() => {}); ; await sleep(POLL_MS)) {
+    const stall = new StallTimer(() => {})
+    const isReady = async (): Promise<boolean> => {
       check()
       requireAllAlive(folder, spawned)
       const problem = await brokerProblem(broker)
-      if (problem === null) break
-      if (!stall.isOver()) continue
+      if (problem === null) return true
+      if (!stall.isOver()) return false
       throw new KvError('TryLater', `${name} is not ready: ${problem}`, {
         hint: `see \`${clusterCommand(folder, 'status')}\` and \`${clusterCommand(folder, `logs ${name}`)}\``,
       })
     }
+    await poll(isReady, { intervalMs: POLL_MS })
   }
 }
 

@@ -14,9 +14,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
 import { cloneRoot } from '../installation.ts'
+import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'
 import type { BrokerPorts, NodePorts } from './ports.ts'
 import { bootId, identify, isAlive, type ProcessIdentity } from './process-identity.ts'
@@ -172,18 +172,17 @@ const LOCK_WAIT_MS = 10_000
  * for the lock is removed with it.
  */
 export async function withFolderLock<T>(folder: string, work: () => Promise<T> | T): Promise<T> {
-  let created = mkdirSync(folder, { recursive: true })
+  let created: string | undefined
   const path = join(folder, 'cluster.lock')
-  const deadline = Date.now() + LOCK_WAIT_MS
-  while (!tryLock(path)) {
-    if (Date.now() > deadline) {
-      throw new KvError('BadConfig', `another command has locked ${folder}`, {
-        hint: `wait for it to finish; if none is running, delete ${path}`,
-      })
-    }
-    await sleep(50)
-    // The previous owner may have removed it.
+  const lock = (): boolean => {
+    // The previous owner may have removed the directory.
     created = mkdirSync(folder, { recursive: true }) ?? created
+    return tryLock(path)
+  }
+  if (!(await poll(lock, { intervalMs: 50, timeoutMs: LOCK_WAIT_MS }))) {
+    throw new KvError('BadConfig', `another command has locked ${folder}`, {
+      hint: `wait for it to finish; if none is running, delete ${path}`,
+    })
   }
   try {
     return await work()

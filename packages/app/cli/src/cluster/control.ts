@@ -1,9 +1,8 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { KvError, pollUntil, shortRangeId } from '@base-kv/base/internal'
-import { realDeps } from '@base-kv/client/internal'
+import { KvError, shortRangeId } from '@base-kv/base/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
+import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
@@ -95,7 +94,7 @@ async function requireGone(processes: readonly ClusterProcess[]): Promise<void> 
 export async function pause(folder: string, target: string, say: Say): Promise<void> {
   const node = await runningNode(folder, target)
   signal(node, 'SIGSTOP')
-  await pollUntil(() => !isAlive(node) || isPaused(node), { intervalMs: POLL_MS }, realDeps)
+  await poll(() => !isAlive(node) || isPaused(node), { intervalMs: POLL_MS })
   if (!isAlive(node)) throw notRunning(folder, node)
   say(`paused ${node.name} (pid ${node.pid}); to resume: ${clusterCommand(folder, `resume ${node.name}`)}\n`)
 }
@@ -137,17 +136,17 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     return
   }
   const stall = new StallTimer(say)
-  for (;;) {
+  const answers = async (): Promise<boolean> => {
     requireAllAlive(folder, new Map([[name, spawned]]))
-    if (await nodeAnswers(node)) break
+    if (await nodeAnswers(node)) return true
     const progress = startProgress(folder, name)
     if (progress) stall.continues(progress)
-    await sleep(POLL_MS)
-    if (!stall.isOver()) continue
+    if (!stall.isOver()) return false
     throw new KvError('TryLater', `${name} did not respond within ${STALL_TIMEOUT_MS / 1_000} s`, {
       hint: `see its log with \`${clusterCommand(folder, `logs ${name}`)}\``,
     })
   }
+  await poll(answers, { intervalMs: POLL_MS })
   const flag = endpointsFlag(needCluster(folder))
   say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName()} range list${flag}\n`)
 }

@@ -1,6 +1,6 @@
 /** Resolves a name in a local cluster: n1, n2, …, b1, b2, … or `leader`. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
+import { poll } from '../poll.ts'
 import {
   type ClusterFile,
   type ClusterNode,
@@ -22,16 +22,15 @@ export function namedNode(cluster: ClusterFile, target: string): Promise<Cluster
 }
 
 async function leaderOf(cluster: ClusterFile): Promise<ClusterNode> {
-  const deadline = performance.now() + LEADER_WITHIN_MS
-  for (;;) {
+  const noLeader = (): KvError =>
+    new KvError('TryLater', 'no leader found', { hint: 'see `base-kv cluster status`, then try again' })
+  const findLeader = async (): Promise<string | undefined> => {
     const running = cluster.nodes.filter((node) => isAlive(node) && !isPaused(node))
-    const view =
-      running.length === 0 ? undefined : await fetchView(running.map((node) => node.rpc)).catch(() => undefined)
-    const leader = view?.ranges[0]?.leader
-    if (leader) return findNode(cluster, leader.node)
-    if (running.length === 0 || performance.now() > deadline) {
-      throw new KvError('TryLater', 'no leader found', { hint: 'see `base-kv cluster status`, then try again' })
-    }
-    await sleep(POLL_MS)
+    if (running.length === 0) throw noLeader()
+    const view = await fetchView(running.map((node) => node.rpc)).catch(() => undefined)
+    return view?.ranges[0]?.leader?.node
   }
+  const leader = await poll(findLeader, { intervalMs: POLL_MS, timeoutMs: LEADER_WITHIN_MS })
+  if (leader === undefined) throw noLeader()
+  return findNode(cluster, leader)
 }

@@ -1,9 +1,9 @@
 /** Splits the key space of a new cluster into equal ranges, and spreads their leaders over the nodes. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { inParallel, KvError, toKvError } from '@base-kv/base/internal'
 import type { ClusterView } from '@base-kv/health/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel, type RpcChannel } from '@base-kv/rpc/internal'
+import { poll } from '../poll.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
 import { fetchView } from './readiness.ts'
 
@@ -45,17 +45,16 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
   const channel = openChannel(endpoint, {})
   /** Retries until the change succeeds or turns out to have been made. */
   const call = async (method: string, body: Uint8Array): Promise<void> => {
-    for (;;) {
+    const isDone = async (): Promise<boolean> => {
       check()
       const reply = await ask(channel, method, body)
-      if (reply.code === 'Ok' || reply.code === 'BadRequest') return
-      if (stall.isOver()) {
-        throw new KvError('TryLater', `pre-splitting timed out: ${reply.message}`, {
-          hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split`',
-        })
-      }
-      await sleep(RETRY_MS)
+      if (reply.code === 'Ok' || reply.code === 'BadRequest') return true
+      if (!stall.isOver()) return false
+      throw new KvError('TryLater', `pre-splitting timed out: ${reply.message}`, {
+        hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split`',
+      })
     }
+    await poll(isDone, { intervalMs: RETRY_MS })
   }
   try {
     // A split at an existing boundary is rejected, so this is idempotent.

@@ -2,12 +2,12 @@
  * A cluster is ready when every node responds, every range has a leader and all its replicas, and every node knows the
  * leaders, so that any node gives a complete view.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { type ClusterDescription, openClient } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { clusterHealth } from '../cluster-health.ts'
+import { poll } from '../poll.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { asTyped } from '../program-name.ts'
 import { StallTimer, STALL_TIMEOUT_MS } from './stall-timer.ts'
@@ -33,7 +33,8 @@ export async function untilReady({
 }: ReadinessOptions): Promise<ClusterView> {
   const stall = new StallTimer(say)
   let last = 'no node is reachable yet'
-  while (!stall.isOver()) {
+  const probe = async (): Promise<ClusterView | 'stalled' | undefined> => {
+    if (stall.isOver()) return 'stalled'
     check()
     const progress = starting?.()
     if (progress) stall.continues(progress)
@@ -64,8 +65,10 @@ export async function untilReady({
         `${up} of ${endpoints.length} nodes reachable, ${ready} of ${view.ranges.length} ranges ready`,
       )
     }
-    await sleep(POLL_MS)
+    return undefined
   }
+  const outcome = await poll(probe, { intervalMs: POLL_MS })
+  if (outcome && outcome !== 'stalled') return outcome
   const report = await clusterHealth({ endpoints: endpoints.join() }).catch(() => undefined)
   const outage = report?.health.problems.find(({ severity }) => severity === 'critical')
   const reasons = [outage?.message ?? last, ...(await lowDiskWarnings(endpoints))].join('; ')

@@ -20,6 +20,7 @@ import {
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import { callAdmin } from '../call-admin.ts'
+import { poll } from '../poll.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { removeBroker } from './brokers.ts'
 import {
@@ -129,10 +130,10 @@ interface Leaving {
 
 async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string) => void): Promise<void> {
   const { folder, name, storeName } = leaving
-  const deadline = performance.now() + MOVED_WITHIN_MS
   let certainMs = performance.now()
   let why = ''
-  for (let shown = ''; performance.now() < deadline; await sleep(RETRY_MS)) {
+  let shown = ''
+  const moveSome = async (): Promise<boolean> => {
     const observation = await observe(client)
     const node = findNode(needCluster(folder), name)
     const surveys = surveyServices(observation)
@@ -141,7 +142,7 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
       .flatMap(({ ranges }) => ranges)
       .filter(({ members, replicas }) => own.some((store) => members.includes(store) || replicas.has(store))).length
     // A range without a reachable replica is invisible, so the count is reliable only if every key is served.
-    if (held === 0 && surveys.every(isFullyServed)) return
+    if (held === 0 && surveys.every(isFullyServed)) return true
     if (held > 0 || isAlive(node)) certainMs = performance.now()
     else if (performance.now() - certainMs > ELECTION_WAIT_MS) {
       throw new KvError('TryLater', `${name} is not running and may hold the only copy of some ${storeName} data`, {
@@ -156,7 +157,9 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     const possible = moves.filter(({ obstacle }) => obstacle === null).slice(0, CONCURRENCY)
     const failures = await Promise.all(possible.map((move) => execute(client, move)))
     why = [...failures, ...stuck].find((failure) => failure !== '') ?? why
+    return false
   }
+  if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: MOVED_WITHIN_MS })) return
   throw new KvError('TryLater', `${name} still holds ranges of ${storeName}${why && `: ${why}`}`, {
     hint: 'see `base-kv range list`; repeat the command to continue',
   })

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { poll } from '../poll.ts'
 import { isAlive, type ProcessIdentity, signal } from './process-identity.ts'
 
 const GRACE_PERIOD_MS = 6_000
@@ -23,6 +23,5 @@ export async function stopNodes(
 }
 
 export async function untilGone(nodes: readonly ProcessIdentity[], withinMs: number): Promise<void> {
-  const deadline = performance.now() + withinMs
-  while (nodes.some(isAlive) && performance.now() < deadline) await sleep(POLL_MS)
+  await poll(() => !nodes.some(isAlive), { intervalMs: POLL_MS, timeoutMs: withinMs })
 }

@@ -3,8 +3,8 @@
  * index, so a skewed pattern has the same shape in the routes, the queues and the retained messages.
  */
 import { randomBytes } from 'node:crypto'
-import { inParallel, pollUntil } from '@base-kv/base/internal'
-import { realDeps } from '@base-kv/client/internal'
+import { inParallel } from '@base-kv/base/internal'
+import { poll } from '../poll.ts'
 import { MqttClient, type MqttClientEvents } from './mqtt-client.ts'
 import type { MqttSettings } from './mqtt-settings.ts'
 
@@ -73,7 +73,7 @@ export class MqttTraffic {
   /** Waits, for at most the timeout, until the subscribers have received as many messages as were published. */
   async drain(signal: AbortSignal): Promise<void> {
     const isDone = (): boolean => this.counts.received >= this.counts.published || signal.aborted
-    await pollUntil(isDone, { intervalMs: POLL_MS, timeoutMs: this.#settings.timeoutMs }, realDeps)
+    await poll(isDone, { intervalMs: POLL_MS, timeoutMs: this.#settings.timeoutMs })
   }
 
   /** Makes `cleanUp` delete everything that a run with these options can have left. */

@@ -12,6 +12,7 @@ import { configPath } from '../cluster/cluster-folder.ts'
 import { type Interruption, interruption } from '../cluster/interruption.ts'
 import { fetchView } from '../cluster/readiness.ts'
 import { type TemporaryCluster, temporaryCluster } from '../cluster/temporary-cluster.ts'
+import { poll } from '../poll.ts'
 import { cores, watchMachine } from './machine-load.ts'
 import { startWriteLoad, type WriteLoad } from './write-load.ts'
 
@@ -139,14 +140,14 @@ const untilCaughtUp = (cluster: TemporaryCluster): Promise<ClusterView> =>
   })
 
 async function until(cluster: TemporaryCluster, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
-  const deadline = performance.now() + STEP_WITHIN_MS
   let health = 'no node is reachable'
-  while (performance.now() < deadline) {
+  const probe = async (): Promise<ClusterView | undefined> => {
     const view = await fetchView(cluster.endpoints, 500).catch(() => undefined)
-    if (view && holds(view)) return view
     health = view?.health ?? health
-    await sleep(POLL_MS)
+    return view && holds(view) ? view : undefined
   }
+  const found = await poll(probe, { intervalMs: POLL_MS, timeoutMs: STEP_WITHIN_MS })
+  if (found) return found
   throw new KvError('TryLater', `timed out after ${STEP_WITHIN_MS / 1_000} s: ${health}`, {
     hint: 'retry on a less loaded machine',
   })
