@@ -1,5 +1,5 @@
 /** The backup client's connections. Data comes straight from each leader's node. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { EndpointFailures, KvError, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { backupPath } from './backup-service.ts'
@@ -35,6 +35,7 @@ export class BackupNodes {
       errors.find(({ code }) => code !== 'Unreachable') ??
       new KvError('Unreachable', `no node is reachable (${errors.map(({ message }) => message).join('; ')})`, {
         hint: 'is the cluster up? check --endpoints',
+        cause: new EndpointFailures(this.#endpoints.map((address, at) => ({ address, error: errors[at] }))),
       })
     )
   }

@@ -1,5 +1,5 @@
 /** One call to the first endpoint that answers. */
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { EndpointFailures, KvError, toKvError } from '@base-kv/base/internal'
 import type { RpcChannel } from '@base-kv/rpc/internal'
 import { type ClientFlags, clientOptions } from './client-options.ts'
 
@@ -137,6 +137,7 @@ class Endpoints {
       refusal ??
       new KvError('Unreachable', `no node is reachable (${reasons})`, {
         hint: 'is the cluster up? check a local one with `base-kv cluster status`, or set --endpoints',
+        cause: new EndpointFailures(failures),
       })
     )
   }

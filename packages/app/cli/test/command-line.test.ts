@@ -1,6 +1,6 @@
 /** How arguments and the environment are read, before any node is contacted. */
 import { afterEach, expect, test } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { EndpointFailures, type ErrorReason, KvError } from '@base-kv/base/internal'
 import { parseEndpoints } from '../src/endpoints.ts'
 import { moveLeadingOptions } from '../src/leading-options.ts'
 import { explainUnreachable } from '../src/output/explain-unreachable.ts'
@@ -58,10 +58,19 @@ test('the help lists every command in a group', () => {
   ).toBe('Options: Local playground: Keys: MQTT: Operate any cluster: Tools:')
 })
 
+/** The endpoints are a:1, b:1 and so on. One without a reason has not responded yet. */
+function unreachable(...reasons: (ErrorReason | undefined)[]): KvError {
+  const failures = reasons.map((reason, at) => ({
+    address: `${'abc'.charAt(at)}:1`,
+    error: reason && new KvError('Unreachable', 'any text', { reason }),
+  }))
+  return new KvError('Unreachable', 'a long list', { cause: new EndpointFailures(failures) })
+}
+
 test('refused connections are summarized, also after a timeout', () => {
-  const refused = 'no node is reachable at a:1: cannot reach a:1: connect ECONNREFUSED a:1'
-  const error = new KvError('Unreachable', `timed out after 1000 ms and 0 rejected attempts: ${refused}`)
-  expect(explainUnreachable(error).message).toBe('no node is reachable at a:1: connection refused')
+  const cause = unreachable('connectionRefused')
+  const error = new KvError('Unreachable', `timed out: ${cause.message}`, { cause })
+  expect(explainUnreachable(error).message).toBe('timed out: no node is reachable at a:1: connection refused')
 })
 
 test.each([
@@ -78,13 +87,11 @@ test.each([
 })
 
 test('different reasons why endpoints are unreachable are all kept', () => {
-  const reasons = 'cannot reach a:1: connect ECONNREFUSED a:1; no response yet'
-  const error = new KvError('Unreachable', `no node is reachable at a:1, b:1: ${reasons}`)
+  const error = unreachable('connectionRefused', undefined)
   expect(explainUnreachable(error)).toBe(error)
 })
 
 test('a node that closes the connection may require TLS', () => {
-  const reasons = 'cannot reach a:1: connect ECONNREFUSED a:1; cannot reach b:1: Failed to connect'
-  const error = new KvError('Unreachable', `no node is reachable at a:1, b:1: ${reasons}`)
+  const error = unreachable('connectionRefused', 'connectionClosed')
   expect(explainUnreachable(error).hint).toMatch(/^b:1 closed the connection; .*--tls-ca/)
 })

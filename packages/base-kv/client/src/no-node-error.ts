@@ -1,11 +1,5 @@
-import { dialReasons, KvError } from '@base-kv/base/internal'
+import { dialReasons, type EndpointFailure, EndpointFailures, KvError } from '@base-kv/base/internal'
 import { clusterHint } from './hints.ts'
-
-interface Failure {
-  readonly address: string
-  /** Absent until the node responds or fails. */
-  readonly error?: KvError | undefined
-}
 
 /** Redialling cannot help: the peer is not a node, does not host the service, or rejects the credentials. */
 export const isPermanentRefusal = (error: KvError | undefined): boolean =>
@@ -25,7 +19,7 @@ export const withTokenOutage = (error: KvError, lastError: KvError | undefined):
  * The error for a request that no node accepts: any node's BadRequest or a token outage, or else a permanent refusal by
  * all of them, or else Unreachable.
  */
-export function noNodeError(failures: readonly Failure[]): KvError {
+export function noNodeError(failures: readonly EndpointFailure[]): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
   const reasons = [...new Set(failures.map(({ error }) => error?.message ?? 'no response yet'))].join('; ')
   const wrong = failures.find(({ error }) => error?.code === 'BadRequest' || isTokenOutage(error))?.error
@@ -42,6 +36,7 @@ export function noNodeError(failures: readonly Failure[]): KvError {
   }
   return new KvError('Unreachable', `no node is reachable at ${addresses}: ${reasons}`, {
     hint: clusterHint,
+    cause: new EndpointFailures(failures),
     reason: dialReasons.find((one) => failures.some(({ error }) => error?.reason === one)),
   })
 }

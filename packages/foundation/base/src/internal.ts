@@ -1,6 +1,7 @@
 /** foundation/base: shared types and utilities. Pure: no Node.js APIs, timers or randomness. */
 export * from './assert.ts'
 export * from './time-and-random.ts'
+export * from './endpoint-failures.ts'
 export * from './error-reasons.ts'
 export * from './errors.ts'
 export * from './system-errors.ts'

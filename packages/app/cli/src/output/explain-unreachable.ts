@@ -1,14 +1,12 @@
-import { dialReason, KvError } from '@base-kv/base/internal'
-
-const FAILURE = /cannot reach (\S+): ([^;]+)/g
+import { EndpointFailures, KvError } from '@base-kv/base/internal'
 
 /** Shortens or explains the common reasons why no endpoint answers. Any other error is returned unchanged. */
 export function explainUnreachable(error: KvError): KvError {
   if (error.code !== 'Unreachable') return error
-  const failures = [...error.message.matchAll(FAILURE)].map(([, address = '', text = '']) => ({
-    address,
-    reason: dialReason(text),
-  }))
+  let origin = error
+  while (origin.cause instanceof KvError) origin = origin.cause
+  if (!(origin.cause instanceof EndpointFailures)) return error
+  const failures = origin.cause.failures.map((one) => ({ address: one.address, reason: one.error?.reason }))
   const notGrpc = failures.find(({ reason }) => reason === 'notGrpc')
   if (notGrpc) {
     return new KvError(error.code, error.message, {
@@ -22,11 +20,9 @@ export function explainUnreachable(error: KvError): KvError {
       hint: `${closed.address} closed the connection; if the cluster uses TLS, give --tls-ca, with a certificate or a token`,
     })
   }
-  const isAllRefused =
-    /^(?:timed out [^:]*: )?no node is reachable/.test(error.message) &&
-    failures.length === error.message.split('; ').length &&
-    failures.every(({ reason }) => reason === 'connectionRefused')
-  if (!isAllRefused) return error
+  if (!failures.every(({ reason }) => reason === 'connectionRefused')) return error
   const addresses = failures.map(({ address }) => address).join(', ')
-  return new KvError(error.code, `no node is reachable at ${addresses}: connection refused`, { hint: error.hint })
+  // What a caller has added, such as the progress of an import, is kept.
+  const message = error.message.replace(origin.message, `no node is reachable at ${addresses}: connection refused`)
+  return new KvError(error.code, message, { hint: error.hint })
 }
