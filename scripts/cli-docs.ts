@@ -97,7 +97,7 @@ Every command checks its arguments before it changes anything:
 |---|---|
 | An argument or \`BASE_KV_\` variable that is not valid UTF-8 | Error. Convert it with \`iconv\`, or use \`hex:\` for a key or value. |
 | An empty name, path or number, as in \`--data "$UNSET"\` | Error |
-| An option where a value should be, as in \`--prefix --all\` | Error. If that text is the value, write \`--prefix=--all\`. |
+| One of the command's options where a value should be, as in \`del --prefix --all\` | Error. If that text is the value, write \`--prefix=--all\`. |
 | Two values for an option that takes one key, name or file | Error |
 | Two values for a setting such as \`--ttl\` or \`--limit\` | The last value applies, and the command prints a warning. |
 
@@ -171,6 +171,12 @@ using the client options that you have typed so far and the \`BASE_KV_\` variabl
 ### load
 
 \`load\` writes its keys under \`--prefix\`. It refuses to start if other keys have that prefix. \`load --clean\` deletes the keys that \`load\` wrote.
+
+If operations failed, \`load\` says when, and exits with the code of the last error. If you press Ctrl-C after at least five seconds
+without an error, it exits with 130, as it does when nothing failed.
+
+\`load\` stops with a warning on SIGHUP, even under \`nohup\`. In a clone, it also stops when the shell that started it exits. For a
+long run, use a terminal multiplexer such as \`tmux\`.
 
 ### range transfer
 

@@ -11,6 +11,8 @@ delete process.env.BASE_KV_STARTED_BY
 const timer = setInterval(() => {
   if (process.ppid === parent && (above === undefined || parentOf(parent) === above)) return
   clearInterval(timer)
+  process.stderr.on('error', () => {})
+  process.stderr.write('warning: stopping, because the process that started this command has exited\n')
   setTimeout(() => process.exit(143), HARD_STOP_MS).unref()
   process.kill(process.pid, 'SIGTERM')
 }, POLL_MS)

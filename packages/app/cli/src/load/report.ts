@@ -9,6 +9,7 @@ import { type Cell, pagedTable, table } from '../output/table.ts'
 import type { Workload } from './workload.ts'
 
 const PROGRESS_MS = 5_000
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export interface Report {
   readonly format: Format
@@ -21,7 +22,10 @@ export interface Report {
   finish?(): Promise<void>
 }
 
-/** @returns the exit code @throws the last error of an operation, after the result is printed */
+/**
+ * @returns the exit code
+ * @throws the last error of an operation, after the result is printed, unless the run was interrupted after it had recovered
+ */
 export async function runAndReport(workload: Workload, report: Report, signal: AbortSignal): Promise<number> {
   const stopProgress = isTable(report.format) ? showProgress(workload, report) : undefined
   const startMs = performance.now()
@@ -45,28 +49,43 @@ export async function runAndReport(workload: Workload, report: Report, signal: A
     table: () => table(['SECONDS', ...names, 'ERRORS', 'OPS/S', 'P50 MS', 'P99 MS'], [row]),
     raw: () => `${row.join('\t')}\n`,
   })
-  if (workload.errorsByCode.size > 1) {
-    const codes = [...workload.errorsByCode]
-      .sort(([, a], [, b]) => b - a)
-      .map(([code, count]) => `${count} ${codeWord(code)}`)
-    printWarning(`the errors were ${codes.join(', ')}; the last one follows`)
+  if (workload.lastError) {
+    const hasRecovered = workload.lastSuccessMs - workload.lastErrorMs >= PROGRESS_MS
+    const summary = errorSummary(workload, startMs) + (hasRecovered ? ', and all later operations succeeded' : '')
+    if (signal.aborted && hasRecovered) printWarning(summary)
+    else {
+      printWarning(`${summary}; the last error follows`)
+      throw workload.lastError
+    }
   }
-  if (workload.lastError) throw workload.lastError
   return signal.aborted ? 130 : 0
 }
 
-/** Gives `work` a signal that aborts on the first of these signals. A second one ends the process. */
+function errorSummary({ errorsByCode, firstErrorMs, lastErrorMs }: Workload, startMs: number): string {
+  const codes = [...errorsByCode].sort(([, a], [, b]) => b - a).map(([code, count]) => `${count} ${codeWord(code)}`)
+  const [from, to] = [Math.floor((firstErrorMs - startMs) / 1_000), Math.ceil((lastErrorMs - startMs) / 1_000)]
+  return `the errors (${codes.join(', ')}) occurred between ${from} s and ${to} s into the run`
+}
+
+/**
+ * Gives `work` a signal that aborts on the first of these signals. A second one, or another stop signal, ends the process.
+ * A signal that the user did not type is reported, so that a run in the background never ends without a reason.
+ */
 export async function interruptible<T>(
   names: readonly NodeJS.Signals[],
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const interrupted = new AbortController()
-  const interrupt = () => interrupted.abort()
-  for (const name of names) process.once(name, interrupt)
+  const interrupt = (name: NodeJS.Signals): void => {
+    if (name !== 'SIGINT') printWarning(`the load stops, because it received ${name}`)
+    if (names.includes(name)) interrupted.abort()
+    else process.kill(process.pid, name)
+  }
+  for (const name of STOP_SIGNALS) process.once(name, interrupt)
   try {
     return await work(interrupted.signal)
   } finally {
-    for (const name of names) process.off(name, interrupt)
+    for (const name of STOP_SIGNALS) process.off(name, interrupt)
   }
 }
 

@@ -21,6 +21,10 @@ export class Workload {
   succeeded = 0
   errors = 0
   lastError: KvError | null = null
+  /** When the first and the last error, and the last success, occurred, by `performance.now()`. */
+  firstErrorMs = 0
+  lastErrorMs = 0
+  lastSuccessMs = 0
   readonly errorsByCode = new Map<KvError['code'], number>()
   readonly #latencyMicros = createHistogram()
   readonly #options: WorkloadOptions
@@ -59,8 +63,10 @@ export class Workload {
       await this.#operation(elapsedMs)
       this.#latencyMicros.record(Math.max(1, Math.round(1_000 * (performance.now() - startMs))))
       this.succeeded++
+      this.lastSuccessMs = performance.now()
     } catch (thrown) {
-      this.errors++
+      this.lastErrorMs = performance.now()
+      if (this.errors++ === 0) this.firstErrorMs = this.lastErrorMs
       this.lastError = toKvError(thrown)
       const { code } = this.lastError
       this.errorsByCode.set(code, (this.errorsByCode.get(code) ?? 0) + 1)
