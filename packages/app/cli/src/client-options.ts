@@ -32,7 +32,7 @@ export function addClientOptions(
   const own = command.options.length
   addOutputOption(command).option(
     '--endpoints <list>',
-    `comma-separated addresses of nodes, each as host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else ${DEFAULT_ENDPOINTS})`,
+    `comma-separated addresses of nodes, each as host, host:port or http://host:port; the port defaults to 7701 (default: BASE_KV_ENDPOINTS, else the nodes of a local cluster on the default ports, else ${DEFAULT_ENDPOINTS})`,
   )
   if (withStore) {
     const service = new Option('--service <name>', 'service name').default('kv.store')
@@ -64,9 +64,14 @@ export function parseDuration(text = DEFAULT_TIMEOUT): number {
   })
 }
 
+/** Undefined if the default applies. */
+export const givenEndpoints = ({ endpoints }: ClientFlags): string | undefined =>
+  endpoints ?? (process.env.BASE_KV_ENDPOINTS || undefined)
+
 export async function clientOptions(flags: ClientFlags): Promise<AnyClientOptions> {
   const credentials = await clientCredentials(flags)
-  const endpoints = flags.endpoints ?? (process.env.BASE_KV_ENDPOINTS || DEFAULT_ENDPOINTS)
+  const endpoints =
+    givenEndpoints(flags) ?? (await import('./cluster/local-endpoints.ts')).localEndpoints() ?? DEFAULT_ENDPOINTS
   return {
     endpoints: parseEndpoints(endpoints, { hasTls: credentials.tls !== undefined }),
     storeName: flags.store ?? 'kv.store',

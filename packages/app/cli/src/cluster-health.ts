@@ -14,7 +14,7 @@ import {
   servedServices,
 } from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
-import { type ClientFlags, parseDuration, withClient } from './client-options.ts'
+import { type ClientFlags, givenEndpoints, parseDuration, withClient } from './client-options.ts'
 import { bestInformedFirst, type BrokerList, listBrokers } from './mqtt-overview.ts'
 
 /** The time in which a node notices a hung disk or a slow link. A healthy node answers at once. */
@@ -66,7 +66,7 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     listBrokers(flags, answering).catch(() => null),
   ])
   const observation = observeCluster([own, ...others], context)
-  const view = clusterView(own)
+  const view = givenEndpoints(flags) ? clusterView(own) : withoutUnknownNodes(clusterView(own))
   const hiddenNodes = context
     ? await hiddenFromHere({ ...flags, endpoints: answering.join() }, observation, context)
     : []
@@ -75,6 +75,12 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
   const served = context && { servedServices: servedServices(observation, context) }
   return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
 }
+
+/** A default endpoint that does not answer, and that no node knows, was only a guess. */
+const withoutUnknownNodes = (view: ClusterView): ClusterView => ({
+  ...view,
+  nodes: view.nodes.filter(({ state, store }) => state === 'up' || store !== ''),
+})
 
 /**
  * The nodes that did not answer the CLI but do answer a peer, as behind a port forward or in containers. Empty if any of them

@@ -2,7 +2,10 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { withFolderLock } from '../src/cluster/cluster-folder.ts'
+import { withFolderLock, withoutProcess, writeCluster } from '../src/cluster/cluster-folder.ts'
+import { localEndpoints } from '../src/cluster/local-endpoints.ts'
+import { portsOfNode } from '../src/cluster/ports.ts'
+import { identify } from '../src/cluster/process-identity.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -29,3 +32,17 @@ test.each(['', '{"pid":1,', '{"pid":999999999,"startTicks":1,"boot":"another"}']
     expect(await withFolderLock(folder, () => 'done')).toBe('done')
   },
 )
+
+test('the default endpoints are those of a local cluster that runs on the default ports', () => {
+  const endpointsOf = (basePort: number, owner = identify(process.pid)): string | undefined => {
+    const nodes = [withoutProcess(portsOfNode(basePort, 2)), { ...portsOfNode(basePort, 4), ...owner }]
+    writeCluster(folder, { basePort, nodes, supervisor: null })
+    return localEndpoints(folder)
+  }
+  expect(localEndpoints(folder)).toBeUndefined()
+  expect(endpointsOf(7_700)).toBe('127.0.0.1:7702,127.0.0.1:7704')
+  expect(endpointsOf(7_700, withoutProcess({}))).toBeUndefined()
+  expect(endpointsOf(9_000)).toBeUndefined()
+  writeFileSync(join(folder, 'cluster.json'), '{')
+  expect(localEndpoints(folder)).toBeUndefined()
+})

@@ -1,6 +1,6 @@
 import { toKvError } from '@base-kv/base/internal'
 import { clusterView, type NodeView } from '@base-kv/health/internal'
-import { type ClientFlags, withClient } from '../client-options.ts'
+import { type ClientFlags, givenEndpoints, withClient } from '../client-options.ts'
 import { explainUnreachable } from '../output/explain-unreachable.ts'
 import { ownVersion } from '../output/own-version.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -15,7 +15,7 @@ export async function version(flags: ClientFlags): Promise<void> {
     client.describe().then(
       (description) => clusterView(description).nodes.filter((node) => node.state === 'up'),
       (thrown: unknown): NodeView[] => {
-        if (flags.endpoints ?? process.env.BASE_KV_ENDPOINTS)
+        if (givenEndpoints(flags))
           printWarning(`the versions of the nodes are unknown: ${explainUnreachable(toKvError(thrown)).message}`)
         return []
       },
