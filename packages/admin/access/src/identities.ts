@@ -43,6 +43,11 @@ export class Identities<Owner> {
   }
   readonly patterns: { readonly kind: NameKind; readonly pattern: string; readonly owner: Owner }[] = []
   readonly tokenRules: { readonly issuer: string; readonly claims: readonly ClaimRule[]; readonly owner: Owner }[] = []
+  /**
+   * Describes the rules that are valid, but probably not meant.
+   * @internal
+   */
+  readonly warnings: string[] = []
   readonly #yaml: StrictYaml
   /** The user's name, by kind and certificate name. */
   readonly #claimedBy = new Map<string, string>()
@@ -115,6 +120,16 @@ export class Identities<Owner> {
     return { kind, name: kind === 'dns' ? lowerCase(name) : name, isPattern: name.includes('*') }
   }
 
+  /** A * is not refused, because a claim such as a scope can contain one. */
+  #readClaimValue(item: unknown, at: string): string {
+    const value = this.#yaml.text(item, at)
+    if (value.includes('*'))
+      this.warnings.push(
+        `${at}: "${value}" matches only this exact text, because * is not a wildcard in a claim; list each value`,
+      )
+    return value
+  }
+
   #readTokenRule(item: unknown, at: string): { issuer: string; claims: ClaimRule[] } {
     const { invalid, mapping, text } = this.#yaml
     const given = mapping(item, at, ['issuer', 'claims'])
@@ -126,14 +141,14 @@ export class Identities<Owner> {
 
   /** Empty claims are refused, because commenting one out would admit every token of the issuer. */
   #readClaims(value: unknown, at: string, parent: readonly string[]): ClaimRule[] {
-    const { invalid, section, list, text } = this.#yaml
+    const { invalid, section, list } = this.#yaml
     const claims = [...section(value, at)]
     if (claims.length === 0) throw invalid(at, 'is empty', 'omit "claims" to accept every token of the issuer')
     return claims.flatMap(([name, expected]) => {
       const [path, claimAt] = [[...parent, name], `${at}.${name}`]
       return expected instanceof Map
         ? this.#readClaims(expected, claimAt, path)
-        : { path, values: list(expected, claimAt, text) }
+        : { path, values: list(expected, claimAt, (item, itemAt) => this.#readClaimValue(item, itemAt)) }
     })
   }
 }

@@ -47,3 +47,11 @@ test.each([
   ['token: t0k', /^f does not hold a token$/],
   ['\n', /^f is empty$/],
 ])('%j is refused without being quoted', (text, message) => expect(() => parseToken(text, 'f')).toThrow(message))
+
+test('a claim that looks like a pattern gets a warning', () => {
+  const issuers = 'issuers: {k: {issuer: i, audience: a, keysFile: keys.json}}'
+  const users = 'users: {u: {jwt: {issuer: k, claims: {sub: [app, "system:serviceaccount:ns:*"]}}}}'
+  expect(parsePolicy(`${issuers}\n${users}`, 'f').identities?.warnings).toEqual([
+    expect.stringMatching(/^f: users\.u\.jwt.*sub.*ns:\*" matches only this exact text/),
+  ])
+})

@@ -48,7 +48,7 @@ export function usersWarnings(yaml: string, file: string, users: Users = parseUs
   const lockedOut = [...accounts, ['anonymous', users.anonymous] as const]
     .filter(([, one]) => one?.clientIds?.length === 0)
     .map(([at]) => `${file}: ${at}.clientIds is empty, so no client can connect; omit it to allow every unlisted ID`)
-  return [...yamlWarnings(yaml, file), ...lockedOut]
+  return [...yamlWarnings(yaml, file), ...(users.identities?.warnings ?? []), ...lockedOut]
 }
 
 export interface UserChange {

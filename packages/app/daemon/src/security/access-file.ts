@@ -24,6 +24,6 @@ export function accessFileReader(file: string): (inUse?: Policy) => Promise<Acce
     })
     const { policy, digest, warnings } = await parse(yaml)
     const ofKeys = await checkKeyFiles(policy.identities?.issuers ?? [], dirname(file), inUse?.identities?.issuers)
-    return { policy, digest, warnings: [...warnings, ...ofKeys] }
+    return { policy, digest, warnings: [...warnings, ...(policy.identities?.warnings ?? []), ...ofKeys] }
   }
 }
