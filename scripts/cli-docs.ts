@@ -178,6 +178,11 @@ without an error, it exits with 130, as it does when nothing failed.
 \`load\` stops with a warning on SIGHUP, even under \`nohup\`. In a clone, it also stops when the shell that started it exits. For a
 long run, use a terminal multiplexer such as \`tmux\`.
 
+### balancer list
+
+A rule that is marked \`automatic\` is not set, and the balancer adapts it to the cluster. Setting it, even to the value shown, replaces
+that behaviour with a fixed limit. \`balancer rules set\` says what it replaces, and \`balancer rules unset\` removes the override.
+
 ### range transfer
 
 A transfer to the current leader fails with exit code 2 and changes nothing. To keep a leader where it is, use

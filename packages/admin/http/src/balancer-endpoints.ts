@@ -25,6 +25,7 @@ const stateSchema = named(
         record({ reason: text('Why it does not apply') }, { value: Type.Number({ description: 'The unused value' }) }),
         'With `details`: the rules that are not in effect, by name',
       ),
+      automaticRules: listOf(text('With `details`: a rule that is not set, and whose automatic behaviour applies')),
       conflicts: listOf(
         record({
           winner: text('Class name of the balancer that takes precedence'),
@@ -63,7 +64,10 @@ export const balancerEndpoints = [
                     allowed: text('Allowed values'),
                     about: text('Description'),
                   },
-                  { defaultText: text('Present if the default is computed; `default` is then only one of its values') },
+                  {
+                    defaultText: text('Present if the default is computed; `default` is then only one of its values'),
+                    automatic: text('What the balancer does until the rule is set, even to its default'),
+                  },
                 ),
               ),
             ),
@@ -80,10 +84,11 @@ export const balancerEndpoints = [
           aliases,
           enabledByDefault: isEnabledByDefault,
           ...(isCustom && { custom: true }),
-          rules: specs.map(({ key, initial, initialText, allowed, about }) => ({
+          rules: specs.map(({ key, initial, initialText, automatic, allowed, about }) => ({
             key,
             default: initial,
             ...(initialText && { defaultText: initialText }),
+            ...(automatic && { automatic }),
             allowed,
             about,
           })),
@@ -178,14 +183,22 @@ export const balancerEndpoints = [
 ]
 
 /** Without `details`, a state has the fields that Apache BifroMQ's clients expect. */
-function stateJson({ inactiveRules, conflicts, hlc, ...state }: BalancerState, details: boolean): object {
+function stateJson(
+  { inactiveRules, automaticRules, conflicts, hlc, ...state }: BalancerState,
+  details: boolean,
+): object {
   const plain = { ...state, hlc: String(hlc) }
   if (!details) return plain
   const reason = state.disable
     ? 'the balancer is disabled'
     : state.suspended !== undefined && 'the balancer is suspended'
   const paused = reason ? Object.entries(state.loadRules).map(([key, value]) => [key, { value, reason }]) : []
-  return { ...plain, inactiveRules: { ...inactiveRules, ...Object.fromEntries(paused) }, conflicts: conflicts ?? [] }
+  return {
+    ...plain,
+    inactiveRules: { ...inactiveRules, ...Object.fromEntries(paused) },
+    ...(automaticRules && { automaticRules }),
+    conflicts: conflicts ?? [],
+  }
 }
 
 /** @throws KvError NotFound */

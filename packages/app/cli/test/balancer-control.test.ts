@@ -61,7 +61,7 @@ test("commands show the specification's rules, mark those that are turned off, a
   const c = await startReady(3)
   const list = () => ok(c, 'balancer list -o table')
   expect(await list()).toMatch(
-    /range-split +enabled +maxCpuUsagePerRange=0.8 maxIODensityPerRange=100 ioNanosLimitPerRange=30000 maxRangesPerStore=\d+ maxLoadPerRange=\d+ +org/,
+    /range-split +enabled +\(automatic: maxCpuUsagePerRange=0.8 maxIODensityPerRange=100 ioNanosLimitPerRange=30000 maxRangesPerStore=\d+ maxLoadPerRange=\d+\) +org/,
   )
   expect(await ok(c, 'balancer rules set replica-count copysets=2 learnersPerRange=1 -o table')).toContain(
     'copysets is not in effect: not used with learners',
@@ -70,7 +70,7 @@ test("commands show the specification's rules, mark those that are turned off, a
   await ok(c, 'balancer disable range-merge')
   expect(await ok(c, 'balancer rules set range-merge coldForMs=5 -o table')).toContain('the balancer is disabled')
   await sleep(2_000)
-  expect(await list()).toMatch(/learnersPerRange=1 replaceDeadAfterMs=1m \(not in effect: copysets=2\)/)
+  expect(await list()).toMatch(/learnersPerRange=1 \(automatic: replaceDeadAfterMs=1m\) \(not in effect: copysets=2\)/)
   expect(await list()).toMatch(/range-merge +disabled +\(not in effect: maxSizeToMerge=16MiB coldForMs=5ms /)
   expect(await ok(c, 'balancer state range-merge -o table')).toMatch(/disabled +\(not in effect: /)
   for (const command of ['plan', 'log', 'why'])

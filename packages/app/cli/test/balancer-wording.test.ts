@@ -107,3 +107,17 @@ test('a command that would ignore an argument or do nothing is refused', async (
   ])
     expect([line, (await run(c, `balancer ${line}`)).code]).toEqual([line, 2])
 })
+
+const suggestedIn = (text: string): string => /`\S*base-kv (balancer (?:unpin|rules)[^`]*)`/.exec(text)?.[1] ?? ''
+
+test('setting an automatic rule to its default says what it replaces, and shows in the list', async () => {
+  const c = await startNodes(1)
+  await sleep(2_000)
+  const answer = await ok(c, 'balancer rules set range-split maxLoadPerRange=1000 -o table')
+  expect(answer).toContain('maxLoadPerRange replaces the automatic behaviour, in which a range is split only if')
+  await sleep(2_000)
+  expect(await ok(c, 'balancer list -o table')).toMatch(/enabled +maxLoadPerRange=1000 \(automatic: /)
+  await ok(c, suggestedIn(answer))
+  await sleep(2_000)
+  expect(await ok(c, 'balancer list -o table')).toMatch(/\(automatic: [^)]*maxLoadPerRange=1000\)/)
+})

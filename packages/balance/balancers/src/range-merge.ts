@@ -23,6 +23,7 @@ import { type Pair, pairText, tooLarge, WarmMerges } from './warm-merge.ts'
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
     key: 'maxSizeToMerge',
+    automatic: 'larger ranges can merge too if that copies little data',
     initial: 16 * 1_048_576,
     ...notNegative,
     about:
@@ -30,6 +31,7 @@ export const rangeMergeRules: readonly RuleSpec[] = [
   },
   {
     key: 'coldForMs',
+    automatic: 'a range that was busy in the last hours can wait longer',
     initial: 600_000,
     ...notNegative,
     about:
@@ -37,6 +39,7 @@ export const rangeMergeRules: readonly RuleSpec[] = [
   },
   {
     key: 'maxLoadToMerge',
+    automatic: 'load is measured as work, not as keys per second',
     initial: 10,
     ...notNegative,
     about:

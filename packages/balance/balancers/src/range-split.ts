@@ -31,6 +31,7 @@ export { defaultRangesPerStore } from './range-cap.ts'
 export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] => [
   {
     key: 'maxCpuUsagePerRange',
+    automatic: 'a busy leader does not delay the split of a hot range',
     aliases: ['maxCPUUsage'],
     initial: 0.8,
     ...share,
@@ -39,6 +40,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxIODensityPerRange',
+    automatic: 'a hot range is split only if that helps, whatever the size of its log entries',
     aliases: ['maxIODensity'],
     initial: 100,
     ...notNegative,
@@ -47,6 +49,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'ioNanosLimitPerRange',
+    automatic: 'slow key access delays only the splits that maxIODensityPerRange causes',
     aliases: ['ioNanosLimit'],
     initial: 30_000,
     ...notNegative,
@@ -55,6 +58,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxRangesPerStore',
+    automatic: 'large and pinned ranges do not count, and more ranges are allowed if they are cold',
     initial: rangesPerStoreMax,
     initialText: 'max(16, 4 × cores)',
     ...wholeFrom(1),
@@ -63,6 +67,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxSizePerRange',
+    automatic: 'the limit grows with the data on the nodes',
     initial: SIZE_MIN_BYTES,
     initialText: '64 MiB to 16 GiB',
     ...notNegative,
@@ -71,6 +76,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxLoadPerRange',
+    automatic: 'a range is split only if its leader is busy and another node can take over part of the load',
     initial: 1_000,
     ...notNegative,
     about:

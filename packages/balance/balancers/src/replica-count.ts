@@ -33,6 +33,7 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
   },
   {
     key: 'replaceDeadAfterMs',
+    automatic: 'the wait depends on the amount of data and on recent outages',
     initial: 60_000,
     initialText: '1 to 30 minutes',
     ...notNegative,

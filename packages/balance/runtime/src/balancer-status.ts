@@ -11,6 +11,11 @@ export interface BalancerStatus {
   readonly loadRules: Rules
   /** The other rules. Absent if there are none. */
   readonly inactiveRules?: Readonly<Record<string, InactiveRule>>
+  /**
+   * The rules that are not set, and that would act differently if they were set to the same value. Absent if there are none.
+   * @internal
+   */
+  readonly automaticRules?: readonly string[]
   /** Why a custom balancer is suspended. */
   readonly suspended?: string
   /** Present while moves of this balancer are suppressed. */
@@ -43,12 +48,16 @@ export function statusesOf(
       const reason = Object.hasOwn(reasons, key) ? reasons[key] : undefined
       return reason === undefined ? [] : [[key, defaultedRules?.has(key) ? { reason } : { value, reason }]]
     })
+    const automaticRules = factory.specs.flatMap(({ key, automatic }) =>
+      automatic && defaultedRules?.has(key) ? key : [],
+    )
     const suspension = balancer instanceof PluginRunner ? balancer.suspension : null
     const lost = isDisabled ? undefined : conflicts.get(factory.className)
     statuses.set(factory.className, {
       disable: isDisabled,
       loadRules: Object.fromEntries(Object.entries(rules).filter(([key]) => !inactive.some(([one]) => one === key))),
       ...(inactive.length > 0 && { inactiveRules: Object.fromEntries(inactive) }),
+      ...(automaticRules.length > 0 && { automaticRules }),
       ...(suspension && { suspended: suspension.reason }),
       ...(lost && { conflicts: lost }),
     })

@@ -12,6 +12,11 @@ export interface RuleSpec {
   readonly initial: RuleValue
   /** Shown instead of `initial` when the default depends on the machine. */
   readonly initialText?: string
+  /**
+   * What the balancer does while the rule is not set, if that differs from setting it to `initial`.
+   * @internal
+   */
+  readonly automatic?: string
   readonly allows: (value: number) => boolean
   /** The valid values, such as "a number from 0 to 1". */
   readonly allowed: string

@@ -37,7 +37,7 @@ function parse(text: string): [className: string, state: BalancerState][] {
   try {
     const entry = JSON.parse(text) as Record<string, BalancerStatus & { hlc: string }>
     return Object.entries(entry).map(
-      ([className, { disable, loadRules, inactiveRules, hlc, suspended, conflicts }]) => [
+      ([className, { disable, loadRules, inactiveRules, automaticRules, hlc, suspended, conflicts }]) => [
         className,
         {
           disable: Boolean(disable),
@@ -45,6 +45,7 @@ function parse(text: string): [className: string, state: BalancerState][] {
           hlc: BigInt(hlc),
           ...(typeof suspended === 'string' && { suspended }),
           ...(inactiveRules && { inactiveRules: { ...inactiveRules } }),
+          ...(automaticRules && { automaticRules: [...automaticRules] }),
           ...(conflicts && { conflicts: conflicts.filter(({ aspect }) => aspects.includes(aspect)) }),
         },
       ],

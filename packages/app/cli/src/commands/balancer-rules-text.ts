@@ -24,9 +24,9 @@ export const rulesText = (rules: Readonly<Record<string, number>>, format: Forma
     .map(([key, value]) => `${key}=${isTable(format) ? ruleValueText(key, value) : value}`)
     .join(' ')
 
-/** The effective rules, then those that have a value but do not apply. */
+/** The fixed rules, then the automatic ones, then those that have a value but do not apply. */
 export function stateRulesText(
-  { disable, suspended, loadRules, inactiveRules = {} }: BalancerState,
+  { disable, suspended, loadRules, inactiveRules = {}, automaticRules = [] }: BalancerState,
   format: Format,
 ): string {
   const isRunning = !disable && suspended === undefined
@@ -34,7 +34,14 @@ export function stateRulesText(
     value === undefined ? [] : [[key, value]],
   )
   const inactive = rulesText({ ...(!isRunning && loadRules), ...Object.fromEntries(unused) }, format)
-  return [isRunning ? rulesText(loadRules, format) : '', inactive && `(not in effect: ${inactive})`]
+  // Scripts read the raw format, which stays a plain list.
+  const marked = isTable(format) ? automaticRules : []
+  const effective = (isAutomatic: boolean): string => {
+    const rules = Object.entries(loadRules).filter(([key]) => marked.includes(key) === isAutomatic)
+    return isRunning ? rulesText(Object.fromEntries(rules), format) : ''
+  }
+  const automatic = effective(true)
+  return [effective(false), automatic && `(automatic: ${automatic})`, inactive && `(not in effect: ${inactive})`]
     .filter(Boolean)
     .join(' ')
 }

@@ -159,10 +159,19 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
 export async function rulesSet(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
   const body = distinctRules(given.flatMap(parseRules))
   const remarks = async (): Promise<string[]> => {
-    const states = await statesIfKnown(flags, name)
+    const [states, named] = await Promise.all([statesIfKnown(flags, name), fetchNamed(flags).catch(() => [])])
+    const specs = named.find(({ className, shortName, aliases }) =>
+      [className, shortName, ...aliases].includes(name),
+    )?.rules
+    const service = (flags.store ?? 'kv.store') === 'kv.store' ? '' : ` --service ${flags.store}`
     return Object.entries(body).flatMap(([rule, value]) => {
       const reason = whyInactive(states, rule, value)
-      return reason === undefined ? [] : `${rule} is not in effect: ${reason}`
+      if (reason !== undefined) return `${rule} is not in effect: ${reason}`
+      const automatic = specs?.find(({ key }) => key === rule)?.automatic
+      if (automatic === undefined) return []
+      return asTyped(
+        `${rule} replaces the automatic behaviour, in which ${automatic}; \`base-kv balancer rules unset ${name} ${rule}${service}\` removes the override`,
+      )
     })
   }
   await change(
