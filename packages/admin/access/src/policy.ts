@@ -84,7 +84,7 @@ function readPrefix(value: unknown, at: string): Buffer {
 function readHash(value: unknown, at: string): string {
   // The value is not quoted: it may be a token pasted by mistake.
   if (typeof value === 'string' && /^sha256:[0-9a-f]{64}$/.test(value)) return value
-  throw invalid(at, 'is not a token hash', 'use the sha256:… line that `base-kv token create` prints')
+  throw invalid(at, 'is not a token hash', 'use the sha256:… line that `base-kv token create FILE` prints')
 }
 
 function choice<T extends string>(value: unknown, at: string, allowed: readonly T[]): T {

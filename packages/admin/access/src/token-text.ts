@@ -17,6 +17,6 @@ export function parseToken(text: string, source: string): string {
   }
   const problem = token === '' ? 'is empty' : /[\r\n]/.test(token) ? 'has more than one line' : 'does not hold a token'
   throw new KvError('BadConfig', `${source} ${problem}`, {
-    hint: 'a token is one word of printable ASCII, as written by `base-kv token create`',
+    hint: 'a token is one word of printable ASCII, as written by `base-kv token create FILE`',
   })
 }

@@ -61,7 +61,7 @@ export const writeManifest = (directory: string, manifest: Manifest): Promise<vo
 export async function readManifest(directory: string): Promise<Manifest> {
   if (!existsSync(directory))
     throw new KvError('NotFound', `${directory} does not exist`, {
-      hint: 'give a directory written by `base-kv backup create`',
+      hint: 'give a directory written by `base-kv backup create DIR`',
     })
   const path = join(directory, MANIFEST_FILE)
   const text = await durableFile(path).read()

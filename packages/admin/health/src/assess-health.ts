@@ -46,7 +46,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
   NodeDegraded:
-    'check its disk, network and CPU, and ask `base-kv node can-stop` before you stop another node; or remove it with `base-kv node decommission NAME`',
+    'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node; or remove it with `base-kv node decommission NAME`',
   LowDisk: 'free disk space, delete keys or add a node',
   ReplicaCorrupt:
     'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
@@ -63,13 +63,13 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
 }
 
 const CORRUPT_HINT =
-  'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage`; then run `base-kv cluster recover --dry-run`'
+  'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage DIRECTORY`; then run `base-kv cluster recover --dry-run`'
 const STALLED_HINT =
   'repair the disk or the network of its voters, start those that are missing, or wait while they catch up'
 const FROZEN_HINT = 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones'
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 const STARTING_HINT =
-  'this is normal for a few seconds after a node starts; ask `base-kv node can-stop` before you stop another'
+  'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another'
 const REMOVED_HINT = 'it is being removed, and need not be started; see `base-kv balancer plan`'
 const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that `base-kv cluster recover` has declared lost'
 /** These replace the hints that suggest a decommission, which needs every range to be available. */

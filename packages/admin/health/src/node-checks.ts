@@ -110,7 +110,7 @@ export function stopHint(
   const step =
     (isOnlyMoving(reasons) ? MOVE_STEP : null) ??
     repairHint(observation, nodes) ??
-    'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas`'
+    'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas --range ID --voters LIST`'
   const outages = new Set(servicesOf(observation, nodes).flatMap(unserved))
   const isHarmless = reasons.every((reason) => outages.has(reason) || reason.endsWith(NO_QUORUM))
   if (!isHarmless || !isCertain) return step

@@ -51,7 +51,7 @@ export const healthEndpoints = [
       if (node.isDecommissioned()) {
         throw new KvError('TryLater', 'this node is decommissioned', {
           reason: 'decommissioned',
-          hint: 'stop it, or return it to service with `base-kv node undrain`',
+          hint: 'stop it, or return it to service with `base-kv node undrain NAME`',
         })
       }
       const siblings = node.missingSiblings()

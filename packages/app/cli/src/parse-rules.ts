@@ -37,7 +37,7 @@ function jsonObject(text: string): Record<string, unknown> {
 function ruleValue(name: string, text: string): number {
   if (text.trim() === '') {
     throw new KvError('BadRequest', `the rule ${name} has no value`, {
-      hint: 'give one, or remove the override with `base-kv balancer rules unset`',
+      hint: 'give one, or remove the override with `base-kv balancer rules unset BALANCER RULE`',
     })
   }
   // `Number` adds the forms that YAML and JSON parse themselves, such as 1e6.

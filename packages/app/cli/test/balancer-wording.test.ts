@@ -121,3 +121,15 @@ test('setting an automatic rule to its default says what it replaces, and shows 
   await sleep(2_000)
   expect(await ok(c, 'balancer list -o table')).toMatch(/\(automatic: [^)]*maxLoadPerRange=1000\)/)
 })
+
+test('the advice to remove a pin runs as printed', async () => {
+  const c = await startNodes(1)
+  await preSplit(c, 2)
+  await sleep(20_000)
+  await ok(c, 'balancer pin --all --kind leader')
+  for (const kind of ['split', 'leader']) {
+    const advice = suggestedIn(await ok(c, 'balancer why -o table'))
+    expect(advice).toContain(`--kind ${kind}`)
+    expect(await ok(c, `${advice} -o table`)).toBe('removed 1 pin\n')
+  }
+})

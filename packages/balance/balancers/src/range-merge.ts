@@ -102,12 +102,18 @@ export const rangeMerge: Balancer<CoolDownState> = {
 
 const isFinding = (verdict: Evidence): verdict is Finding => 'status' in verdict
 
-function pinned({ leftMs }: { readonly leftMs: number }, subject: string): Finding {
+function pinned(
+  { leftMs }: { readonly leftMs: number },
+  kind: 'split' | 'leader',
+  { range, store }: RouteEntry,
+): Finding {
+  const subject = `${kind === 'split' ? 'the split before' : 'the leader of'} range ${range.id}`
+  const service = store.name === 'kv.store' ? '' : ` --service ${store.name}`
   return {
     status: 'blocked',
     rule: 'pin',
     waitMs: leftMs,
-    reason: `${subject} is pinned; \`base-kv balancer unpin\` removes the pin`,
+    reason: `${subject} is pinned; \`base-kv balancer unpin --range ${range.id} --kind ${kind}${service}\` removes the pin`,
   }
 }
 
@@ -118,14 +124,14 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
     return { status: 'waiting', rule: 'leader', reason: 'an adjacent range has no leader' }
   }
   const pin = view.pins?.splits.get(right.range.id)
-  if (pin) return pinned(pin, `the split before range ${right.range.id}`)
+  if (pin) return pinned(pin, 'split', right)
   const size = combinedSize(left, right, view)
   if (Number.isNaN(size.measured))
     return { status: 'waiting', rule: size.rule, limit: size.limit, reason: 'the size has not been measured yet' }
   const fanOut = fanOutOf(left) ?? fanOutOf(right)
   if (fanOut) return fanOut
   const leaderPin = view.pins?.leaders.get(right.range.id)
-  if (leaderPin) return pinned(leaderPin, `the leader of range ${right.range.id}`)
+  if (leaderPin) return pinned(leaderPin, 'leader', right)
   const [a, b] = [levelOf(left.range), levelOf(right.range)]
   if (a === b && !(view.isDefaulted && a < featureLevels.defaultMerges)) return null
   return {

@@ -155,7 +155,7 @@ export class PinBook {
     const isPinning = [...edits.values()].some(({ expiresAtMs }) => expiresAtMs > 0)
     if (text.length > REGISTER_BYTES_MAX || (isPinning && total > TOTAL_BYTES_MAX)) {
       throw new KvError('NoSpace', 'too many pins', {
-        hint: 'remove some with `base-kv balancer unpin`, or disable range-merge instead',
+        hint: 'remove some with `base-kv balancer unpin --range ID`, or disable range-merge instead',
       })
     }
     if ((await this.#deps.choose(new Map([[key, text]]))) === 'accepted') return

@@ -71,7 +71,7 @@ const byAdvance = (a: ReplicaView, b: ReplicaView): number => b.lastTerm - a.las
 export function recoveryRefusal(range: RangeView, survivor: string): KvError | null {
   if (range.leader) {
     return new KvError('BadRequest', `range ${shortRangeId(range.id)} has a leader: there is nothing to recover`, {
-      hint: 'change its members with `base-kv range replicas`',
+      hint: 'change its members with `base-kv range replicas --range ID --voters LIST`',
     })
   }
   const replicas = soundReplicas(range)

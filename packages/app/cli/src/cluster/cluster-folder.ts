@@ -92,7 +92,7 @@ export function needCluster(folder: string): ClusterFile {
   const above = clusterAbove(dirname(folder))
   throw new KvError('Unreachable', `there is no cluster in ${folder}`, {
     hint: above
-      ? `a parent directory has one: add --data ${above}, or start another with \`base-kv cluster up --base-port\``
+      ? `a parent directory has one: add --data ${above}, or start another with \`base-kv cluster up --base-port PORT\``
       : 'start one with `base-kv cluster up`, or select its directory with --data',
   })
 }

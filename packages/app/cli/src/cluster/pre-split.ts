@@ -51,7 +51,7 @@ export async function preSplit({ endpoints, ranges, check, say }: PreSplitOption
       if (reply.code === 'Ok' || reply.code === 'BadRequest') return true
       if (!stall.isOver()) return false
       throw new KvError('TryLater', `pre-splitting timed out: ${reply.message}`, {
-        hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split`',
+        hint: 'see `base-kv range list`; create the remaining ranges with `base-kv range split --key KEY`',
       })
     }
     await poll(isDone, { intervalMs: RETRY_MS })

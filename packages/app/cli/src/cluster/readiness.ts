@@ -52,7 +52,7 @@ export async function untilReady({
           const name = view.nodes.find(({ address }) => address === endpoint)?.node ?? endpoint
           say(
             asTyped(
-              `warning: ${name} is decommissioned; see \`base-kv cluster remove\` and \`base-kv node undrain\`\n`,
+              `warning: ${name} is decommissioned; see \`base-kv cluster remove ${name}\` and \`base-kv node undrain ${name}\`\n`,
             ),
           )
         }

@@ -54,7 +54,7 @@ export async function refuseUnmetRanges({ folder, ranges }: ClusterShape, endpoi
       folder,
       `--ranges ${ranges}`,
       ' with other ranges',
-      `use \`base-kv range split\`, or ${restartHint(folder)}`,
+      `use \`base-kv range split --key KEY\`, or ${restartHint(folder)}`,
     )
 }
 

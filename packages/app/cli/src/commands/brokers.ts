@@ -54,7 +54,7 @@ async function findSession({ inboxes }: BrokerState, tenant: string, client: str
   if (session && !isCleanSession(session)) return { session, subscriptions: subscriptions ?? [] }
   if (session) {
     throw new KvError('NotFound', `client "${client}" has a clean session, which stores nothing`, {
-      hint: 'use `base-kv mqtt client show` or `base-kv mqtt client disconnect`',
+      hint: 'use `base-kv mqtt client show CLIENT` or `base-kv mqtt client disconnect CLIENT`',
     })
   }
   throw new KvError('NotFound', `client "${client}" has no session`, {

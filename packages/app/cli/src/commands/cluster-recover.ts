@@ -67,7 +67,7 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
 
 function lostKeysHint({ unrecoverable }: RecoveryReport): string {
   const services = new Set(unrecoverable.map((span) => span.slice(0, span.indexOf(':'))))
-  return `start a node that holds those keys, restore a backup, or add --recreate ${[...services].join()} to continue without them (--retire for a service that you no longer run); \`base-kv node salvage\` extracts keys from a corrupt replica`
+  return `start a node that holds those keys, restore a backup, or add --recreate ${[...services].join()} to continue without them (--retire for a service that you no longer run); \`base-kv node salvage DIRECTORY\` extracts keys from a corrupt replica`
 }
 
 function showReport(report: RecoveryReport, format: Format): string {

@@ -146,7 +146,7 @@ async function currentLease(client: KvClient, key: string, flags: LiteralFlag): 
 
 const noLease = (key: string) =>
   new KvError('LeaseEnded', `key "${key}" is absent, has changed or has no TTL`, {
-    hint: 'write it with `base-kv put --ttl`',
+    hint: 'write it with `base-kv put --ttl TIME KEY VALUE`',
   })
 
 /** @throws KvError BadRequest */

@@ -104,7 +104,7 @@ function holding(
     }
     const held = await (waitMs === 0 ? client.tryLock(key, options) : wait())
     if (!held) {
-      say(asTyped(`error NOT_MATCHED: lock "${name}" is held; \`base-kv get\` shows its holder`))
+      say(asTyped(`error NOT_MATCHED: lock "${name}" is held; \`base-kv get NAME\` shows its holder`))
       return 3
     }
     try {

@@ -125,7 +125,9 @@ function warning({ range, survivor, lost }: Recovery): string {
     'Writes after the last index shown above will be lost, even if they were acknowledged.',
     neverReturn(lost),
     others.length > 0 ? `Other replicas, which will be rebuilt: ${others.map(({ node }) => node).join(', ')}.` : '',
-    asTyped('Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas`.'),
+    asTyped(
+      'Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas --range ID --voters LIST`.',
+    ),
     '',
   ]
     .filter((line, at, all) => line !== '' || all[at - 1] !== '')

@@ -47,7 +47,7 @@ async function tokenOfEnvironment(): Promise<string | undefined> {
 async function readToken(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
     throw new KvError('BadConfig', `cannot read a token from "${file}" (${cause.code})`, {
-      hint: 'name a file from `base-kv token create`',
+      hint: 'name a file from `base-kv token create FILE`',
       cause,
     })
   })
