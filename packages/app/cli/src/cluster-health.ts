@@ -66,7 +66,7 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     listBrokers(flags, answering).catch(() => null),
   ])
   const observation = observeCluster([own, ...others], context)
-  const view = givenEndpoints(flags) ? clusterView(own) : withoutUnknownNodes(clusterView(own))
+  const view = givenEndpoints(flags) ? clusterView(own) : withoutUnknownNodes(clusterView(own), context)
   const hiddenNodes = context
     ? await hiddenFromHere({ ...flags, endpoints: answering.join() }, observation, context)
     : []
@@ -77,9 +77,11 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
 }
 
 /** A default endpoint that does not answer, and that no node knows, was only a guess. */
-const withoutUnknownNodes = (view: ClusterView): ClusterView => ({
+const withoutUnknownNodes = (view: ClusterView, context: ClusterHealth | undefined): ClusterView => ({
   ...view,
-  nodes: view.nodes.filter(({ state, store }) => state === 'up' || store !== ''),
+  nodes: view.nodes.filter(
+    ({ store, address }) => store !== '' || context?.nodes.some((node) => node.address === address),
+  ),
 })
 
 /**
