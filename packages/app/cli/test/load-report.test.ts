@@ -1,4 +1,4 @@
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { type Result, start } from './simulated-cli.ts'
 
@@ -8,12 +8,15 @@ async function loadThroughOutage({
 }: Record<'recovers' | 'isInterrupted', boolean>): Promise<Result> {
   const c = await startNodes(1, { settings: noBalancers })
   const { result } = start(c, 'load --rate 5 --duration 30s --timeout 1s')
+  // `start` restores this method when the command ends.
+  const once = jest.fn<(name: string, listener: (name: string) => void) => void>()
+  Object.defineProperty(process, 'once', { value: once })
   await sleep(3_000)
   c.named('n1').crash()
   await sleep(3_000)
   if (recovers) await c.named('n1').start()
   await sleep(15_000)
-  if (isInterrupted) process.listeners('SIGINT').at(-1)?.('SIGINT')
+  if (isInterrupted) once.mock.calls.find(([name]) => name === 'SIGINT')?.[1]('SIGINT')
   return result
 }
 

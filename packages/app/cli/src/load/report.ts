@@ -68,8 +68,8 @@ function errorSummary({ errorsByCode, firstErrorMs, lastErrorMs }: Workload, sta
 }
 
 /**
- * Gives `work` a signal that aborts on the first of these signals. A second one, or another stop signal, ends the process.
- * A signal that the user did not type is reported, so that a run in the background never ends without a reason.
+ * Gives `work` a signal that aborts on the first of these signals. A second one ends the process.
+ * Any other stop signal ends it at once, with a warning, so that a run in the background never ends in silence.
  */
 export async function interruptible<T>(
   names: readonly NodeJS.Signals[],
@@ -77,9 +77,9 @@ export async function interruptible<T>(
 ): Promise<T> {
   const interrupted = new AbortController()
   const interrupt = (name: NodeJS.Signals): void => {
-    if (name !== 'SIGINT') printWarning(`the load stops, because it received ${name}`)
-    if (names.includes(name)) interrupted.abort()
-    else process.kill(process.pid, name)
+    if (names.includes(name)) return interrupted.abort()
+    printWarning(`the load stops, because it received ${name}`)
+    process.kill(process.pid, name)
   }
   for (const name of STOP_SIGNALS) process.once(name, interrupt)
   try {
