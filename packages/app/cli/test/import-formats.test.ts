@@ -276,6 +276,7 @@ describe('CSV', () => {
     ['key,value\na,"1\nb,2', /line 2: .*not closed/],
     ['key,value\na,"1\nb,"2"', /line 2: .*not closed/],
     ['key,value\na,1\na,1\na,2', /line 4: .*another value on line 2/],
+    ['key,value,ttlMs\na,1,\na,1,5000', /line 3: .*another TTL on line 2/],
     ['key,value,ttlMs\na,1,soon', /line 2: "ttlMs"/],
   ])
 })
@@ -292,4 +293,9 @@ test('any text survives CSV and JSON', async () => {
     expect(await read(JSON.stringify(Object.fromEntries(pairs)), { from: 'json' }, 7)).toEqual(expected)
   })
   await fc.assert(property, { seed: 1 })
+})
+
+test('a second value is found among many keys, and an equal one is accepted', async () => {
+  const lines = Array.from({ length: 600 }, (_, at) => `k${at}=${at}\n`).join('')
+  await expect(read(`${lines}${lines}k6=x`, { from: 'env' })).rejects.toThrow(/^line 1201: .* on line 7$/)
 })

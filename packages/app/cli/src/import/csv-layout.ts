@@ -1,10 +1,13 @@
 /** Finds the delimiter, the header and the columns of a CSV file from its first rows. */
 import { KvError } from '@base-kv/base/internal'
-import { csvRows, type Dialect, isFilled, QuoteError, type Row } from './csv-rows.ts'
+import { csvRows, type Dialect, DialectError, isFilled, type Row } from './csv-rows.ts'
 import { type Input, invalid, quoted, type ReadFlags, type Warn } from './record.ts'
 
 const DELIMITERS = [',', ';', '\t', '|']
 const SAMPLE_ROWS = 50
+/** Large rows end a sample early, because the samples of all delimiters are in memory together. */
+const SAMPLE_BYTES = 4_000_000
+const CELL_OVERHEAD_BYTES = 32
 
 export interface Layout extends Dialect {
   readonly header: Row | undefined
@@ -22,7 +25,7 @@ interface Sample extends Dialect {
   /** The first row that has the names of the key and value columns. */
   readonly named: Row | undefined
   /** What ended the sample early. */
-  readonly fault: QuoteError | undefined
+  readonly fault: DialectError | undefined
 }
 
 /** @returns undefined if the input has no rows @throws KvError BadRequest */
@@ -101,11 +104,16 @@ async function declaredDelimiter(input: Input): Promise<string | undefined> {
 
 async function takeSample(input: Input, dialect: Dialect, fromLine: number, flags: ReadFlags): Promise<Sample> {
   const rows: Row[] = []
-  let fault: QuoteError | undefined
+  let fault: DialectError | undefined
+  let bytes = 0
   try {
-    for await (const row of csvRows(input, dialect)) if (row.line >= fromLine && rows.push(row) === SAMPLE_ROWS) break
+    for await (const row of csvRows(input, dialect)) {
+      if (row.line < fromLine) continue
+      for (const cell of row.cells) bytes += cell.length + CELL_OVERHEAD_BYTES
+      if (rows.push(row) === SAMPLE_ROWS || bytes > SAMPLE_BYTES) break
+    }
   } catch (thrown) {
-    if (!(thrown instanceof QuoteError)) throw thrown
+    if (!(thrown instanceof DialectError)) throw thrown
     fault = thrown
   }
   const has = (row: Row, column: string | undefined, usual: string[]): boolean =>

@@ -2,6 +2,8 @@ import { parse } from 'csv-parse'
 import { KvError } from '@base-kv/base/internal'
 import { countLineBreaks, type Input, RECORD_CHARS_MAX } from './record.ts'
 
+const CELLS_MAX = 100_000
+
 export interface Row {
   /** The line on which the row starts. */
   readonly line: number
@@ -17,13 +19,16 @@ export interface Dialect {
 export const isFilled = (cell: string): boolean => cell.trim() !== ''
 
 /** A fault that another delimiter might not have. */
-export class QuoteError extends KvError {
-  constructor(line: number) {
-    super('BadRequest', `line ${line}: a quoted cell is not closed, or has text or spaces outside its quotes`, {
+export class DialectError extends KvError {}
+
+const quoteError = (line: number): DialectError =>
+  new DialectError(
+    'BadRequest',
+    `line ${line}: a quoted cell is not closed, or has text or spaces outside its quotes`,
+    {
       hint: 'put the whole cell in double quotes, and write each quote inside it twice',
-    })
-  }
-}
+    },
+  )
 
 /** Yields the rows that are not blank, up to the first fault. @throws KvError BadRequest */
 export async function* csvRows(input: Input, { delimiter, trim }: Dialect, usualCells = 1): AsyncGenerator<Row> {
@@ -47,11 +52,17 @@ export async function* csvRows(input: Input, { delimiter, trim }: Dialect, usual
   let line = 0
   function* drain(error: unknown): Generator<Row> {
     for (const { record: cells, raw } of parsed.splice(0)) {
-      if (cells.some((cell) => isMisquoted(cell, raw))) throw new QuoteError(line)
+      if (cells.some((cell) => isMisquoted(cell, raw))) throw quoteError(line)
       if (cells.some(isFilled)) yield { line, cells }
       line += 1 + countLineBreaks(cells.join())
     }
-    if (error) throw new QuoteError(line)
+    if (error) throw quoteError(line)
+    // The parser limits the text of a row, but not the number of its cells. Its types omit the row in progress.
+    if ((parser as unknown as { state: { record: string[] } }).state.record.length > CELLS_MAX) {
+      throw new DialectError('BadRequest', `line ${line}: the row has more than ${CELLS_MAX} cells`, {
+        hint: 'put each key on a line of its own',
+      })
+    }
   }
   for await (const text of input.text()) yield* drain(await new Promise((resolve) => parser.write(text, resolve)))
   yield* drain(await new Promise((resolve) => parser.end((error?: Error) => resolve(error))))

@@ -1,9 +1,15 @@
-import { type KvError, refuseDuplicateFields } from '@base-kv/base/internal'
+import { type KvError, limits, refuseDuplicateFields } from '@base-kv/base/internal'
 import { atPlace, type Input, invalid, quoted, RECORD_CHARS_MAX } from './record.ts'
 
 /** Most of the input is inside strings, where a pattern advances much faster than a loop. */
 const PLAIN_CHARS = /[^"\\\n]+/y
 const SYNTAX_HINT = 'correct the JSON, or export the file again if it was cut off'
+/**
+ * A value with more commas and opening brackets is no entry of an export, so it could only be stored as it is written. One
+ * that is too long for that is refused unparsed, because its parts would take many times the memory of its text.
+ */
+const ENTRY_PARTS_MAX = 100
+const TOO_LONG_HINT = `a value can have ${limits.valueBytesCeiling} bytes; to store the members of a large object, use --from json --nested flatten`
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
@@ -111,6 +117,7 @@ export class JsonCursor {
   async #valueText(place: string): Promise<string> {
     let found = ''
     let depth = 0
+    let parts = 0
     let isInString = false
     let isEscaped = false
     do {
@@ -128,14 +135,18 @@ export class JsonCursor {
           isEscaped = !isEscaped && char === '\\'
         } else if (depth === 0 && ',:]} \t\r\n'.includes(char)) break
         else if (char === '"') isInString = true
-        else if (char === '{' || char === '[') depth++
+        else if (char === '{' || char === '[') {
+          depth++
+          parts++
+        } else if (char === ',') parts++
         else if (char === '}' || char === ']') depth--
         else if (char === '\n') this.#line++
       }
       found += text.slice(this.#at, at)
       this.#at = at
       if (at < text.length) return found
-      if (found.length > RECORD_CHARS_MAX) throw invalid(place, 'the JSON value is too long or not closed', SYNTAX_HINT)
+      if (found.length > (parts > ENTRY_PARTS_MAX ? limits.valueBytesCeiling : RECORD_CHARS_MAX))
+        throw invalid(place, 'the JSON value is too long or not closed', TOO_LONG_HINT)
     } while (await this.#load())
     if (depth > 0 || isInString) throw invalid(place, 'invalid JSON: the value is not closed', SYNTAX_HINT)
     return found

@@ -1,5 +1,4 @@
 /** Chooses the reader for the input of `import`, and applies the checks that all formats share. */
-import { createHash } from 'node:crypto'
 import { KvError, limits } from '@base-kv/base/internal'
 import { readCsv } from './csv.ts'
 import { readEnv } from './env.ts'
@@ -17,10 +16,10 @@ import {
   type ReadFlags,
   type Warn,
 } from './record.ts'
+import { SeenKeys } from './seen-keys.ts'
 
 const CHUNK_KEYS = 1024
 const CHUNK_BYTES = 4 * 1024 * 1024
-const COMPARED_KEYS_MAX = 2_000_000
 
 const READERS: Record<Format, Reader> = {
   jsonl: readJsonLines,
@@ -86,13 +85,17 @@ async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise
     if (earlier) earlier.more++
     else warnings.set(message, { place, more: 0 })
   }
-  const refuseConflict = EDITED.includes(format) ? conflictCheck() : undefined
+  const seen = EDITED.includes(format) ? new SeenKeys() : undefined
   let count = 0
   let largest: ImportRecord | undefined
   let expiring: ImportRecord | undefined
   for await (const record of READERS[format](input, flags, warn)) {
     checkSizes(record)
-    refuseConflict?.(record)
+    if (seen && !seen.add(record))
+      await refuseConflict(
+        record,
+        READERS[format](input, flags, () => {}),
+      )
     count++
     if (record.ttlMs !== undefined) expiring ??= record
     if (!largest || record.value.length > largest.value.length) largest = record
@@ -106,26 +109,15 @@ async function checkAll(input: Input, format: Format, flags: ReadFlags): Promise
   }
 }
 
-function conflictCheck(): (record: ImportRecord) => void {
-  const seen = new Map<string, Pick<ImportRecord, 'place' | 'ttlMs'> & { value: string }>()
-  return ({ place, key, value, ttlMs }) => {
-    const id = fingerprint(key)
-    const entry = { place, ttlMs, value: fingerprint(value) }
-    const earlier = seen.get(id)
-    if (!earlier) seen.set(id, entry)
-    else if (earlier.value !== entry.value || earlier.ttlMs !== ttlMs) {
-      const difference = earlier.ttlMs === ttlMs ? 'value' : 'TTL'
-      const name = quoted(Buffer.from(key).toString())
-      throw invalid(place, `the key ${name} has another ${difference} on ${earlier.place}`, 'remove one of the two')
-    }
-    if (seen.size > COMPARED_KEYS_MAX)
-      throw invalid(place, `the file has more than ${COMPARED_KEYS_MAX} keys`, 'split it, or convert it to JSON Lines')
+/** Only digests are kept, so the earlier record with this key is found by reading the input again. */
+async function refuseConflict({ place, key, ttlMs }: ImportRecord, all: AsyncIterable<ImportRecord>): Promise<void> {
+  for await (const earlier of all) {
+    if (Buffer.compare(earlier.key, key) !== 0) continue
+    const difference = earlier.ttlMs === ttlMs ? 'value' : 'TTL'
+    const name = quoted(Buffer.from(key).toString())
+    throw invalid(place, `the key ${name} has another ${difference} on ${earlier.place}`, 'remove one of the two')
   }
 }
-
-/** At most 32 characters, so that the memory for each key is bounded. */
-const fingerprint = (bytes: Uint8Array): string =>
-  (bytes.length < 32 ? Buffer.from(bytes) : createHash('sha256').update(bytes).digest()).toString('latin1')
 
 function checkSizes({ place, key, value }: ImportRecord): void {
   if (key.length === 0) throw invalid(place, 'the key is empty', 'add a key, or remove the entry')
