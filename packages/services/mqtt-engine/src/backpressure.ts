@@ -13,8 +13,8 @@ const HOLD_MAX_MS = 5_000
 const WAIT_MAX_MS = HOLD_MAX_MS / 2
 /** A message that arrives this long after a notice shows that the notice was lost or has run out. */
 const REPEAT_MS = HOLD_MAX_MS / 5
-/** Below the shortest keep-alive interval, because the socket of a held client may not be read. */
-const KEEP_ALIVE_MS = 500
+/** A quarter of the shortest keep-alive interval, because the socket of a held client may not be read. */
+const KEEP_ALIVE_MS = 250
 
 interface Notice extends Packet {
   readonly holds?: boolean
@@ -77,10 +77,10 @@ export class Backpressure {
   }
 
   /** Resolves when the client is released, or may publish one message although it is held. */
-  async wait(link: Link): Promise<void> {
+  async wait(link: Link, keepAlive: () => void): Promise<void> {
     const { id } = link.client
     for (const untilMs = performance.now() + WAIT_MAX_MS; this.isHeld(link) && performance.now() < untilMs;) {
-      link.refreshKeepAlive()
+      keepAlive()
       await within(KEEP_ALIVE_MS, new Promise<void>((resolve) => this.#wakers.set(id, resolve)))
       this.#wakers.delete(id)
     }

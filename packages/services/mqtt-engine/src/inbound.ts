@@ -54,6 +54,8 @@ export class Inbound {
   readonly #unreleased = new Set<number>()
   #session: InboundSession | null = null
   #running: Promise<void> | null = null
+  /** A ping may have been waiting in the socket since this time. */
+  #unansweredSinceMs = 0
 
   constructor(link: Link, { broker, publishGate, backpressure }: InboundDeps) {
     this.#gate = publishGate
@@ -98,9 +100,10 @@ export class Inbound {
   }
 
   async #run(session: InboundSession): Promise<void> {
+    this.#unansweredSinceMs = performance.now()
     try {
       for (let first; (first = this.#waiting[0]);) {
-        if (isBatched(first) && this.#isHeld) await this.#backpressure.wait(this.#link)
+        if (isBatched(first) && this.#isHeld) await this.#backpressure.wait(this.#link, () => this.#keepAlive())
         let batch = isBatched(first) ? [] : this.#waiting.splice(0, 1)
         if (isBatched(first)) await this.#gate.run(() => this.#publish((batch = this.#nextBatch()), session))
         else if (first.packet.cmd === 'disconnect') await session.disconnect()
@@ -117,6 +120,16 @@ export class Inbound {
       this.#link.fail(thrown)
     }
     this.#running = null
+  }
+
+  /** A held client's ping can be behind more messages than the broker reads. Without an answer, the client would disconnect. */
+  #keepAlive(): void {
+    const link = this.#link
+    link.refreshKeepAlive()
+    if (!this.#isFull || link.isFull || link.keepAliveMs === 0) return
+    if (performance.now() - this.#unansweredSinceMs < link.keepAliveMs / 4) return
+    this.#unansweredSinceMs = performance.now()
+    link.write({ cmd: 'pingresp' })
   }
 
   /** Has at most one step of each QoS 2 handshake, and one QoS 1 or 2 message of a held client. */
