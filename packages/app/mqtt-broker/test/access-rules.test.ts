@@ -222,3 +222,19 @@ test('a stream of denied messages does not cost a read for each subscriber and m
   }
   expect(one.calls.length).toBeLessThan(100)
 })
+
+test.each(['has slow routes', 'stores no principal'])(
+  'a denial ends at once when another user resumes the session at a broker that %s',
+  async (what) => {
+    const cluster = await startCluster()
+    const one = await ruledBroker(cluster, NO_RAW)
+    const two = await (what === 'has slow routes' ? ruledBroker(cluster, NO_RAW) : cluster.broker())
+    await subscribeAndLeave(one)
+    await send(one, ['raw'])
+    two.faults.aroundRoutes = (_call, run) => sleep(300).then(run)
+    if (what === 'has slow routes') await (await two.connect('c', { username: 'other' })).disconnect()
+    else await two.state.inboxes.attach({ tenant, client: 'c', broker: two.id })
+    await send(one, ['raw'])
+    expect(await backlogAt(one, { username: 'other' })).toEqual(['raw'])
+  },
+)

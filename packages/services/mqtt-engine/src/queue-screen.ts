@@ -15,7 +15,7 @@ import { Throttle } from './throttle.ts'
 
 /** The share of a queue that this broker may fill between two checks. Other brokers fill it too. */
 const UNCHECKED_SHARE = 0.1
-/** How long one read of a session confirms denials. A client that connects meanwhile still gets the live messages. */
+/** How long one read of a session confirms denials. Another user that resumes it meanwhile changes its routes. */
 const CONFIRMED_MS = 1_000
 
 export interface QueueScreenDeps {
@@ -89,7 +89,9 @@ export class QueueScreen {
 
   /** A route does not show who resumed its session last. @returns the rights that the clients' sessions confirm */
   async #confirm(clients: ReadonlyMap<Rights, string>): Promise<Set<Rights>> {
-    const { broker } = this.#deps
+    const { broker, detector } = this.#deps
+    // A broker of release 0.4.0 announces no rules, and lets another user resume a session without changing its routes.
+    if (detector.liveBrokers.some((name) => !detector.rulesDigestOf(name))) this.#recentReads.clear()
     const confirmed = new Set<Rights>()
     const confirm = async ([rights, client]: [Rights, string]): Promise<void> => {
       if (this.#areTrusted(rights, client, await this.#recentRead(rights, client))) confirmed.add(rights)

@@ -78,7 +78,7 @@ export class Sessions {
 
   /**
    * Stores the principal of a connection that resumes a session, because other brokers trust only that of the last connection.
-   * It then writes the routes in the background, which also repairs a subscription whose broker crashed between its two writes.
+   * It then writes the routes, which also repairs a subscription whose broker crashed between its two writes.
    */
   async resume(owned: OwnedSession, { subscriptions, stamp, principal }: Resumption): Promise<void> {
     const current = subscriptions.map((one) => withPrincipal(one, principal, owned))
@@ -96,7 +96,9 @@ export class Sessions {
         incarnation = reply.stamp || incarnation
       }
     } finally {
-      this.addRoutes(owned.client, current, incarnation).catch(() => {})
+      const added = this.addRoutes(owned.client, current, incarnation).catch(() => {})
+      // Until then, publishers could apply the rules of the previous login.
+      if (subscriptions.some((one) => (principalOf(one) ?? principal) !== principal)) await added
     }
   }
 
