@@ -66,6 +66,17 @@ describe('backpressure', () => {
     expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
   })
 
+  test.each([900, 3_000])('a held publisher with %i messages in flight gets PINGRESP in time', async (count) => {
+    const [one, two] = await (await startCluster()).brokers()
+    acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))
+    const source = await one.connect('source', { keepalive: 10 })
+    source.send(...numbers(count).map((payload) => publish(payload)))
+    await sleep(1_000)
+    source.send({ cmd: 'pingreq' })
+    await sleep(3_000)
+    expect(source.all('pingresp')).toHaveLength(1)
+  })
+
   test('a clean subscriber that makes progress is not disconnected for its backlog', async () => {
     const one = await (await startCluster()).broker()
     const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/b', 1)
@@ -139,9 +150,12 @@ test.each([
   },
 )
 
-test('a message that is queued after the death of a broker without a backlog has no DUP flag', async () => {
+test.each([0, 100])('a broker that dies after delivering a backlog of %i causes no DUP flag', async (count) => {
   const [one, two] = await (await startCluster()).brokers()
-  await (await one.connect('c')).subscribe('a/b', 1)
+  await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
+  await stream(two, numbers(count))
+  await one.connect('c')
+  await sleep(1_000)
   one.kill()
   await stream(two, numbers(10))
   expect((await (await two.connect('c')).expect('publish', 10)).filter(({ dup }) => dup)).toEqual([])

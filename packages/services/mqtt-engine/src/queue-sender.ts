@@ -204,6 +204,10 @@ export class QueueSender {
     if (link.client.closed) await record.saveUnmarkedEnd(attached.unmarkedEnd > this.#next ? attached.unmarkedEnd : 0)
   }
 
+  get #hasDeliveredAll(): boolean {
+    return !this.#mayHaveMore && this.#ahead.isIdle && this.#inFlight.size + this.#remove.length === 0
+  }
+
   /** The number of messages that the client can be sent now. */
   get #room(): number {
     return this.#roomWith(0)
@@ -301,6 +305,7 @@ export class QueueSender {
     try {
       await this.#advance()
       if (isAwaited) this.#deps.waited(performance.now() - startMs)
+      if (this.#hasDeliveredAll) void this.#deps.record.saveUnmarkedEnd(0)
     } catch (thrown) {
       this.#fail(thrown)
     }

@@ -50,6 +50,10 @@ export class ReadAhead {
     return this.#isReading && this.#held.length === 0
   }
 
+  get isIdle(): boolean {
+    return !this.#isReading && this.#held.length === 0
+  }
+
   removeFirst(): void {
     this.#bytes -= this.#held.shift()?.bytes ?? 0
   }
