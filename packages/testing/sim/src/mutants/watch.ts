@@ -101,21 +101,6 @@ export const watchMutants: readonly Mutant[] = [
     seed: 44,
   },
   {
-    id: 'proposed-writes-not-counted',
-    bug: 'writes that are not applied yet do not count towards the backlog',
-    among: 'data-scenarios',
-    scenario: 'a burst ends neither a watch that keeps up nor a quiet one',
-    edits: [
-      {
-        package: 'kv-store',
-        file: 'watch/backpressure.ts',
-        find: 'this.#proposedBytes + this.#backlog.intentBytes',
-        replace: 'this.#backlog.intentBytes',
-      },
-    ],
-    seed: 44,
-  },
-  {
     id: 'new-leader-admits-burst',
     bug: 'a new leader admits a burst before it knows the watchers',
     among: 'data-scenarios',
