@@ -14,7 +14,7 @@ const { invalid, parse, contents, mapping, section, list, text } = reader
 const ACCOUNT_KEYS = ['publish', 'subscribe', 'deny', 'clientIds']
 const QUOTE_HINT = 'write a filter that starts with # in quotes'
 const EDIT_HINT = 'edit the file; `base-kv mqtt hash-password` prints a hash'
-const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user\`; see ${PAGE}`
+const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user NAME --users FILE\`; see ${PAGE}`
 
 /** @param file for error messages @throws KvError BadConfig */
 export function parseUsers(yaml: string, file: string): Users {
@@ -156,5 +156,9 @@ function clientIdPattern(value: unknown, at: string): string {
 function passwordHash(value: unknown, at: string): string {
   // The value is not quoted: it may be a password pasted by mistake.
   if (typeof value === 'string' && isPasswordHash(value)) return value
-  throw invalid(at, 'is not a password hash', 'use `base-kv mqtt add-user` or `base-kv mqtt hash-password`')
+  throw invalid(
+    at,
+    'is not a password hash',
+    'use `base-kv mqtt add-user NAME --users FILE` or `base-kv mqtt hash-password`',
+  )
 }

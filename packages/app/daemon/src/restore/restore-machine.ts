@@ -103,7 +103,7 @@ export async function restoreMachine(
     if (code === 'StorageFailed') {
       const { message } = thrown as KvError
       const remedy = systemRemedy(message) ?? `check the disk of ${first.dataDir} and its free space`
-      const hint = `${remedy}, then run \`base-kv backup restore\` again`
+      const hint = `${remedy}, then run \`base-kv backup restore DIR\` again`
       throw new KvError('StorageFailed', message, { hint, cause: thrown })
     }
     const isRejected = !isOpen || code === 'Corrupt' || code === 'BadConfig' || code === 'BadRequest'
@@ -164,7 +164,7 @@ function checkCluster({ nodes, atMs }: RestoredCluster, node: string, { header }
 
 const interrupted = (dataDir: string): KvError =>
   new KvError('Cancelled', 'interrupted', {
-    hint: `the node refuses to start until you run \`base-kv backup restore\` again or empty ${dataDir}`,
+    hint: `the node refuses to start until you run \`base-kv backup restore DIR\` again or empty ${dataDir}`,
   })
 
 async function buildStores(

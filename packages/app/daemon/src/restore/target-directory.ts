@@ -26,7 +26,7 @@ export async function refuseUnfinishedRestore(
 ): Promise<void> {
   if ((await fileAt(join(dataDir, STAGING, PID_FILE)).read()) === undefined) return
   throw new KvError('BadConfig', `data directory ${dataDir} holds an unfinished restore`, {
-    hint: `wait for \`base-kv backup restore\` to finish, or run it again; to start without the backup, empty ${dataDir}`,
+    hint: `wait for \`base-kv backup restore DIR\` to finish, or run it again; to start without the backup, empty ${dataDir}`,
   })
 }
 

@@ -16,7 +16,7 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
       'TryLater',
       `range ${shortRangeId(rightId)} has no replica with data on the store that leads range ${shortRangeId(left.id)}`,
       {
-        hint: 'give both ranges the same members with `base-kv range replicas`',
+        hint: 'give both ranges the same members with `base-kv range replicas --range ID --voters LIST`',
       },
     )
   }
@@ -52,7 +52,7 @@ export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefi
       'TryLater',
       `ranges ${shortRangeId(left.id)} and ${shortRangeId(rightId)} are held by different stores`,
       {
-        hint: 'give both ranges the same members with `base-kv range replicas`',
+        hint: 'give both ranges the same members with `base-kv range replicas --range ID --voters LIST`',
       },
     )
   }

@@ -95,7 +95,7 @@ async function checkLeaderless(context: StoreContext, range: Range): Promise<KvE
       hint: 'retry shortly',
     })
   return new KvError('BadRequest', `range ${shortRangeId(id)} has a leader: there is nothing to recover`, {
-    hint: 'change its members with `base-kv range replicas`',
+    hint: 'change its members with `base-kv range replicas --range ID --voters LIST`',
   })
 }
 
