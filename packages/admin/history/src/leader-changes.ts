@@ -2,10 +2,11 @@
  * Distinguishes planned transfers from elections. Descriptors do not say why a term began, so it is inferred: a change of leader is
  * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
+import { sharedTimes } from '@base-kv/base/internal'
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
 
 /** How late the former leader's report can be: the longest pause between two reports of a node, and a second for gossip. */
-const GRACE_MS = 6_000
+const GRACE_MS = sharedTimes.idleReportIntervalMs + 1_000
 
 export interface LeaderChange {
   readonly kind: 'election' | 'transfer'
