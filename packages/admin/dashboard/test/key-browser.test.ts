@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatJson } from '../src/browser/format-json.ts'
 import { foldersOf, nameParts, nameWithin } from '../src/browser/key-names.ts'
 import { bytesOf, draftBytes, draftOf, editDraft } from '../src/browser/value-text.ts'
 
-test('any value survives the editor, whose text area drops carriage returns', () => {
+test('any value survives the editor, whose text area drops carriage returns', async () => {
   const texts = ['a\r\nb', '\ufeffmark', 'a\u202eb', 'hex:00', ' \n\t', ''].map((text) => Buffer.from(text))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array(), fc.constantFrom(...texts)), (value) => {
       const draft = draftOf(bytesOf(`hex:${Buffer.from(value).toString('hex')}`))
       expect([...draftBytes(editDraft(draft, draft.text.replace(/\r\n?/g, '\n')))!]).toEqual([...value])
@@ -36,9 +36,9 @@ test.each([
   expect(edited(stored, edits)).toBe(saved)
 })
 
-test('the saved text has the lines that the editor showed', () => {
+test('the saved text has the lines that the editor showed', async () => {
   const textOf = (...units: string[]) => fc.string({ unit: fc.constantFrom(...units) })
-  fc.assert(
+  await fc.assert(
     fc.property(textOf('a', '\r', '\n'), fc.array(textOf('a', 'b', '\n'), { minLength: 1 }), (stored, edits) => {
       expect(edited(stored, edits).replace(/\r\n?/g, '\n')).toBe(edits.at(-1))
     }),
@@ -46,11 +46,11 @@ test('the saved text has the lines that the editor showed', () => {
   )
 })
 
-test('formatting JSON keeps numbers, escapes, duplicate keys and their order', () => {
+test('formatting JSON keeps numbers, escapes, duplicate keys and their order', async () => {
   expect(formatJson('{"2":12345678901234567890,"1":1.0E+400,"1":"\\u0041 ,\\"{","e":[ ]}\r\n', 1_000)).toBe(
     '{\n  "2": 12345678901234567890,\n  "1": 1.0E+400,\n  "1": "\\u0041 ,\\"{",\n  "e": []\n}',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue()), (value) => {
       expect(formatJson(JSON.stringify(value, null, '\t'), Infinity)).toBe(JSON.stringify(value, null, 2))
     }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { rangeId, shortRangeId as cliRangeId, showBytes } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import type { Placement } from '@base-kv/history/internal'
@@ -15,12 +15,12 @@ import { selectRanges } from '../src/ranges/select-ranges.ts'
 /** Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up. */
 const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
 
-test('search finds the range of any key in byte order', () => {
+test('search finds the range of any key in byte order', async () => {
   const key = fc.oneof(
     fc.uint8Array({ minLength: 1, maxLength: 3 }),
     fc.array(codePoint, { minLength: 1 }).map((points) => Buffer.from(String.fromCodePoint(...points))),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key), key, (splits, other) => {
       const bounds = [null, ...splits.sort(Buffer.compare).map(showBytes), null]
       const ranges = bounds.slice(1).map((endKey, i) => ({ startKey: bounds[i]!, endKey }))
@@ -103,9 +103,11 @@ test('a zoomed heat map keeps the range that covered its keys before a split, an
   expect(zoomed(map.keys, view.keys, { center: undefined, factor: 2 })).toEqual({ from: '', to: '' })
 })
 
-test('short range IDs are those of the CLI', () => {
+test('short range IDs are those of the CLI', async () => {
   const part = fc.oneof(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 10n ** 9n))
-  fc.assert(fc.property(part, part, (epoch, id) => shortRangeId(rangeId(epoch, id)) === cliRangeId(rangeId(epoch, id))))
+  await fc.assert(
+    fc.property(part, part, (epoch, id) => shortRangeId(rangeId(epoch, id)) === cliRangeId(rangeId(epoch, id))),
+  )
 })
 
 test('search finds a range by either ID, and the range of a key that looks like an ID', () => {

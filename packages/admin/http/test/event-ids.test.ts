@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { applyDelta, DeltaEncoder } from '../src/keys/byte-delta.ts'
 import { type CursorBases, cursorOf, EventIds } from '../src/keys/event-ids.ts'
 
-test('a delta gives back its target', () => {
+test('a delta gives back its target', async () => {
   const pieces = fc.array(fc.uint8Array({ max: 3, maxLength: 40 }), { minLength: 1, maxLength: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, fc.array(fc.nat()), fc.array(fc.nat()), (all, inBase, inTarget) => {
       const join = (picks: number[]) => Buffer.concat(picks.map((pick) => all[pick % all.length]!))
       const [base, target] = [join(inBase), join(inTarget)]

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { wholeKeySpace } from '@base-kv/base/internal'
 import type { KeyValue } from '@base-kv/client/internal'
 import { readFolderPage, type Scanner } from '../src/keys/folder-page.ts'
@@ -45,7 +45,7 @@ test('the pages list each key and folder of a level once, in order', async () =>
     pageKeys: fc.integer({ min: 1, max: 20 }),
     reverse: fc.boolean(),
   })
-  const listsLevel = fc.asyncProperty(cases, async ({ names, prefix, delimiter, limit, pageKeys, reverse }) => {
+  const listsLevel = fc.property(cases, async ({ names, prefix, delimiter, limit, pageKeys, reverse }) => {
     const rows = names
       .filter((name) => name.startsWith(prefix))
       .map((name) => {

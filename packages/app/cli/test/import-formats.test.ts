@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { KvError } from '@base-kv/base/internal'
 import { pipeInput } from '../src/import/input.ts'
 import type { ReadFlags } from '../src/import/record.ts'
@@ -283,7 +283,7 @@ describe('CSV', () => {
 
 test('any text survives CSV and JSON', async () => {
   const text = fc.string({ unit: fc.constantFrom(...Array.from('a,;\t"\\\r\n {}[]:ü😀')) })
-  const property = fc.asyncProperty(fc.array(text), fc.constantFrom(',', ';', '\t'), async (values, delimiter) => {
+  const property = fc.property(fc.array(text), fc.constantFrom(',', ';', '\t'), async (values, delimiter) => {
     const pairs = values.map((value, at) => [`k${at}`, value])
     const expected = pairs.map((pair) => pair.join('='))
     const cell = (one: string) =>

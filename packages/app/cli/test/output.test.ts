@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { codeWord, showBytes, showBytesShort } from '@base-kv/base/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseBytes } from '@base-kv/client/internal'
 import { parseDuration } from '../src/client-options.ts'
 import { showLogLine } from '../src/cluster/node-exit.ts'
@@ -8,15 +8,15 @@ import { showBytesCount, showTime } from '../src/output/show-units.ts'
 import { table } from '../src/output/table.ts'
 
 describe('keys and values as text', () => {
-  test('what is shown reads back as the same bytes', () => {
-    fc.assert(
+  test('what is shown reads back as the same bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(Uint8Array.from(parseBytes(showBytes(bytes)))).toEqual(bytes)
       }),
     )
     // Any code point except a surrogate. fast-check's `unit: 'binary'` takes seconds to set up.
     const codePoint = fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(codePoint), (points) => {
         const bytes = Buffer.from(String.fromCodePoint(...points))
         expect(Buffer.from(parseBytes(showBytes(bytes)))).toEqual(bytes)

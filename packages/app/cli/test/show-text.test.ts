@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parse } from 'yaml'
 import { parseBytes, showText } from '@base-kv/client/internal'
 import { jsonLine } from '../src/commands/key-flags.ts'
@@ -23,7 +23,7 @@ test('JSON, JSON Lines and YAML contain no raw control character and give the sa
     fc.uint8Array().map((array) => Buffer.from(array)),
   )
   await fc.assert(
-    fc.asyncProperty(bytes, async (original) => {
+    fc.property(bytes, async (original) => {
       const json = { value: showText(original) }
       const outputs = [
         [jsonText(json), JSON.parse],

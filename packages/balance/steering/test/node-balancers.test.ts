@@ -1,6 +1,6 @@
 /** Operators' commands and queries, on nodes whose registers replicate instantly. */
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { builtInFactories } from '@base-kv/balancers/internal'
 import { type Command, landscapeOf } from '@base-kv/landscape/internal'
 import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
@@ -142,9 +142,9 @@ test('states are those of live stores, and keep their timestamp until they chang
   expect(after.get(modelStore(1))!.hlc).toBeGreaterThan(before.get(modelStore(1))!.hlc)
 })
 
-test('all nodes derive the same plan from any given landscape', () => {
+test('all nodes derive the same plan from any given landscape', async () => {
   const range = fc.record({ first: fc.nat(20), voters: fc.integer({ min: 1, max: 5 }), learners: fc.nat(2) })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 8 }),
       fc.array(range, { minLength: 1, maxLength: 20 }),

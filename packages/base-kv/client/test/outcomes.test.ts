@@ -6,7 +6,7 @@
 import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type KvClient, openClient } from '../src/internal.ts'
 import { answer, type Fate, FakeCluster } from './fake-cluster.ts'
 
@@ -56,7 +56,7 @@ test('every operation settles once, with its true outcome', async () => {
   let recovered = 0
   try {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 40 }), fc.boolean(), async (steps, forward) => {
+      fc.property(fc.array(step, { minLength: 8, maxLength: 40 }), fc.boolean(), async (steps, forward) => {
         cluster.followersForward = forward
         const ends = steps.map(async (one, at): Promise<void> => {
           await turns(steps.slice(0, at).filter(({ goesOn }) => !goesOn).length)

@@ -1,6 +1,6 @@
 import { compareEnds, compareStarts, contains } from '@base-kv/base/internal'
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { RangeReport } from '@base-kv/landscape/internal'
 import { AddressBook, isAddress } from '../src/address-book.ts'
 import { backOffMs } from '../src/back-off.ts'
@@ -111,7 +111,7 @@ describe('the route table', () => {
     expect(parts.routes).toEqual(whole.routes)
   })
 
-  test('for any reports: no overlap, and each key has the newest claim on it', () => {
+  test('for any reports: no overlap, and each key has the newest claim on it', async () => {
     const letter = fc.constantFrom(null, 'b', 'd', 'f', 'h')
     const claim = fc
       .record({
@@ -125,7 +125,7 @@ describe('the route table', () => {
       })
       .filter(({ start, end }) => start === null || end === null || start < end)
       .map(({ start, end, rangeId, ...more }) => report(rangeId, start, end, more))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom('A', 'B', 'C'), fc.array(claim, { maxLength: 4 }))), (learnt) => {
         const table = new RouteTable()
         const last = new Map<string, RangeReport[]>()

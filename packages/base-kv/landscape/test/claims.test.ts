@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { type Boundary, contains } from '@base-kv/base/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { layClaims, pieceOf } from '../src/internal.ts'
 
 const key = (text: string | null): Uint8Array | null => (text === null ? null : Buffer.from(text))
@@ -37,14 +37,14 @@ describe('overlapping claims', () => {
     expect(pieceOf(layClaims([]), Buffer.from('a'))).toBeUndefined()
   })
 
-  test('for any claims: sorted, without overlap, and each key has the first claim on it', () => {
+  test('for any claims: sorted, without overlap, and each key has the first claim on it', async () => {
     const letters = ['b', 'd', 'f', 'h', 'j']
     const edge = fc.constantFrom(null, ...letters)
     const any = fc
       .tuple(edge, edge)
       .filter(([a, b]) => a !== b || a === null)
       .map(([a, b]) => (a !== null && b !== null && a > b ? claim('', b, a) : claim('', a, b)))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any, { maxLength: 8 }), (claims) => {
         const pieces = layClaims(claims)
         for (const [i, { boundary }] of pieces.entries()) {

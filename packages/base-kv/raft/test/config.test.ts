@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { replicaId, type ReplicaId, type StoreId } from '@base-kv/base/internal'
 import {
   type Config,
@@ -37,8 +37,8 @@ const configs = fc
   })
 
 describe('configuration bytes', () => {
-  test('round-trip', () => {
-    fc.assert(
+  test('round-trip', async () => {
+    await fc.assert(
       fc.property(configs, (config) => {
         expect(decodeConfig(encodeConfig(config))).toEqual(config)
       }),
@@ -46,8 +46,8 @@ describe('configuration bytes', () => {
     expect(decodeConfig(encodeConfig(emptyConfig))).toEqual(emptyConfig)
   })
 
-  test('arbitrary bytes are rejected or are a canonical encoding', () => {
-    fc.assert(
+  test('arbitrary bytes are rejected or are a canonical encoding', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         const config = decodeConfig(bytes)
         if (config) expect(encodeConfig(config)).toEqual(bytes)
@@ -55,8 +55,8 @@ describe('configuration bytes', () => {
     )
   })
 
-  test('one changed, missing or added byte never decodes to the same configuration', () => {
-    fc.assert(
+  test('one changed, missing or added byte never decodes to the same configuration', async () => {
+    await fc.assert(
       fc.property(configs, fc.nat(), fc.integer({ min: 1, max: 255 }), (config, position, change) => {
         const bytes = encodeConfig(config)
         const at = position % bytes.length
@@ -87,12 +87,12 @@ describe('configuration bytes', () => {
 })
 
 describe('changes', () => {
-  test('every reachable configuration is well formed', () => {
-    fc.assert(fc.property(configs, wellFormed))
+  test('every reachable configuration is well formed', async () => {
+    await fc.assert(fc.property(configs, wellFormed))
   })
 
-  test('existing members keep their replica ID, and new ones get the entry index', () => {
-    fc.assert(
+  test('existing members keep their replica ID, and new ones get the entry index', async () => {
+    await fc.assert(
       fc.property(configs, voterSet, storeSet, (before, voters, others) => {
         const config = isJoint(before) ? leaveJoint(before) : before
         const learners = others.filter((id) => !voters.includes(id))

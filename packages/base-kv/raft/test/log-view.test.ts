@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type LogIndex, type Term } from '@base-kv/base/internal'
 import { type Entry, EntryType, encodeConfig, initialConfig, type SnapshotMeta } from '@base-kv/raft/internal'
 import { Inflight } from '../src/inflight.ts'
@@ -64,8 +64,8 @@ function compare(log: LogView, model: readonly Entry[], base: SnapshotMeta): voi
 }
 
 describe('the log in memory and on disk', () => {
-  test('matches a model through appends, truncation, compaction, writes and eviction', () => {
-    fc.assert(
+  test('matches a model through appends, truncation, compaction, writes and eviction', async () => {
+    await fc.assert(
       fc.property(steps, fc.constantFrom(0, 100, 10_000), (list, cacheBytesMax) => {
         const disk = new MemoryLog(snapshot)
         const log = new LogView({ snapshot, lastIndex: 1 }, disk, cacheBytesMax)
@@ -124,13 +124,13 @@ describe('the log in memory and on disk', () => {
 })
 
 describe('writes in flight', () => {
-  test('never mark a replaced entry durable', () => {
+  test('never mark a replaced entry durable', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('append' as const), count: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ kind: fc.constant('truncate' as const), count: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ kind: fc.constantFrom('write' as const, 'done' as const), count: fc.constant(1) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (list) => {
         const persistence = new Persistence(0, 1, null)
         // Each entry is a unique number, and the disk is the result of the completed writes.
@@ -167,13 +167,13 @@ describe('writes in flight', () => {
 })
 
 describe('the window', () => {
-  test('tracks appends in flight like a plain list', () => {
+  test('tracks appends in flight like a plain list', async () => {
     const step = fc.oneof(
       fc.record({ add: fc.integer({ min: 0, max: 50 }) }),
       fc.record({ free: fc.integer({ min: 0, max: 12 }) }),
       fc.constant({ clear: true }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (list) => {
         const window = new Inflight(5, 100)
         let model: { last: number; bytes: number }[] = []

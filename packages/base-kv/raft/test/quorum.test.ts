@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { jointValue, jointVoteResult, majorityValue, voteResult } from '@base-kv/raft/internal'
 
 // The models define a quorum by trying every subset of voters, not by sorting or counting.
@@ -34,24 +34,24 @@ const values = fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 9 })
 const votes = fc.array(fc.constantFrom<Vote>(true, false, undefined), { maxLength: 9 })
 
 describe('quorum arithmetic agrees with a naive model', () => {
-  test('majority value', () => {
-    fc.assert(fc.property(values, (list) => majorityValue([...list]) === modelValue(list)))
+  test('majority value', async () => {
+    await fc.assert(fc.property(values, (list) => majorityValue([...list]) === modelValue(list)))
   })
 
-  test('joint value', () => {
-    fc.assert(
+  test('joint value', async () => {
+    await fc.assert(
       fc.property(values, values, (a, b) => jointValue([...a], [...b]) === Math.min(modelValue(a), modelValue(b))),
     )
   })
 
-  test('vote result', () => {
-    fc.assert(fc.property(votes, (list) => voteResult(list) === modelVotes([list])))
-    fc.assert(fc.property(votes, votes, (a, b) => jointVoteResult(a, b) === modelVotes([a, b])))
+  test('vote result', async () => {
+    await fc.assert(fc.property(votes, (list) => voteResult(list) === modelVotes([list])))
+    await fc.assert(fc.property(votes, votes, (a, b) => jointVoteResult(a, b) === modelVotes([a, b])))
   })
 
-  test('further votes never reverse a result', () => {
+  test('further votes never reverse a result', async () => {
     const step = fc.tuple(fc.nat(8), fc.boolean())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.array(step, { maxLength: 12 }), (size, steps) => {
         const list: Vote[] = Array.from({ length: size }, () => undefined)
         let before = voteResult(list)
@@ -67,8 +67,8 @@ describe('quorum arithmetic agrees with a naive model', () => {
     )
   })
 
-  test('two majorities always share a member', () => {
-    fc.assert(
+  test('two majorities always share a member', async () => {
+    await fc.assert(
       fc.property(votes, votes, (a, b) => {
         const size = Math.min(a.length, b.length)
         const one = a.slice(0, size).map((vote) => vote === true)

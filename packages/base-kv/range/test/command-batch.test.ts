@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type ClientId,
   type Command,
@@ -35,12 +35,12 @@ const decode = (data: Uint8Array) => {
 }
 
 describe('commands in a log entry', () => {
-  test('round-trip with their request IDs', () => {
-    fc.assert(fc.property(fc.array(command), (commands) => expect(decode(encode(commands))).toEqual(commands)))
+  test('round-trip with their request IDs', async () => {
+    await fc.assert(fc.property(fc.array(command), (commands) => expect(decode(encode(commands))).toEqual(commands)))
   })
 
-  test('truncated anywhere, an entry is refused or has fewer commands, never other ones', () => {
-    fc.assert(
+  test('truncated anywhere, an entry is refused or has fewer commands, never other ones', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 1 }), fc.nat(), (commands, at) => {
         const whole = encode(commands)
         const cut = whole.subarray(0, 1 + (at % (whole.length - 1)))

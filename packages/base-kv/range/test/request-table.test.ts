@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base/internal'
 import type { ClientId, RequestId } from '@base-kv/range/internal'
 import type { LateValue, RangeData } from '@base-kv/storage/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RequestTable } from '../src/apply/request-table.ts'
 
 /** The key space `local`, and nothing else. */
@@ -184,10 +184,10 @@ const write = fc.record({
   isStray: fc.boolean(),
 })
 
-test('no write is applied twice, whatever its copies do, and all replicas remember the same', () => {
+test('no write is applied twice, whatever its copies do, and all replicas remember the same', async () => {
   const answer = () => 'x'.repeat(1_000)
   let forgot = false
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(write, { minLength: 1, maxLength: 6 }), { maxLength: 120 }),
       fc.array(fc.constantFrom('goes on', 'rests', 'restarts'), { maxLength: 120 }),
@@ -228,9 +228,9 @@ test('no write is applied twice, whatever its copies do, and all replicas rememb
   expect(forgot).toBe(true)
 })
 
-test('replicas that hibernate at different times agree, even about a misbehaving client', () => {
+test('replicas that hibernate at different times agree, even about a misbehaving client', async () => {
   const requestId = fc.record({ sequence: fc.integer({ min: 1, max: 60 }), seen: fc.integer({ min: 0, max: 200 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ requestId, isRetry: fc.boolean(), rests: fc.boolean() }), {
         minLength: 100,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { WrittenTogether } from '../src/load/written-together.ts'
 
 const key = (n: number) => Uint8Array.of(n)
@@ -26,9 +26,9 @@ describe('keys that are written together', () => {
     expect(together.isCutBy(key(5), 20 * MINUTE)).toBe(false)
   })
 
-  test('are all remembered, however many commands there were', () => {
+  test('are all remembered, however many commands there were', async () => {
     const command = fc.array(fc.nat(250), { minLength: 1, maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 100 }), fc.nat(250), (commands, cut) => {
         const together = new WrittenTogether()
         for (const keys of commands) writes(together, keys)

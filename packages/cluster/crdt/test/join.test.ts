@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { hostId } from '@base-kv/base/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Entry, OwnedMap, type Register, Registers } from '../src/internal.ts'
 
 const sizeOf = (key: string, { value }: Entry) => key.length + (value?.length ?? 0)
@@ -30,8 +30,8 @@ const seen = (map: OwnedMap) => [map.version, [...map.values()].map(([key, value
 describe('joining the deltas of one owner', () => {
   const states = fc.tuple(operations, fc.nat(30), fc.nat(30), fc.nat(30))
 
-  test('is commutative, associative and idempotent', () => {
-    fc.assert(
+  test('is commutative, associative and idempotent', async () => {
+    await fc.assert(
       fc.property(states, ([ops, i, j, k]) => {
         const [a, b, c] = [() => after(ops, i), () => after(ops, j), () => after(ops, k)]
         expect(seen(join(a(), b()))).toEqual(seen(join(b(), a())))
@@ -42,8 +42,8 @@ describe('joining the deltas of one owner', () => {
     )
   })
 
-  test('converges to the owner’s state with truncated, reordered and duplicated deltas', () => {
-    fc.assert(
+  test('converges to the owner’s state with truncated, reordered and duplicated deltas', async () => {
+    await fc.assert(
       fc.property(
         operations,
         fc.array(fc.tuple(fc.nat(30), fc.nat(30), fc.nat(12)), { maxLength: 40 }),
@@ -106,8 +106,8 @@ describe('registers', () => {
     value: fc.uint8Array({ maxLength: 1 }),
   })
 
-  test('converge in any order', () => {
-    fc.assert(
+  test('converge in any order', async () => {
+    await fc.assert(
       fc.property(fc.array(register, { minLength: 1, maxLength: 8 }), fc.nat(), (writes, shift) => {
         const [a, b] = [new Registers(), new Registers()]
         for (const write of writes) a.join('k', write)

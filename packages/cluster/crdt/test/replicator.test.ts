@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { hostId } from '@base-kv/base/internal'
 import { HybridClock } from '@base-kv/hlc/internal'
 import { seededRandom } from '@base-kv/test-kit/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defaultReplicatorOptions, Replicator } from '../src/internal.ts'
 import { encodeMessage } from '../src/wire.ts'
 import { Cluster } from './cluster.ts'
@@ -19,7 +19,7 @@ describe('replicas converge', () => {
     expect(cluster.equal()).toBe(true)
   })
 
-  test('under loss, repetition and reordering, with clocks hours apart, from any operations', () => {
+  test('under loss, repetition and reordering, with clocks hours apart, from any operations', async () => {
     const operation = fc.record({
       by: fc.nat(3),
       key: fc.constantFrom('a', 'b', 'c'),
@@ -27,7 +27,7 @@ describe('replicas converge', () => {
       register: fc.boolean(),
       pauseMs: fc.constantFrom(0, 50, 500),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 25 }), fc.nat(), (operations, seed) => {
         const cluster = new Cluster({ count: 4, seed, skewMs: [0, 3_600_000, -7_200_000, 20 * 3_600_000] })
         cluster.lossPercent = 30

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type HostId, hostId } from '@base-kv/base/internal'
 import { isQuorum, type Participant } from '../src/internal.ts'
 
@@ -24,10 +24,10 @@ describe('bootstrap quorums', () => {
     expect(isQuorum(parties, expected)).toBe(may)
   })
 
-  test('intersect for any number of nodes if all have the same seeds', () => {
+  test('intersect for any number of nodes if all have the same seeds', async () => {
     const hosts = Array.from({ length: 9 }, (_, i) => hostId(`h${i}`))
     const sides = fc.array(fc.constantFrom('left', 'right', 'neither'), { minLength: 9, maxLength: 9 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.subarray(hosts, { minLength: 1 }),
         sides,
@@ -48,10 +48,10 @@ describe('bootstrap quorums', () => {
     )
   })
 
-  test('intersect for any seeds if there are no more nodes than expected', () => {
+  test('intersect for any seeds if there are no more nodes than expected', async () => {
     const hosts = Array.from({ length: 7 }, (_, i) => hostId(`h${i}`))
     const lists = fc.array(fc.subarray(hosts), { minLength: 7, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(lists, fc.integer({ min: 0, max: 127 }), (seeds, mask) => {
         const may = (bit: number) =>
           isQuorum(

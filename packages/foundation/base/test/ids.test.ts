@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   parseRangeId,
   rangeId,
@@ -11,8 +11,8 @@ import {
 } from '@base-kv/base/internal'
 
 describe('ids', () => {
-  test('a range ID round-trips through text and bytes', () => {
-    fc.assert(
+  test('a range ID round-trips through text and bytes', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 2n ** 64n - 1n), (epoch, id) => {
         const range = rangeId(epoch, id)
         expect(rangeIdFromBytes(rangeIdToBytes(range))).toBe(range)
@@ -23,8 +23,8 @@ describe('ids', () => {
     expect(parseRangeId('x_1')).toBeUndefined()
   })
 
-  test('a store ID round-trips through bytes', () => {
-    fc.assert(
+  test('a store ID round-trips through bytes', async () => {
+    await fc.assert(
       fc.property(fc.uuid(), (uuid) => {
         expect(storeIdFromBytes(storeIdToBytes(storeId(uuid)))).toBe(uuid)
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Boundary,
   compareKeys,
@@ -18,16 +18,16 @@ const boundary = fc
   .map(([start, end]): Boundary => ({ start, end }))
 
 describe('key ranges', () => {
-  test('the order of keys is the order of their bytes', () => {
-    fc.assert(
+  test('the order of keys is the order of their bytes', async () => {
+    await fc.assert(
       fc.property(key, key, (a, b) => {
         expect(Math.sign(compareKeys(a, b))).toBe(Math.sign(Buffer.compare(a, b)))
       }),
     )
   })
 
-  test('a key is in the intersection exactly if it is in both boundaries', () => {
-    fc.assert(
+  test('a key is in the intersection exactly if it is in both boundaries', async () => {
+    await fc.assert(
       fc.property(boundary, boundary, key, (a, b, k) => {
         const both = intersect(a, b)
         expect(both !== undefined && contains(both, k)).toBe(contains(a, k) && contains(b, k))
@@ -35,16 +35,16 @@ describe('key ranges', () => {
     )
   })
 
-  test('a boundary that covers another contains its keys', () => {
-    fc.assert(
+  test('a boundary that covers another contains its keys', async () => {
+    await fc.assert(
       fc.property(boundary, boundary, key, (a, b, k) => {
         if (covers(a, b) && contains(b, k)) expect(contains(a, k)).toBe(true)
       }),
     )
   })
 
-  test('prefixEnd bounds exactly the keys with the prefix', () => {
-    fc.assert(
+  test('prefixEnd bounds exactly the keys with the prefix', async () => {
+    await fc.assert(
       fc.property(key, key, (prefix, k) => {
         const starts = Buffer.from(k).subarray(0, prefix.length).equals(Buffer.from(prefix))
         expect(contains({ start: prefix, end: prefixEnd(prefix) }, k)).toBe(starts)
@@ -56,8 +56,8 @@ describe('key ranges', () => {
     expect(buffer.toString()).toBe('ab')
   })
 
-  test('no key lies between lastKeyBefore(end) and end', () => {
-    fc.assert(
+  test('no key lies between lastKeyBefore(end) and end', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 4 }), key, (end, k) => {
         const last = lastKeyBefore(end)
         expect(compareKeys(last, end)).toBeLessThan(0)

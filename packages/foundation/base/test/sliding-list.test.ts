@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { expect, test } from '@jest/globals'
 import { SlidingList } from '@base-kv/base/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
-test('behaves like an array under any sequence of push, pop and shift', () => {
+test('behaves like an array under any sequence of push, pop and shift', async () => {
   const step = fc.oneof(
     { weight: 30, arbitrary: fc.constant('push') },
     { weight: 15, arbitrary: fc.constant('shift') },
     { weight: 5, arbitrary: fc.constant('pop') },
     { weight: 1, arbitrary: fc.constant('clear') },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 1_000, size: 'max' }), fc.nat(20), fc.nat(20), (steps, from, to) => {
       const list = new SlidingList<number>()
       let array: number[] = []

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compareHlc, HybridClock, hlcFromBigint, hlcToBigint } from '@base-kv/hlc/internal'
 
 const at = (walls: number[]) => {
@@ -8,12 +8,12 @@ const at = (walls: number[]) => {
 }
 
 describe('hybrid clock', () => {
-  test('timestamps increase regardless of the wall clock and of observed timestamps', () => {
+  test('timestamps increase regardless of the wall clock and of observed timestamps', async () => {
     const step = fc.oneof(
       fc.constant(null),
       fc.record({ ms: fc.integer({ min: 0, max: 100_000 }), counter: fc.integer({ min: 0, max: 0xffff }) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 100_000 }), { minLength: 1 }), fc.array(step), (walls, steps) => {
         const hlc = new HybridClock({}, { clock: at(walls) })
         let last = hlc.now()

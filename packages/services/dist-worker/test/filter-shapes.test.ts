@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { levelsOf, matches, pathOf } from '@base-kv/topics/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FilterShapes } from '../src/filter-shapes.ts'
 
 const name = fc.constantFrom('a', 'b', '', '$s', 'c+')
@@ -11,8 +11,8 @@ const filter = fc
 
 const takes = (one: string, other: string): boolean => matches(levelsOf(one), levelsOf(pathOf(other)))
 
-test('the candidates include every known matching filter exactly once', () => {
-  fc.assert(
+test('the candidates include every known matching filter exactly once', async () => {
+  await fc.assert(
     fc.property(fc.array(filter), topic, (filters, asked) => {
       const shapes = new FilterShapes()
       for (const each of filters) shapes.add({ tenant: 't', path: pathOf(each) })

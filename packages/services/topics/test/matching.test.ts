@@ -2,7 +2,7 @@
 import { runInThisContext } from 'node:vm'
 import { describe, expect, test } from '@jest/globals'
 import { compareKeys } from '@base-kv/base/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   matchingFilters,
   FilterTree,
@@ -38,8 +38,8 @@ const filter = fc
 const takes = (one: string, other: string): boolean => matches(levelsOf(pathOf(one)), levelsOf(pathOf(other)))
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts.map(pathOf))].sort()
 
-test('paths sort by the bytes of their levels, and none is a prefix of another', () => {
-  fc.assert(
+test('paths sort by the bytes of their levels, and none is a prefix of another', async () => {
+  await fc.assert(
     fc.property(topic, topic, (one, other) => {
       const levels = (text: string): Buffer[] => text.split('/').map((level) => Buffer.from(level))
       const [a, b] = [levels(one), levels(other)]
@@ -52,8 +52,8 @@ test('paths sort by the bytes of their levels, and none is a prefix of another',
   )
 })
 
-test('a topic tree finds the next matching filter, and the topics that a filter matches', () => {
-  fc.assert(
+test('a topic tree finds the next matching filter, and the topics that a filter matches', async () => {
+  await fc.assert(
     fc.property(
       fc.array(topic, { maxLength: 5 }),
       fc.array(topic, { maxLength: 2 }),
@@ -82,8 +82,8 @@ test('a topic tree finds the next matching filter, and the topics that a filter 
   )
 })
 
-test('a filter tree finds the filters that match a topic', () => {
-  fc.assert(
+test('a filter tree finds the filters that match a topic', async () => {
+  await fc.assert(
     fc.property(fc.array(filter), fc.array(filter), fc.array(topic), (filters, gone, topics) => {
       const tree = new FilterTree<string>()
       for (const one of [...filters, ...gone]) tree.add(pathOf(one), one)
@@ -129,13 +129,13 @@ describe('a skip scan finds the same as a full scan', () => {
       .filter(isTaken)
       .flatMap((one) => [`${one} 1`, `${one} 2`])
 
-  test('all filters that match a topic, unless there are too many', () => {
+  test('all filters that match a topic, unless there are too many', async () => {
     const all = matchingFilters(pathOf('a/b'), 11)!
     expect(all.map(topicOf).sort()).toEqual(
       ['#', '+/#', '+/+', '+/+/#', '+/b', '+/b/#', 'a/#', 'a/+', 'a/+/#', 'a/b', 'a/b/#'].sort(),
     )
     expect(matchingFilters(pathOf('a/b'), 10)).toBeNull()
-    fc.assert(
+    await fc.assert(
       fc.property(topic, fc.array(filter), (one, others) => {
         const candidates = new Set(matchingFilters(pathOf(one), 1_000))
         for (const other of others) expect(candidates.has(pathOf(other))).toBe(takes(other, one))
@@ -145,7 +145,7 @@ describe('a skip scan finds the same as a full scan', () => {
 
   test('filters for some topics', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(filter, { maxLength: 40 }),
         fc.array(topic, { minLength: 1, maxLength: 3 }),
         async (filters, topics) => {
@@ -160,7 +160,7 @@ describe('a skip scan finds the same as a full scan', () => {
 
   test('topics for a filter, also when resumed after any of them', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(topic, { maxLength: 40 }), filter, fc.nat(), async (topics, one, cut) => {
+      fc.property(fc.array(topic, { maxLength: 40 }), filter, fc.nat(), async (topics, one, cut) => {
         const { open } = disk(topics)
         const walk = new TopicsOfFilter(pathOf(one))
         const expected = wanted(topics, (each) => takes(one, each))

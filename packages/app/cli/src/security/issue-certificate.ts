@@ -1,6 +1,8 @@
 /** Creates ECDSA P-256 keys and X.509 certificates. */
 import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+// @peculiar/x509 needs this polyfill to be loaded first.
+import 'reflect-metadata'
 import * as x509 from '@peculiar/x509'
 import { KvError } from '@base-kv/base/internal'
 import { canonicalHost } from '@base-kv/rpc/internal'
