@@ -79,7 +79,7 @@ export class PendingRequests {
     if (!this.#deps.isAnyConnecting()) {
       // An attempt that timed out because this process stalled says nothing about the cluster.
       const isLong = this.#deps.nowMs() - Math.max(this.#disconnectedMs, wheel.longStallEndMs) >= timeoutMs
-      if (nodes.every(({ lastError }) => isPermanentRefusal(lastError)) || (isLong && !nodes.some(isRetryable))) {
+      if (nodes.every(({ lastError }) => isPermanentRefusal(lastError)) || (isLong && !nodes.some(hasAskedForRetry))) {
         this.fail(this.reason())
         return
       }
@@ -103,4 +103,4 @@ export class PendingRequests {
 }
 
 /** The node is running and asked for a retry. */
-const isRetryable = ({ lastError }: Node): boolean => lastError?.code === 'TryLater'
+const hasAskedForRetry = ({ lastError }: Node): boolean => lastError?.code === 'TryLater'

@@ -1,7 +1,7 @@
 /** The writes that an attempt of `transact` has buffered: one per key. */
-import { type Boundary, compareKeys, contains } from '@base-kv/base/internal'
+import { type Boundary, compareKeys, contains, counterSum, KvError, parseCounter } from '@base-kv/base/internal'
 import type { Lifetime } from './options.ts'
-import { badRequest, type IncrementOp, ownBytes } from './request.ts'
+import { type IncrementOp, ownBytes } from './request.ts'
 import type { TxnWrite } from './txn.ts'
 
 export interface BufferedWrite {
@@ -13,22 +13,16 @@ export interface BufferedWrite {
   valueAfter(stored: Uint8Array | undefined): Uint8Array | undefined
 }
 
-const RANGE_HINT = 'a counter holds a decimal integer within ±(2^53 - 1), without spaces or a newline'
-
 const idOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1')
 
-function sum(number: number, delta: number): number {
-  if (!Number.isSafeInteger(number + delta)) throw badRequest('the counter would overflow', RANGE_HINT)
-  return number + delta
+function sum(count: number, delta: number): number {
+  const result = counterSum(count, delta)
+  if (result instanceof KvError) throw result
+  return result
 }
 
-/** As a node adds to a value. */
-function added(value: Uint8Array | undefined, delta: number): Uint8Array {
-  const text = value ? idOf(value) : '0'
-  if (!/^-?\d{1,16}$/.test(text) || !Number.isSafeInteger(Number(text)))
-    throw badRequest('the value of the key is not an integer', RANGE_HINT)
-  return ownBytes(Buffer.from(String(sum(Number(text), delta))))
-}
+const added = (value: Uint8Array | undefined, delta: number): Uint8Array =>
+  ownBytes(Buffer.from(String(sum(value ? parseCounter(value) : 0, delta))))
 
 export class TxWrites {
   readonly #writes = new Map<string, BufferedWrite>()

@@ -1,5 +1,6 @@
 /** foundation/base: shared types and utilities. Pure: no Node.js APIs, timers or randomness. */
 export * from './assert.ts'
+export * from './counter-sum.ts'
 export * from './time-and-random.ts'
 export * from './endpoint-failures.ts'
 export * from './error-reasons.ts'

@@ -1,11 +1,11 @@
 /** The increment command: adds to the decimal integer in a key. */
-import { KvError } from '@base-kv/base/internal'
+import { KvError, parseCounter } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import { checkIncrement, incremented, LONGEST_INTEGER, parseInteger, readCounter } from '../state/counter.ts'
+import { checkIncrement, incremented, LONGEST_INTEGER, readCounter } from '../state/counter.ts'
 import {
   type Applying,
   claimFirstKey,
@@ -54,5 +54,5 @@ function increment(body: Uint8Array, range: Applying): Uint8Array | KvError {
   if (after instanceof KvError) return after
   const revision = state.advance()
   state.put(pairs, key, after.value, revision, after.lifetime)
-  return v1.IncrementReply.encode({ value: parseInteger(after.value), revision }).finish()
+  return v1.IncrementReply.encode({ value: parseCounter(after.value), revision }).finish()
 }

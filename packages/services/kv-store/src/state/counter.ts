@@ -1,13 +1,8 @@
 /** Adds to the decimal integer in a key. Apply depends on all of this, so changing it needs a new feature level. */
-import { KvError } from '@base-kv/base/internal'
+import { counterSum, KvError, parseCounter } from '@base-kv/base/internal'
 import type { RangeReader } from '@base-kv/range/internal'
 import { checkTtl } from '../kv-commands.ts'
-import { toKey } from '../spans.ts'
 import { expiryVersion, type Lifetime, lifetimeOf, readEntry, startLifetime } from './entry.ts'
-
-const INTEGER = /^-?\d{1,16}$/
-const INTEGER_BYTES_MAX = 17
-const RANGE_HINT = 'a counter holds a decimal integer within ±(2^53 - 1), without spaces or a newline'
 
 /** Stands in for the result of an increment where only its size matters. */
 export const LONGEST_INTEGER: Uint8Array = Buffer.from(String(Number.MIN_SAFE_INTEGER))
@@ -40,16 +35,8 @@ export function readCounter(pairs: Pick<RangeReader, 'getStored'>, key: string):
 
 /** @param before null if the key is absent */
 export function incremented(before: Content | null, { delta, ttlMs }: Increment, nowMs: number): Content | KvError {
-  const number = before ? parseInteger(before.value) : 0
-  if (!Number.isSafeInteger(number))
-    return new KvError('BadRequest', 'the value of the key is not an integer', { hint: RANGE_HINT })
-  if (!Number.isSafeInteger(number + delta))
-    return new KvError('BadRequest', 'the counter would overflow', { hint: RANGE_HINT })
+  const sum = counterSum(before ? parseCounter(before.value) : 0, delta)
+  if (sum instanceof KvError) return sum
   const lifetime = before ? before.lifetime : startLifetime({ ttlMs, lease: null }, nowMs)
-  return { value: Buffer.from(String(number + delta), 'latin1'), lifetime }
-}
-
-export function parseInteger(bytes: Uint8Array): number {
-  const text = bytes.length <= INTEGER_BYTES_MAX ? toKey(bytes) : ''
-  return INTEGER.test(text) ? Number(text) : Number.NaN
+  return { value: Buffer.from(String(sum), 'latin1'), lifetime }
 }
