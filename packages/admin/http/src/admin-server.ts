@@ -10,7 +10,7 @@ import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials } from '@base-kv/access/internal'
-import { type Clock, errorCodes, KvError, type KvErrorCode, type Log, nearest } from '@base-kv/base/internal'
+import { type Clock, KvError, type KvErrorCode, type Log, nearest } from '@base-kv/base/internal'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc/internal'
 import type { AdminNode } from './admin-node.ts'
@@ -18,6 +18,7 @@ import { addDashboardRoutes } from './dashboard-routes.ts'
 import { Drain, Stopping } from './drain.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
+import { appliedOf } from './keys/applied.ts'
 import { addKeyRoutes, isKeyRequest, keyRoutes } from './keys/add-key-routes.ts'
 import type { KeyRoutesOptions } from './keys/exposure.ts'
 import { hideKey } from './keys/parameters.ts'
@@ -240,8 +241,7 @@ function noRoute(
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {
   const problem = problemOf(fromFastify(thrown, request), request.id)
-  if (isKeyRequest(request))
-    problem.applied = /^(GET|HEAD)$/.test(request.method) ? 'no' : errorCodes[problem.code as KvErrorCode].applied
+  if (isKeyRequest(request)) problem.applied = appliedOf(request, problem.code as KvErrorCode)
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer realm="base-kv"')
   if (problem.status === 500) {
     log.error('an admin request failed', { asked: `${request.method} ${request.url}`, error: problem.detail })

@@ -13,6 +13,7 @@ import {
   startNodes,
   test,
 } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit/internal'
 
 const [a, z] = [bytes('a'), bytes('z')]
 const increment = v1.IncrementRequest.encode({ key: a }).finish()
@@ -102,5 +103,43 @@ test('a node derives no ID over HTTP before it knows the feature level, on which
   const early = first.admin.request('/increment', request)
   await sleep(10)
   await second.start()
-  expect(await early).toMatchObject({ status: 503, json: { applied: 'no', detail: expect.stringContaining('joined') } })
+  expect(await early).toMatchObject({
+    status: 503,
+    json: { applied: 'unknown', detail: expect.stringContaining('joined') },
+  })
+})
+
+test('a repeat gets the first response although a new request would be refused', async () => {
+  const c = await startNodes(3, { settings: noBalancers })
+  await until('the range is upgraded', () => c.nodes.every(({ range }) => range.level >= 4))
+  await splitAt(c, 'm')
+  // HTTP refuses idempotency keys until gossip has reported the feature level.
+  await sleep(3_000)
+  const lease = await c.client.lease({ key: 'session' })
+  const leased = v1.TxnRequest.encode({ writes: [{ key: bytes('b'), value: a, lease }] }).finish()
+  const batch = v1.BatchRequest.encode({ ops: [z, a].map((key) => ({ increment: { key } })) }).finish()
+  const http = (method: string, path: string, body: string) => async (node: ClusterNode, key: string) => {
+    const { status, json } = await node.admin.request(path, { method, headers: { 'idempotency-key': key }, body })
+    return status === 200 ? json : Promise.reject(Object.assign(new Error(json.detail), json))
+  }
+  const requests: ((node: ClusterNode, key: string) => Promise<unknown>)[] = [
+    (node, key) => call(node, 'Txn', leased, key),
+    (node, key) => call(node, 'Batch', batch, key),
+    http('PUT', '/kv/c?lease=session', 'v'),
+    http('POST', '/txn', '{"checks":[{"prefix":"n","keys":[]}],"writes":[{"increment":{"key":"z"}}]}'),
+  ]
+  const first = await Promise.all(requests.map((send) => send(c.nodes[0]!, 'one')))
+  await lease.release()
+  await c.client.put(z, 'text')
+  for (const node of c.nodes) {
+    expect(await Promise.all(requests.map((send) => send(node, 'one')))).toEqual(first)
+    for (const send of requests) await expect(send(node, 'two')).rejects.toMatchObject({ applied: 'no' })
+  }
+  // The refusals were not recorded.
+  await c.client.put(z, '0')
+  await call(c.nodes[0]!, 'Batch', batch, 'two')
+  expect([await c.client.getText(a), await c.client.getText(z)]).toEqual(['2', '1'])
+  for (const node of c.nodes.slice(1)) node.crash()
+  await sleep(5_000)
+  await expect(requests[3]!(c.nodes[0]!, 'one')).rejects.toMatchObject({ status: 503, applied: 'unknown' })
 })

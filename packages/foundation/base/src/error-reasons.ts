@@ -14,6 +14,10 @@ const releasedTexts = {
   transactionTooLarge: /^the (?:reply to the )?transaction has \d+ [a-z ]+, the limit is/,
   /** The write is too old for the range to know whether it was applied. */
   belowHorizon: /^the write is older than /,
+  /** A decide command names no pending transaction. Release 0.4.0 sends no reason for this. */
+  transactionAborted: /^the transaction was aborted before it could commit$/,
+  /** A node before release 0.4.0 also says this about a span check or an increment in a transaction. */
+  emptyKey: /^the key is empty$/,
   decommissioned: /^this node is decommissioned$/,
   replicasMissing: /^waiting for \d+ replicas/,
   tooManyFeeds: /the range has too many open watches/,

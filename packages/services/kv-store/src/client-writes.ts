@@ -8,6 +8,7 @@ import type { ClientRequest, Command, RequestDeps } from './commands/command.ts'
 import { commands } from './commands/table.ts'
 import { executeOnce } from './idempotent-call.ts'
 import { refuseUnlessKvStore, tryDecode } from './kv-commands.ts'
+import { preferringRecorded } from './recorded-reply.ts'
 import { refuseOtherService } from './refuse-other-service.ts'
 import { refuseLongRequest } from './request-readers.ts'
 
@@ -40,7 +41,7 @@ export function executeWrite(
       ? reply
       : (error, response, position) => reply(error && explainOldLeader(error), response, position)
   if (write.request.execute) write.request.execute(request, answer, deps)
-  else deps.gateway.execute(request, answer)
+  else deps.gateway.execute(request, preferringRecorded(deps.gateway, request, answer))
 }
 
 export function writeCalls(deps: RequestDeps): Record<string, UnaryHandler> {

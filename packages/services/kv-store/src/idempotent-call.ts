@@ -1,5 +1,5 @@
 /** Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. */
-import { assert, toKvError } from '@base-kv/base/internal'
+import { assert, KvError, toKvError } from '@base-kv/base/internal'
 import { clientIdFromHex } from '@base-kv/range/internal'
 import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc/internal'
 import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
@@ -33,6 +33,13 @@ export function executeOnce(
     })
   writeOnce(send).then(
     (response) => reply(null, response),
-    (thrown: unknown) => reply(toKvError(thrown)),
+    (thrown: unknown) => reply(withDoubt(toKvError(thrown))),
   )
+}
+
+/** These errors can precede the search for an earlier request. They keep their codes, on which retry policies depend. */
+function withDoubt(error: KvError): KvError {
+  if (!error.retry && error.code !== 'NoSpace') return error
+  const message = `${error.message}; an earlier request with this idempotency key may have been applied`
+  return new KvError(error.code, message, { hint: error.hint, cause: error })
 }

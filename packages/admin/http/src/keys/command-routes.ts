@@ -1,7 +1,7 @@
 /** Transactions, increments and renewals, as JSON. */
 import { type Static, Type } from '@sinclair/typebox'
 import { allowsTxn } from '@base-kv/access/internal'
-import { limits, toKvError } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base/internal'
 import type { IncrementOp, SpanCheck, TxnCheck, TxnWrite } from '@base-kv/client/internal'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { flag, integer, listOf, named, orNull, record, requestBody } from '../schema.ts'
@@ -142,17 +142,16 @@ export const commandRoutes = [
     async handle({ body, authorize, idempotent }) {
       const name = fromText(body.key)
       const client = authorize((user) => user.hasKey('write', DEFAULT_STORE, name))
-      const renewed = await atRevision(client, name, body.revision).catch((thrown: unknown) => {
-        if (!idempotent || toKvError(thrown).code !== 'LeaseEnded') throw thrown
-        // A repeat gets the first response even if the key has gone since. No key has this revision.
-        return { key: name, revision: Number.MAX_SAFE_INTEGER }
-      })
+      const renewed = await atRevision(client, name, body.revision, Boolean(idempotent))
       if (!(await (idempotent ?? client).renew(renewed, { ttlMs: body.ttlMs }))) throw noTtl()
     },
   }),
 ]
 
-/** The client library refuses fields that do not belong together. @returns the check, and the keys that it needs grants for */
+/**
+ * The client library refuses fields that do not belong together.
+ * @returns the check, and the keys that it needs grants for
+ */
 function toCheck({ keys, revision, relation, ...texts }: Static<typeof check>) {
   const bytes: Partial<Record<keyof typeof texts, Uint8Array>> = Object.fromEntries(
     Object.entries(texts).map(([name, text]) => [name, fromText(text)]),

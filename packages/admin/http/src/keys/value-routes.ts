@@ -89,12 +89,13 @@ export const valueRoutes = [
         (user) =>
           user.hasKey('write', DEFAULT_STORE, key) && (!leaseKey || user.hasKey('read', DEFAULT_STORE, leaseKey)),
       )
-      const lease = leaseKey && (await atRevision(client, leaseKey, leaseRevision))
+      const lease = leaseKey && (await atRevision(client, leaseKey, leaseRevision, Boolean(idempotent)))
       try {
         const revision = await write(idempotent ?? client, checks, { put: { key, value, ttlMs, lease } })
         reply.header('etag', `"${revision}"`)
         return { revision }
       } catch (thrown) {
+        if (lease?.revision === NO_REVISION && toKvError(thrown).code === 'LeaseEnded') throw noTtl()
         if (!isLevel1(thrown) || checks.length > 0 || ttlMs !== undefined || lease || idempotent) throw thrown
         await client.put(key, value)
         return {}
@@ -132,11 +133,23 @@ function read(client: CurrentClient, key: Uint8Array, consistency: Consistency):
   })
 }
 
-/** @throws KvError LeaseEnded if no revision is given and the key has no TTL */
-export async function atRevision(client: CurrentClient, key: Uint8Array, revision: number | undefined): Promise<KeyAt> {
+/** No key has this revision. */
+const NO_REVISION = Number.MAX_SAFE_INTEGER
+
+/**
+ * @param mayBeRepeat the write must be sent even if the key has gone, because a repeat gets the first response
+ * @throws KvError LeaseEnded if no revision is given and the key has no TTL
+ */
+export async function atRevision(
+  client: CurrentClient,
+  key: Uint8Array,
+  revision: number | undefined,
+  mayBeRepeat: boolean,
+): Promise<KeyAt> {
   if (revision !== undefined) return { key, revision }
   const entry = await client.getEntry(key).catch((thrown: unknown) => Promise.reject(asRead(thrown)))
   if (entry?.ttlMs !== undefined) return entry
+  if (mayBeRepeat) return { key, revision: NO_REVISION }
   throw noTtl()
 }
 

@@ -1,11 +1,12 @@
 /** The commands that write several keys atomically. If the keys span ranges, the leader's node runs two-phase commit. */
-import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { byRange, Caller } from '../caller.ts'
 import { endedLeases } from '../expiry/leases.ts'
 import { batches, checkKey, checkValue, EMPTY, KvCommand, type KvLimits, overLimit } from '../kv-commands.ts'
+import { preferringRecorded } from '../recorded-reply.ts'
 import { refuseLongRequest } from '../request-readers.ts'
 import { checkTxn } from '../txn/check-txn.ts'
 import { correctingTtls } from '../txn/reply-ttls.ts'
@@ -91,9 +92,11 @@ function firstOfBatch(body: Uint8Array): Uint8Array | KvError {
 }
 
 /** An increment can need the leader's time, so a batch with one runs as a transaction. */
-function executeBatch(request: GatewayRequest, reply: GatewayReply, { gateway }: RequestDeps): void {
+function executeBatch(request: GatewayRequest, reply: GatewayReply, deps: RequestDeps): void {
+  const { gateway } = deps
   const { ops } = batches.decode(request.body)
-  if (!ops.some(({ increment }) => increment)) return gateway.execute(request, reply)
+  if (!ops.some(({ increment }) => increment))
+    return gateway.execute(request, preferringRecorded(gateway, request, reply))
   const writes = ops.map(({ put, delete: remove, increment = null }) => ({
     key: (put ?? remove)?.key ?? null,
     value: put ? (put.value ?? EMPTY) : null,
@@ -102,8 +105,10 @@ function executeBatch(request: GatewayRequest, reply: GatewayReply, { gateway }:
   const body = v1.TxnRequest.encode({ writes }).finish()
   const key = homeOfTxn(body)
   if (key instanceof KvError) return reply(key)
-  gateway.execute({ ...request, kind: KvCommand.txn, key, body }, (error, response, position) =>
-    reply(error, response && EMPTY, position),
+  executeTxn(
+    { ...request, kind: KvCommand.txn, key, body },
+    (error, response, position) => reply(error, response && EMPTY, position),
+    deps,
   )
 }
 
@@ -129,8 +134,14 @@ function homeOfTxn(body: Uint8Array): Uint8Array | KvError {
 
 /** First verifies the leases that the transaction names. If one ends afterwards, its keys expire as usual. */
 function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, timers }: RequestDeps): void {
-  const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, reply))
-  const leases = bothBranches(txnOf(request.body).txn).flatMap(({ lease }) => lease ?? [])
+  const { txn } = txnOf(request.body)
+  const answer = preferringRecorded(gateway, request, (error, response, position) => {
+    // This node has checked the keys, so a leader that finds an empty one does not know the operation.
+    const feature = error?.reason === 'emptyKey' && level4FeatureOf(txn)
+    reply(feature ? needsUpgrade(feature) : error, response, position)
+  })
+  const execute = (): void => gateway.execute(request, correctingTtls(gateway, timers, request, answer))
+  const leases = bothBranches(txn).flatMap(({ lease }) => lease ?? [])
   // Synchronous where possible, to keep the order of a pipeline's operations.
   if (leases.length === 0) return execute()
   const verify = async (): Promise<void> => {
@@ -140,7 +151,7 @@ function executeTxn(request: GatewayRequest, reply: GatewayReply, { gateway, tim
     if (!ended) return
     throw new KvError('LeaseEnded', `the lease with revision ${ended.revision} has ended, or is not a key with a TTL`)
   }
-  verify().then(execute, (thrown: unknown) => reply(toKvError(thrown)))
+  verify().then(execute, (thrown: unknown) => answer(toKvError(thrown)))
 }
 
 /** No revision is below 0. A replica of any release evaluates this check, so the queue itself need not be replicated. */

@@ -80,14 +80,20 @@ export function decide(range: Applying, decision: Decision): KvError | null {
   if (!holds(span, decision.id.home)) return outside()
   const isPending = state.txns.decision(decision.id)?.revision === 0
   if (!isPending)
-    return new KvError('TryLater', 'the transaction was aborted before it could commit', { hint: 'retry' })
+    return new KvError('TryLater', 'the transaction was aborted before it could commit', {
+      hint: 'retry',
+      reason: 'transactionAborted',
+    })
   finishIntents(range, decision)
   const spans = decision.spans.filter(({ start, end }) => start < span.start || end > span.end)
   state.txns.setDecision({ ...decision, spans })
   return null
 }
 
-/** Aborts a pending transaction. @returns its final outcome; without a stored decision, it is aborted */
+/**
+ * Aborts a pending transaction.
+ * @returns its final outcome; without a stored decision, it is aborted
+ */
 export function abort(range: Applying, id: TxnId): Uint8Array | KvError {
   if (!holds(range.span, id.home)) return outside()
   const decision = range.state.txns.decision(id)
