@@ -1,14 +1,16 @@
 /** Leases and locks. Both are a key with a TTL that its creator renews; a lock is one that others wait for. */
 import { isRetryableIfIdempotent, KvError, type Random, toKvError } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { abortable, cancelled, onAbort } from './abort.ts'
-import { coerceCallOptions } from './call-options.ts'
+import { coerceCallOptions, RENEW_OPTIONS } from './call-options.ts'
 import { checkCallOptions, checkFields, checkFlag } from './check-arguments.ts'
 import { Claim, type ClaimDeps, deleteIfUnchanged } from './claim.ts'
 import type { KeyAt } from './entry.ts'
 import { pendingRemoval, removeLater } from './key-removals.ts'
 import type { Bytes, CallOptions } from './options.ts'
-import { badRequest, checkedKey, ownBytes } from './request.ts'
-import { checkedTtl, type TxnCheck } from './txn.ts'
+import { badRequest, checkedKey, ownBytes, type Request } from './request.ts'
+import { checkedTtl, encodeRenew, type RenewOptions, type TxnCheck } from './txn.ts'
+import { Validity } from './validity.ts'
 
 export interface LockOptions extends CallOptions {
   /** How long the key outlives its holder's last renewal. Default 10,000. */
@@ -33,8 +35,11 @@ export interface Lease extends KeyAt {
   readonly signal: AbortSignal
   /** How much longer the key is certain to exist, unless a client changes it. 0 while the cluster does not confirm it. */
   readonly validForMs?: number
-  /** @throws KvError LeaseEnded */
-  renew(): Promise<void>
+  /**
+   * Restarts the TTL, or changes it to `options.ttlMs`.
+   * @throws KvError LeaseEnded
+   */
+  renew(options?: RenewOptions): Promise<void>
   /** Stops renewing and deletes the key, unless it has another holder by now. If it fails, it is retried in the background. */
   release(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>
@@ -51,6 +56,7 @@ export interface LeaseDeps extends ClaimDeps {
   /** The client's default. */
   readonly timeoutMs: number
   readonly random: Random
+  send(request: Request, options: CallOptions): Promise<Uint8Array>
 }
 
 const TTL_DEFAULT_MS = 10_000
@@ -70,6 +76,26 @@ export async function grantLease(options: LeaseOptions, deps: LeaseDeps): Promis
 
 export const tryLock = (name: Bytes, options: LockOptions, deps: LeaseDeps): Promise<Lock | undefined> =>
   claim(name, options, { isLock: true, yieldToWaiters: false }, deps)
+
+/** By the `closed` signal of a client, the leases and locks that it holds. */
+const heldByClient = new WeakMap<AbortSignal, Map<string, HeldKey>>()
+
+const heldId = (key: Uint8Array, revision: number): string => `${revision}:${Buffer.from(key).toString('latin1')}`
+
+/**
+ * Renews any key. If it is that of a lease or lock of this client, or is given as such an object, that object follows.
+ * @returns false if the key no longer has the revision, or has no TTL
+ */
+export async function renew(keyAt: KeyAt, options: RenewOptions | undefined, deps: LeaseDeps): Promise<boolean> {
+  const ttlMs = options?.ttlMs ?? undefined
+  const { request, decode } = encodeRenew(keyAt, ttlMs)
+  const { timeoutMs = deps.timeoutMs, signal } = coerceCallOptions(options, RENEW_OPTIONS)
+  if (signal?.aborted) throw cancelled(signal)
+  const held =
+    keyAt instanceof HeldKey ? keyAt : heldByClient.get(deps.closed)?.get(heldId(request.key, keyAt.revision))
+  const send = (): Promise<Uint8Array> => deps.send(request, { timeoutMs, signal })
+  return decode(await (held ? HeldKey.follow(held, ttlMs, send) : send()))
+}
 
 interface ClaimMode {
   /** A lock ends as soon as it may have expired. A lease that is kept alive ends once it is known to have. */
@@ -153,7 +179,8 @@ class HeldKey implements Lock {
   readonly #deps: LeaseDeps
   readonly #ended = new AbortController()
   readonly signal = this.#ended.signal
-  #validUntilMs: number
+  readonly #validity: Validity
+  #isRenewing = false
   #isReleased = false
   #cancelExpiry = (): void => {}
   #cancelRenewal = (): void => {}
@@ -166,21 +193,44 @@ class HeldKey implements Lock {
     this.guard = { key, revision }
     this.#grant = grant
     this.#deps = deps
-    this.#validUntilMs = grant.sentMs + grant.ttlMs
-    if (!grant.outlivesTtl) this.#watchExpiry()
-    if (grant.keepAlive) this.#keepAlive()
+    this.#validity = new Validity(grant.sentMs, grant.ttlMs)
+    const [held, id] = [heldByClient.get(deps.closed) ?? new Map<string, HeldKey>(), heldId(key, revision)]
+    heldByClient.set(deps.closed, held.set(id, this))
+    onAbort(this.signal, () => held.delete(id))
+    this.#setTimers()
     onAbort(
       this.signal,
       onAbort(deps.closed, () => this.#end('the client was closed')),
     )
   }
 
-  async renew(): Promise<void> {
+  /** Sends a renewal of the key, and adjusts the validity before and after. */
+  static async follow(
+    held: HeldKey,
+    newTtlMs: number | undefined,
+    send: () => Promise<Uint8Array>,
+  ): Promise<Uint8Array> {
+    const validity = held.#validity
+    const renewal = validity.sending(held.#deps.clock.monotonicMs(), newTtlMs)
+    if (newTtlMs) held.#setTimers()
+    try {
+      const reply = await send()
+      const { alive, ttlMs } = v1.RenewReply.decode(reply)
+      if (alive) validity.confirmed(renewal, ttlMs)
+      else held.#end('its key has expired or was changed')
+      return reply
+    } catch (thrown) {
+      validity.failed(renewal, toKvError(thrown).applied !== 'no')
+      throw thrown
+    } finally {
+      held.#setTimers()
+    }
+  }
+
+  async renew(options?: RenewOptions): Promise<void> {
     this.signal.throwIfAborted()
-    const sentMs = this.#deps.clock.monotonicMs()
-    if (!(await this.#deps.client.renew(this))) this.#end('its key has expired or was changed')
+    await this.#deps.client.renew(this, options)
     this.signal.throwIfAborted()
-    this.#validUntilMs = Math.max(this.#validUntilMs, sentMs + this.#grant.ttlMs)
   }
 
   async release(): Promise<void> {
@@ -193,7 +243,7 @@ class HeldKey implements Lock {
     try {
       await remove()
     } catch (thrown) {
-      void removeLater(this.key, this.#grant.ttlMs, remove, this.#deps)
+      void removeLater(this.key, this.#validity.ttlMs, remove, this.#deps)
       throw thrown
     }
   }
@@ -207,7 +257,14 @@ class HeldKey implements Lock {
   }
 
   get #leftMs(): number {
-    return this.#validUntilMs - this.#deps.clock.monotonicMs()
+    return this.#validity.untilMs - this.#deps.clock.monotonicMs()
+  }
+
+  #setTimers(): void {
+    if (this.signal.aborted) return
+    this.#cancelExpiry()
+    if (!this.#grant.outlivesTtl) this.#watchExpiry()
+    if (this.#grant.keepAlive && !this.#isRenewing) this.#keepAlive()
   }
 
   #watchExpiry(): void {
@@ -216,8 +273,10 @@ class HeldKey implements Lock {
   }
 
   #keepAlive(): void {
+    this.#isRenewing = false
+    this.#cancelRenewal()
     if (this.signal.aborted) return
-    const delayMs = Math.max(RENEW_RETRY_MS, this.#leftMs - (2 / 3) * this.#grant.ttlMs)
+    const delayMs = Math.max(RENEW_RETRY_MS, this.#leftMs - (2 / 3) * this.#validity.ttlMs)
     const next = (): void => this.#keepAlive()
     const failed = (thrown: unknown): void => {
       const error = toKvError(thrown)
@@ -227,10 +286,10 @@ class HeldKey implements Lock {
       if (refusal && this.#leftMs < 1) this.#end(`its renewal is refused: ${refusal.message}`)
       else next()
     }
-    this.#cancelRenewal = this.#deps.timers.after(
-      Math.min(delayMs, DELAY_MAX_MS),
-      () => void this.renew().then(next, failed),
-    )
+    this.#cancelRenewal = this.#deps.timers.after(Math.min(delayMs, DELAY_MAX_MS), () => {
+      this.#isRenewing = true
+      void this.renew().then(next, failed)
+    })
   }
 
   #end(why: string): void {

@@ -8,7 +8,6 @@ import {
   GET_OPTIONS,
   INCREMENT_OPTIONS,
   PUT_OPTIONS,
-  RENEW_OPTIONS,
   SCAN_OPTIONS,
 } from './call-options.ts'
 import { checkObject } from './check-arguments.ts'
@@ -19,7 +18,7 @@ import { type Election, type ElectionOptions, openElection } from './election.ts
 import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
 import { encodeBatch, encodeCompareAndSet } from './expiring-writes.ts'
 import { decodeIncrement, explainOldNode, type IncrementOptions, incrementRequest } from './increment.ts'
-import { grantLease, type Lease, type LeaseOptions, type Lock, type LockOptions, tryLock } from './lease.ts'
+import { grantLease, type Lease, type LeaseOptions, type Lock, type LockOptions, renew, tryLock } from './lease.ts'
 import { lock, type LockQueueDeps, type WaitOptions } from './lock-queue.ts'
 import {
   type ChangeReplicasOptions,
@@ -75,7 +74,6 @@ import { transact, type TransactOptions } from './transact.ts'
 import type { SpanTx } from './tx.ts'
 import {
   type AnyTransaction,
-  encodeRenew,
   encodeTxn,
   explainRefusal,
   lifetimeIn,
@@ -87,7 +85,10 @@ import {
 import { encodeJson, jsonOf, textOf } from './values.ts'
 import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
 
-/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
+/**
+ * Creates a client, which connects on first use.
+ * @throws KvError BadConfig if an option is invalid
+ */
 export function openClient(options: AnyClientOptions, deps?: ClientDeps): SnapshotClient
 /** The released signature comes last, because `Parameters<typeof openClient>` takes that one. */
 export function openClient(options: ClientOptions, deps?: ClientDeps): SnapshotClient
@@ -112,6 +113,7 @@ class ClusterClient implements SnapshotClient {
       router: this.#router,
       timeoutMs: settings.timeoutMs,
       txn: (transaction, options, encoding) => this.#txn(transaction, options, encoding),
+      send: (request, call) => this.#call(() => request, ownBytes, call),
       watch: (span, options) => this.watch(span, options),
       clock,
       timers,
@@ -189,7 +191,6 @@ class ClusterClient implements SnapshotClient {
       ...this.#deps,
       client: this,
       limit: this.#settings,
-      send: (request, call) => this.#call(() => request, ownBytes, call),
     })
   }
 
@@ -213,9 +214,8 @@ class ClusterClient implements SnapshotClient {
     return openWatch(span, options, { ...this.#deps, router: this.#router, timeoutMs: this.#settings.timeoutMs })
   }
 
-  async renew(key: KeyAt, options?: RenewOptions): Promise<boolean> {
-    const { request, decode } = encodeRenew(key, options?.ttlMs)
-    return decode(await this.#call(() => request, ownBytes, options, RENEW_OPTIONS))
+  renew(key: KeyAt, options?: RenewOptions): Promise<boolean> {
+    return renew(key, options, this.#deps)
   }
 
   lease(options: LeaseOptions = {}): Promise<Lease> {

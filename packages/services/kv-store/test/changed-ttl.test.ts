@@ -1,0 +1,62 @@
+/** Locks, leases and elections whose TTL changes, on simulated nodes. */
+import { expect } from '@jest/globals'
+import { type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit/internal'
+
+async function start(): Promise<NodeCluster> {
+  const cluster = await startNodes(1, { settings: noBalancers, latencyMs: 1 })
+  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 4))
+  return cluster
+}
+
+test('a holder renews a shortened TTL in time, however the key was named', async () => {
+  const cluster = await start()
+  const { client } = cluster
+  const [long, short] = [{ ttlMs: 60_000 }, { ttlMs: 2_000 }]
+  const [lock, lease, leader] = await Promise.all([
+    client.lock('lock', long),
+    client.lease(long),
+    client.elect('leader', long).campaign(),
+  ])
+  await cluster.openClient({}).renew(lock, short)
+  await lease.renew(short)
+  await client.renew({ key: 'leader', revision: leader.token }, short)
+  await sleep(10_000)
+  for (const { key, validForMs = 0 } of [lock, lease, leader])
+    expect([validForMs > 0, validForMs <= 2_000, (await client.getEntry(key))!.ttlMs! <= 2_000]).toEqual([
+      true,
+      true,
+      true,
+    ])
+})
+
+test('a lock without keepAlive ends with its latest TTL', async () => {
+  const { client } = await start()
+  const lock = await client.lock('lock', { ttlMs: 2_000, keepAlive: false })
+  await lock.renew({ ttlMs: 1_000 })
+  await lock.renew({ ttlMs: 30_000 })
+  await sleep(10_000)
+  await Promise.all([lock.renew(), lock.renew({ ttlMs: 1_000 }), lock.renew()])
+  await client.lock('lock', { waitMs: 5_000 })
+  expect(lock.signal.aborted).toBe(true)
+})
+
+test('a shorter TTL counts even if its renewal gets no answer', async () => {
+  const { client, nodes } = await start()
+  const lock = await client.lock('lock', { ttlMs: 60_000, keepAlive: false })
+  const { gateway } = nodes[0]!
+  const execute = gateway.execute.bind(gateway)
+  gateway.execute = (request) => execute(request, () => {})
+  await expect(lock.renew({ ttlMs: 2_000, timeoutMs: 500 })).rejects.toMatchObject({ applied: 'unknown' })
+  await sleep(1_500)
+  expect(lock.signal.aborted).toBe(true)
+})
+
+test('a holder adopts the TTL that another client has set, at its next renewal', async () => {
+  const cluster = await start()
+  const lock = await cluster.client.lock('lock', { ttlMs: 30_000 })
+  await sleep(9_000)
+  await cluster.openClient({}).renew({ key: 'lock', revision: lock.token }, { ttlMs: 3_000 })
+  await sleep(20_000)
+  expect([lock.signal.aborted, await cluster.client.tryLock('lock')]).toEqual([false, undefined])
+})
