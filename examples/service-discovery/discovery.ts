@@ -2,20 +2,20 @@
 //   base-kv cluster up --detach
 //   node examples/service-discovery/discovery.ts                  # in a built clone, on Node.js 24
 //   node node_modules/base-kv/dist/examples/service-discovery.js  # in a project that has installed base-kv
-import { decodeText, type KvClient, KvError, type Lease, openClient } from 'base-kv/client'
+import { decodeText, KvError, type Lease, openClient, type SnapshotClient } from 'base-kv/client'
 
 const PREFIX = 'services/web/'
 const endpoints = (process.env.BASE_KV_ENDPOINTS ?? '127.0.0.1:7701,127.0.0.1:7702,127.0.0.1:7703').split(',')
 
 /** The key stays for as long as this client renews the lease. */
-async function register(client: KvClient, name: string, address: string): Promise<Lease> {
+async function register(client: SnapshotClient, name: string, address: string): Promise<Lease> {
   const lease = await client.lease({ ttlMs: 5_000 })
   await client.put(PREFIX + name, address, { lease })
   return lease
 }
 
 /** Yields the addresses of all instances, first as they are and then after each change. */
-async function* discover(client: KvClient): AsyncGenerator<string[]> {
+async function* discover(client: SnapshotClient): AsyncGenerator<string[]> {
   for (;;) {
     const instances = new Map<string, string>()
     let hasChanged = true

@@ -45,19 +45,34 @@ interface FirstCalls {
   txn(transaction: Transaction, options?: PutOptions): Promise<TxnResult>
   /** Counts keys page by page; `timeoutMs` applies to each page. */
   count(span?: KeySpan, options?: ScanOptions): Promise<number>
-  /** Deletes the keys that existed at the start and were not written since. Not atomic. @returns their number */
+  /**
+   * Deletes the keys that existed at the start and were not written since. Not atomic.
+   * @returns their number
+   */
   deleteRange(span: DeleteSpan, options?: DeleteRangeOptions): Promise<number>
-  /** Starts watching immediately, and reconnects until it is closed. @throws KvError BadRequest */
+  /**
+   * Starts watching immediately, and reconnects until it is closed.
+   * @throws KvError BadRequest
+   */
   watch(span: WatchSpan, options?: WatchOptions): Watch
-  /** Restarts or changes the TTL of a key. @returns false if the key no longer has this revision, or has no TTL */
+  /**
+   * Restarts or changes the TTL of a key.
+   * @returns false if the key no longer has this revision, or has no TTL
+   */
   renew(key: KeyAt, options?: RenewOptions): Promise<boolean>
   /** Creates a lease, and renews it in the background until it is released. */
   lease(options?: LeaseOptions): Promise<Lease>
   /** Waits in order of arrival, until `waitMs` has passed or `signal` aborts; `timeoutMs` applies to each request. */
   lock(key: Bytes, options?: WaitOptions): Promise<Lock>
-  /** Does not queue, so it can overtake waiters. @returns undefined if the lock is held */
+  /**
+   * Does not queue, so it can overtake waiters.
+   * @returns undefined if the lock is held
+   */
   tryLock(key: Bytes, options?: LockOptions): Promise<Lock | undefined>
-  /** Sends a service-specific command or query. @returns the encoded reply */
+  /**
+   * Sends a service-specific command or query.
+   * @returns the encoded reply
+   */
   call(call: ServiceCall, options?: CallOptions): Promise<Uint8Array>
   /** Returns the cached boundary of the key's range, or null if unknown. Useful for grouping keys into batches. */
   boundaryOf(key: Uint8Array): Boundary | null
@@ -93,23 +108,38 @@ interface FirstCalls {
  * earlier types below. TypeScript lets their optional members stand for the members of a namespace, but not of an interface.
  */
 declare namespace laterCalls {
-  /** Like `get`, decoded as UTF-8. @throws KvError BadRequest if the value is not valid UTF-8 */
+  /**
+   * Like `get`, decoded as UTF-8.
+   * @throws KvError BadRequest if the value is not valid UTF-8
+   */
   function getText(key: Bytes, options?: ReadOptions): Promise<string | undefined>
-  /** Like `get`, parsed as JSON. The result is not checked against `T`. @throws KvError BadRequest if it is not JSON */
+  /**
+   * Like `get`, parsed as JSON. The result is not checked against `T`.
+   * @throws KvError BadRequest if it is not JSON
+   */
   function getJson<T = unknown>(key: Bytes, options?: ReadOptions): Promise<T | undefined>
-  /** Like `put`, serialized with `JSON.stringify`. @throws KvError BadRequest if the value has no JSON form */
+  /**
+   * Like `put`, serialized with `JSON.stringify`.
+   * @throws KvError BadRequest if the value has no JSON form
+   */
   function putJson(key: Bytes, value: unknown, options?: PutOptions): Promise<void>
   /**
    * Atomically adds `delta` (default 1) to the decimal integer in a key; an absent key counts as 0. The key keeps its TTL
-   * or lease. @returns the new value @throws KvError BadRequest if the value is not an integer or would overflow
+   * or lease.
+   * @returns the new value
+   * @throws KvError BadRequest if the value is not an integer or would overflow
    */
   function increment(key: Bytes, delta?: number, options?: IncrementOptions): Promise<number>
   /**
    * Runs `work` and commits its writes atomically, provided that nothing it read has changed. Otherwise it runs `work`
-   * again after a pause, so `work` must have no other effects. @returns the result of the run that committed
+   * again after a pause, so `work` must have no other effects.
+   * @returns the result of the run that committed
    */
   function transact<T>(work: (tx: SpanTx) => T | Promise<T>, options?: TransactOptions): Promise<T>
-  /** One candidate or observer in the election at `key`. Sends nothing by itself. @throws KvError BadRequest */
+  /**
+   * One candidate or observer in the election at `key`. Sends nothing by itself.
+   * @throws KvError BadRequest
+   */
   function elect(key: Bytes, options?: ElectionOptions): Election
   /** Opens the keys of a span as they are at one instant during this call, across any number of ranges. Close it. */
   function snapshot(span?: KeySpan, options?: SnapshotOptions): Promise<Snapshot>
@@ -122,7 +152,7 @@ type LaterCalls = typeof laterCalls
  * are retried until their deadline and applied at most once; one that is still unanswered fails with `OutcomeUnknown`.
  * Input buffers may be reused once a call returns, and returned buffers belong to the caller.
  *
- * This is what `openClient` returns. Later releases add calls to it, so a program's own implementation should name `Client`.
+ * This is what `openClient` returns. Later releases add calls to it, so a wrapper or mock should implement a `Pick` of it.
  */
 export interface SnapshotClient extends FirstCalls, LaterCalls {
   /** Applies the operations atomically, across ranges. A TTL or lease in `options` is for the puts that have none. */
@@ -131,12 +161,18 @@ export interface SnapshotClient extends FirstCalls, LaterCalls {
   txn(transaction: AnyTransaction, options?: PutOptions): Promise<TxnResult>
 }
 
-/** The calls that an implementation for release 0.1.x has. */
+/**
+ * The calls that an implementation for release 0.1.x has.
+ * @deprecated Use `SnapshotClient`, or a `Pick` of it. On this type, later calls are not checked.
+ */
 export interface KvClient extends FirstCalls, Omissible<LaterCalls> {}
 
 type SecondCalls = Pick<LaterCalls, 'getText' | 'getJson' | 'putJson' | 'increment' | 'elect'> & {
   transact<T>(work: (tx: Tx) => T | Promise<T>, options?: TransactOptions): Promise<T>
 }
 
-/** The calls that an implementation for release 0.2.0 has. */
+/**
+ * The calls that an implementation for release 0.2.0 has.
+ * @deprecated Use `SnapshotClient`, or a `Pick` of it. On this type, later calls are not checked.
+ */
 export interface Client extends FirstCalls, SecondCalls, Omissible<Omit<LaterCalls, keyof SecondCalls>> {}

@@ -27,6 +27,7 @@ export type TxnWrite =
   | { readonly put: { readonly key: Bytes; readonly value: Bytes } & Lifetime }
   | { readonly delete: { readonly key: Bytes } }
 
+/** @deprecated Use `AnyTransaction`, which also has span checks and increments. */
 export interface Transaction {
   readonly checks?: readonly TxnCheck[]
   /** Applied if all checks hold. The last write of a key wins. */
@@ -43,7 +44,7 @@ export interface SpanCheck extends KeySpan {
   readonly keys: readonly { readonly key: Bytes; readonly revision?: number }[]
 }
 
-/** A transaction that may also check spans and increment keys. */
+/** The argument of `txn`. */
 export interface AnyTransaction extends Pick<Transaction, 'gets'> {
   readonly checks?: readonly (TxnCheck | SpanCheck)[]
   /** Applied in order if all checks hold. */
@@ -146,7 +147,7 @@ export function encodeTxn(
  * never sends.
  */
 export const explainRefusal = ({ feature }: Request, error: KvError): KvError =>
-  feature && error.code === 'BadRequest' && error.message === 'the key is empty' ? needsUpgrade(feature) : error
+  feature && error.reason === 'emptyKey' ? needsUpgrade(feature) : error
 
 /** @throws KvError BadRequest */
 export function encodeRenew(keyAt: KeyAt, newTtlMs?: number): { request: Request; decode(reply: Uint8Array): boolean } {
