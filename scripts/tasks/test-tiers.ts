@@ -63,7 +63,13 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/base-kv/storage/test', ['consumed-tables', 'log-renewal', 'power-cut']),
   ...filesIn('packages/base-kv/store/test', ['log-retention']),
   ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
-  ...filesIn('packages/services/kv-store/test', ['coordination', 'snapshots', 'span-transactions', 'txn-rounds']),
+  ...filesIn('packages/services/kv-store/test', [
+    'coordination',
+    'snapshots',
+    'span-transactions',
+    'transact-fairness',
+    'txn-rounds',
+  ]),
   ...filesIn('packages/testing/sim/test', ['data', 'main', 'relief', 'what-if', 'workloads']),
   ...filesIn('test/arch', ['usual-tools']),
 ]

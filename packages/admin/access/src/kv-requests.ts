@@ -44,7 +44,10 @@ export const keyChecks = {
   renew: writesKey(v1.KeyAt),
   increment: writesKey(v1.IncrementRequest),
   awaitLock: writesKey(v1.AwaitLockRequest),
-  awaitTurn: writesKey(v1.AwaitLockRequest),
+  awaitTurn(user, store, request) {
+    const { key, span } = v1.AwaitLockRequest.decode(request)
+    return user.hasKey('write', store, key) && (!span || user.hasSpan('write', store, span))
+  },
   batch: (user, store, request) =>
     v1.BatchRequest.decode(request).ops.every((op) =>
       [op.put, op.delete, op.increment].every((write) => !write || user.hasKey('write', store, write.key)),

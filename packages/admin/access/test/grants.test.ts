@@ -103,3 +103,13 @@ test('a token needs a confidential connection, never falls back to the certifica
   access.setPolicy(parsePolicy('users: {}', 'f'))
   expect(ask(secure, 'Bearer t')).toMatchObject(refused)
 })
+
+test('a turn needs write access to its whole span', () => {
+  const allows = (end: string): boolean =>
+    keyChecks.awaitTurn(
+      user,
+      'kv.store',
+      v1.AwaitLockRequest.encode({ ...w, span: { start: w.key, end: Buffer.from(end) } }).finish(),
+    )
+  expect([allows('w0'), allows('x')]).toEqual([true, false])
+})

@@ -58,7 +58,10 @@ export class PendingRequests {
     this.#disconnectedMs = this.#deps.nowMs()
   }
 
-  /** Call it when a connection opens. @returns the requests that were waiting */
+  /**
+   * Call it when a connection opens.
+   * @returns the requests that were waiting
+   */
   release(): readonly PendingRequest[] {
     const requests = [...this.#requests]
     this.#requests.clear()

@@ -1,33 +1,47 @@
 /**
- * The place of one `transact` call in the queues of the keys on which it has conflicted. The queues only order callers:
- * the checks of the commit are what isolates them. docs/internals/transactions.md describes them.
+ * Decides when and where a `transact` call queues for a turn. The queues only order callers: the checks of the commit are
+ * what isolates them. docs/internals/transactions.md describes them.
  */
-import { isRetryableIfIdempotent, limits, sameBytes, type Timers } from '@base-kv/base/internal'
-import { v1 } from '@base-kv/protocol/internal'
-import { abortable, cancelled, onAbort } from './abort.ts'
-import { reserveStream } from './long-streams.ts'
+import { contains, covers, isRetryableIfIdempotent, limits } from '@base-kv/base/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { cancelled } from './abort.ts'
 import type { CallOptions } from './options.ts'
-import type { Router } from './router.ts'
+import { type Place, TurnCalls, type TurnDeps } from './turn-calls.ts'
+import { coverSpans, idOf, type ReadSpan } from './tx-spans.ts'
 
-export interface TurnDeps {
-  readonly router: Router
-  readonly timers: Timers
-  readonly timeoutMs: number
+/** No ticket is earlier, so the commit yields to no caller. Its reply still names the key of a conflict. */
+export const OUT_OF_TURN: v1.TxnTurn.$Properties = { ticket: 1 }
+
+/** A caller that queues for all its reads covers them with this many spans. */
+const READ_SPANS_MAX = 8
+/** Further places replace the earliest. */
+const PLACES_MAX = 2 * READ_SPANS_MAX
+/** A caller can lose a turn to earlier callers that queue elsewhere, so it keeps its ticket for a few turns to outlast them. */
+const LOST_TURNS_MAX = 4
+
+export interface Conflict {
+  readonly key: Uint8Array
+  /** The commit has yielded to an earlier caller. Otherwise a check has failed. */
+  readonly hasWaiters: boolean
+  /** Everything that the attempt has read. */
+  readonly reads: readonly ReadSpan[]
+  /** Also has the parts of spans that its scans did not reach, which the next attempt may. */
+  readonly requested: readonly ReadSpan[]
+  readonly attemptMs: number
 }
-
-/** Further keys replace the earliest. */
-const KEYS_MAX = 8
-/** A node answers every two seconds. */
-const SILENCE_TIMEOUT_MS = 5_000
 
 export class Turn {
   readonly #options: CallOptions
   readonly #deps: TurnDeps
-  #keys: Uint8Array[] = []
+  /** By key, the earliest first. */
+  readonly #places = new Map<string, Place>()
   /** The same in all queues, so that the oldest caller comes first in each. */
   #ticket = 0
   /** The calls stay open during the attempt, so that the next caller is not notified yet. */
-  #calls: AbortController | null = null
+  #calls: TurnCalls | null = null
+  /** The current turn has been extended to everything that an attempt has read. */
+  #isExtended = false
+  #lostTurns = 0
   /** A node has refused a queue, so this caller cannot take turns. */
   #isRefused = false
 
@@ -36,78 +50,75 @@ export class Turn {
     this.#deps = deps
   }
 
-  toWire(): v1.TxnTurn.$Properties | undefined {
-    return this.#isRefused ? undefined : { ticket: this.#ticket }
-  }
-
-  isHeldAt(key: Uint8Array): boolean {
-    return this.#calls !== null && this.#keys.some((one) => sameBytes(one, key))
+  toWire(hasReads: boolean): v1.TxnTurn.$Properties {
+    if (this.#isRefused) return OUT_OF_TURN
+    return hasReads ? { ticket: this.#ticket } : { ...OUT_OF_TURN, writeOnlyTicket: this.#ticket }
   }
 
   /**
-   * Waits until the caller is first at `key`, and at the keys for which it has waited before.
-   * @param attemptMs how long its last attempt took
-   * @returns false if a queue has failed. The next attempt then reports any outage.
+   * Waits until the caller is first at the place of the conflict, and at those of its earlier conflicts.
+   * @returns false if the caller has no turn, and should back off instead
    * @throws KvError Cancelled
    */
-  async await(key: Uint8Array, attemptMs: number): Promise<boolean> {
-    const { signal } = this.#options
+  async await({ key, hasWaiters, reads, requested, attemptMs }: Conflict): Promise<boolean> {
     // The turn would end before the attempt does, and only delay the others.
-    if (attemptMs > limits.turnHoldMsMax) {
-      this.giveUp()
-      return false
+    if (attemptMs > limits.turnHoldMsMax) return this.#lose()
+    let spans = reads.filter((span) => contains(span, key))
+    if (this.#calls && !hasWaiters) {
+      // A write that did not wait for the turn has changed the keys. Holding up the other callers would not help.
+      if (this.#isExtended || spans.every((span) => this.#hasPlaceFor(span))) return this.#lose()
+      this.#isExtended = true
+      spans = coverSpans(requested, READ_SPANS_MAX)
     }
-    this.#keys = [...this.#keys.filter((one) => !sameBytes(one, key)), key].slice(-KEYS_MAX)
-    const [earlier, calls] = [this.#calls, new AbortController()]
-    this.#calls = calls
-    onAbort(
-      calls.signal,
-      onAbort(signal, () => calls.abort()),
-    )
-    const holdMs = Math.min(limits.turnHoldMsMax, Math.ceil(2 * attemptMs))
-    try {
-      await Promise.all(this.#keys.map((one) => this.#queue(one, holdMs, calls)))
-      return true
-    } catch (thrown) {
-      const isSilent = calls.signal.aborted
-      this.#leave()
-      if (signal?.aborted) throw cancelled(signal)
-      this.#isRefused = !isSilent && !isRetryableIfIdempotent(thrown)
-      return false
-    } finally {
-      earlier?.abort()
-    }
+    for (const span of spans) this.#add(span.start, span)
+    this.#add(key, null, spans.length === 0)
+    return this.#queue(Math.min(limits.turnHoldMsMax, Math.ceil(2 * attemptMs)))
   }
 
-  /** Leaves all queues. The next `await` joins at the end. */
-  giveUp(): void {
-    this.#leave()
-    this.#keys = []
-    this.#ticket = 0
+  /** Leaves all queues, and keeps the ticket. */
+  leave(): void {
+    this.#calls?.end()
+    this.#calls = null
+    this.#isExtended = false
   }
 
   [Symbol.dispose](): void {
-    this.#leave()
+    this.leave()
   }
 
-  #leave(): void {
-    this.#calls?.abort()
-    this.#calls = null
+  #lose(): false {
+    this.leave()
+    if (++this.#lostTurns % LOST_TURNS_MAX === 0) this.#ticket = 0
+    return false
   }
 
-  async #queue(key: Uint8Array, holdMs: number, calls: AbortController): Promise<void> {
-    const { router, timers } = this.#deps
-    const { signal } = calls
-    onAbort(signal, reserveStream(router))
-    const node = await abortable(router.reach(key, false, this.#options.timeoutMs ?? this.#deps.timeoutMs), signal)
-    const body = v1.AwaitLockRequest.encode({ key, ticket: this.#ticket, holdMs }).finish()
-    const stream = node.longStream('/basekv.v1.KV/AwaitTurn', body, signal)[Symbol.asyncIterator]()
-    for (;;) {
-      const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => calls.abort()))
-      if (next.done) return
-      const { ticket, isNext } = v1.AwaitLockReply.decode(next.value)
-      this.#ticket = ticket
-      if (isNext) return
+  #hasPlaceFor(read: ReadSpan): boolean {
+    return [...this.#places.values()].some(({ span }) => span && covers(span, read))
+  }
+
+  #add(key: Uint8Array, span: ReadSpan | null, onlyWrites = false): void {
+    const id = idOf(key)
+    const known = this.#places.get(id)?.span
+    this.#places.delete(id)
+    this.#places.set(id, { key, onlyWrites, span: known && (!span || covers(known, span)) ? known : span })
+    for (const earliest of this.#places.keys()) if (this.#places.size > PLACES_MAX) this.#places.delete(earliest)
+  }
+
+  async #queue(holdMs: number): Promise<boolean> {
+    const { signal } = this.#options
+    const earlier = this.#calls
+    const calls = (this.#calls = new TurnCalls({ ...this.#options, ticket: this.#ticket, holdMs }, this.#deps))
+    try {
+      await calls.untilFirst([...this.#places.values()].reverse())
+      return true
+    } catch (thrown) {
+      this.#isRefused = !calls.isEnded && !isRetryableIfIdempotent(thrown)
+      this.leave()
+      if (signal?.aborted) throw cancelled(signal)
+      return false
+    } finally {
+      this.#ticket = calls.ticket
+      earlier?.end()
     }
   }
 }

@@ -1,10 +1,10 @@
 /** A scan inside `transact`. It overlays the attempt's writes on the stored keys, and records the part that was read. */
-import { type Boundary, compareKeys, keyAfter, needsUpgrade } from '@base-kv/base/internal'
-import type { KeyAt } from './entry.ts'
+import { type Boundary, compareKeys, contains, keyAfter, needsUpgrade } from '@base-kv/base/internal'
 import { ownBytes } from './request.ts'
-import { isEmptySpan, type KeySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from './scan.ts'
-import type { BufferedWrite } from './tx-writes.ts'
-import type { SpanCheck } from './txn.ts'
+import { isEmptySpan, type KeyValue, type Scan, type ScanRange, SHORT_SCAN_KEYS } from './scan.ts'
+import type { Seen, SeenKey } from './tx-span-checks.ts'
+import { toKeySpan, toReadSpan } from './tx-spans.ts'
+import type { BufferedWrite, TxWrites } from './tx-writes.ts'
 
 export interface TxScanDeps {
   pages(range: ScanRange): AsyncIterable<KeyValue[]>
@@ -14,32 +14,37 @@ export interface TxScanDeps {
   count(item: KeyValue): void
 }
 
-const toKeySpan = ({ start, end }: Boundary): KeySpan => ({ ...(start && { start }), ...(end && { end }) })
-
 export class TxScan {
   readonly #scan: Scan
-  /** Those that the scan has not reached; the next one is last. */
+  /** The attempt's writes that the scan has not reached. The next one is last. */
   readonly #writes: BufferedWrite[]
   readonly #deps: TxScanDeps
-  /** The part of the span that the function has seen, and the stored keys in it. */
+  /** The part of the scan's span whose stored keys it has to read. */
+  readonly #storedSpan: Boundary
+  /** The part of `#storedSpan` that the function has seen, and the stored keys in it. */
   #seenSpan: Boundary | null = null
-  readonly #seenKeys: KeyAt[] = []
+  readonly #seenKeys: SeenKey[] = []
 
-  /** @param writes in the scan's span, in key order */
-  constructor(scan: Scan, writes: readonly BufferedWrite[], deps: TxScanDeps) {
+  /** @param earlier the attempt's previous scan of the same span, in the same direction */
+  constructor(scan: Scan, writes: TxWrites, earlier: TxScan | undefined, deps: TxScanDeps) {
     this.#scan = scan
-    this.#writes = scan.flags.reverse ? [...writes] : writes.toReversed()
+    this.#storedSpan = earlier ? earlier.#unreplaced(writes) : scan.span
+    this.#writes = writes
+      .within(scan.span)
+      .filter(({ key, op }) => !('delete' in op) || contains(this.#storedSpan, key))
+    if (!scan.flags.reverse) this.#writes.reverse()
     this.#deps = deps
   }
 
   /** Null if the function has seen nothing. */
-  check(): SpanCheck | null {
-    const span = this.#seenSpan
-    return span && !isEmptySpan(span) ? { ...toKeySpan(span), keys: this.#seenKeys } : null
+  seen(): Seen | null {
+    const span = this.#seenSpan && toReadSpan(this.#seenSpan)
+    return span && !isEmptySpan(span) ? { ...span, keys: this.#seenKeys } : null
   }
 
   async *items(): AsyncGenerator<KeyValue, void, undefined> {
-    const { span, limit, flags } = this.#scan
+    const { limit, flags } = this.#scan
+    const span = this.#storedSpan
     let left = limit
     for await (const [key, stored, write] of this.#merged()) {
       this.#deps.checkOpen()
@@ -56,6 +61,19 @@ export class TxScan {
     }
     this.#deps.checkOpen()
     this.#seenSpan = span
+  }
+
+  /**
+   * The span without its leading stored keys that the attempt has seen and then overwritten or deleted. A later scan skips
+   * those, so that a loop that deletes the first key reads each key once.
+   */
+  #unreplaced(writes: TxWrites): Boundary {
+    let span = this.#storedSpan
+    for (const { key } of this.#seenKeys) {
+      if (writes.find(key)?.needsStored !== false) break
+      span = this.#scan.flags.reverse ? { ...span, end: key } : { ...span, start: keyAfter(key) }
+    }
+    return span
   }
 
   /** A key that the attempt has written has no metadata yet. */
@@ -84,10 +102,10 @@ export class TxScan {
 
   /** Reads short scans, which share the client's pipeline. */
   async *#stored(): AsyncGenerator<KeyValue, void, undefined> {
-    const { span, limit: total, flags } = this.#scan
+    const { limit: total, flags } = this.#scan
     // The attempt's deletes may hide as many stored keys.
     const limit = Math.min(SHORT_SCAN_KEYS, total + this.#writes.length)
-    for (let rest = span, count = limit; count === limit;) {
+    for (let rest = this.#storedSpan, count = limit; count === limit;) {
       count = 0
       for await (const page of this.#deps.pages({ ...toKeySpan(rest), ...flags, limit, metadata: true })) {
         const { key } = page.at(-1) as KeyValue

@@ -2,18 +2,20 @@
 import { type Boundary, compareKeys, contains, counterSum, KvError, parseCounter } from '@base-kv/base/internal'
 import type { Lifetime } from './options.ts'
 import { type IncrementOp, ownBytes } from './request.ts'
+import { idOf } from './tx-spans.ts'
 import type { TxnWrite } from './txn.ts'
 
 export interface BufferedWrite {
   readonly key: Uint8Array
   readonly op: TxnWrite | IncrementOp
-  /** It is an increment, so its result depends on the stored value. */
+  /** The write is an increment, so its result depends on the stored value. */
   readonly needsStored: boolean
-  /** Undefined if the key is deleted. @throws KvError BadRequest */
+  /**
+   * The key's value after the write, or undefined after a delete.
+   * @throws KvError BadRequest
+   */
   valueAfter(stored: Uint8Array | undefined): Uint8Array | undefined
 }
-
-const idOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1')
 
 function sum(count: number, delta: number): number {
   const result = counterSum(count, delta)
@@ -31,7 +33,7 @@ export class TxWrites {
     return this.#writes.get(idOf(key))
   }
 
-  /** In key order. */
+  /** The writes in a span, in key order. */
   within(span: Boundary): BufferedWrite[] {
     return [...this.#writes.values()].filter(({ key }) => contains(span, key)).sort((a, b) => compareKeys(a.key, b.key))
   }

@@ -4,10 +4,13 @@ import { checkFields, checkObject } from './check-arguments.ts'
 import type { Entry } from './entry.ts'
 import type { IncrementOptions } from './increment.ts'
 import type { Omissible } from './omissible.ts'
-import type { Bytes, CallOptions, Lifetime } from './options.ts'
+import type { Bytes, Lifetime } from './options.ts'
 import { badRequest, checkedKey, checkedValue, type IncrementOp, ownBytes, type ValueLimit } from './request.ts'
-import { checkScan, type KeySpan, type KeyValue, type ScanRange } from './scan.ts'
+import { checkScan, isEmptySpan, type KeySpan, type KeyValue, type ScanRange } from './scan.ts'
 import { TxScan } from './tx-scan.ts'
+import type { TxSource } from './tx-source.ts'
+import { joinScans } from './tx-span-checks.ts'
+import { idOf, type ReadSpan, spanOfKey, toKeySpan, toReadSpan } from './tx-spans.ts'
 import { TxWrites } from './tx-writes.ts'
 import { incrementToWire, type SpanCheck, tooManySpanKeys, type TxnCheck, type TxnWrite } from './txn.ts'
 
@@ -36,30 +39,42 @@ type LaterTxCalls = typeof laterTxCalls
 /** One attempt, as `transact` passes it to its function. Writes are buffered until the function returns. */
 export interface SpanTx extends FirstTxCalls, LaterTxCalls {}
 
-/** The calls that an implementation for release 0.2.0 has. */
+/**
+ * The calls that an implementation for release 0.2.0 has.
+ * @deprecated Use `SpanTx`. On this type, `scan`, `count` and `increment` are not checked.
+ */
 export interface Tx extends FirstTxCalls, Omissible<LaterTxCalls> {}
 
 export interface AttemptDeps {
-  readonly client: {
-    getEntry(key: Bytes, options?: CallOptions): Promise<Entry | undefined>
-    scanPages(range?: ScanRange, options?: CallOptions): AsyncIterable<KeyValue[]>
-  }
+  readonly source: TxSource
   readonly limit: ValueLimit
 }
 
+/** What an attempt has read and written. */
+export interface Footprint {
+  readonly checks: readonly (TxnCheck | SpanCheck)[]
+  /** The keys that each of `checks` covers. */
+  readonly reads: readonly ReadSpan[]
+  /** The keys that the function has asked for, including the parts of spans that its scans did not reach. */
+  readonly requested: readonly ReadSpan[]
+  readonly writes: readonly (TxnWrite | IncrementOp)[]
+  /** Set if there are too many checks for one commit. `checks` then has only those that fit. */
+  readonly refusal: KvError | undefined
+}
+
 export class Attempt implements SpanTx {
-  readonly #call: CallOptions
   readonly #readsMax: number
   readonly #deps: AttemptDeps
   readonly #reads = new Map<string, { readonly key: Uint8Array; readonly entry: Promise<Entry | undefined> }>()
   readonly #scans: TxScan[] = []
   readonly #writes = new TxWrites()
-  readonly #scanned = { keys: 0, bytes: 0 }
-  #limitError: KvError | undefined
+  /** By span and direction. */
+  readonly #latestScans = new Map<string, { readonly span: ReadSpan; readonly scan: TxScan }>()
+  readonly #scannedKeys = new Set<string>()
+  #scannedBytes = 0
   #isEnded = false
 
-  constructor(call: CallOptions, otherChecks: number, deps: AttemptDeps) {
-    this.#call = call
+  constructor(otherChecks: number, deps: AttemptDeps) {
     this.#readsMax = limits.txnReadsMax - otherChecks
     this.#deps = deps
   }
@@ -68,11 +83,11 @@ export class Attempt implements SpanTx {
     const key = this.#key(name, options, [])
     const written = this.#writes.find(key)
     if (written && !written.needsStored) return written.valueAfter(undefined)
-    const id = Buffer.from(key).toString('latin1')
+    const id = idOf(key)
     let read = this.#reads.get(id)
     if (!read) {
-      this.#checkRoom()
-      read = { key, entry: this.#deps.client.getEntry(key, this.#call) }
+      if (this.#reads.size >= this.#readsMax) throw this.#tooManyReads()
+      read = { key, entry: this.#deps.source.getEntry(key) }
       this.#reads.set(id, read)
     }
     const entry = await read.entry
@@ -84,13 +99,16 @@ export class Attempt implements SpanTx {
       throw badRequest('a scan in a transaction takes no options', 'pass the limit and direction in its first argument')
     this.#checkCall(undefined, [])
     const request = checkScan(range)
-    this.#checkRoom()
-    const scan = new TxScan(request, this.#writes.within(request.span), {
-      pages: (page) => this.#deps.client.scanPages(page, this.#call),
+    if (this.#scans.length > limits.txnSpanKeysMax) throw tooManySpanKeys()
+    const span = toReadSpan(request.span)
+    const id = JSON.stringify([idOf(span.start), span.end && idOf(span.end), request.flags.reverse])
+    const scan = new TxScan(request, this.#writes, this.#latestScans.get(id)?.scan, {
+      pages: (page) => this.#deps.source.pages(page),
       checkOpen: () => this.#checkCall(undefined, []),
       count: (item) => this.#count(item),
     })
     this.#scans.push(scan)
+    if (!isEmptySpan(span)) this.#latestScans.set(id, { span, scan })
     return scan.items()
   }
 
@@ -119,15 +137,10 @@ export class Attempt implements SpanTx {
     this.#writes.increment(key, delta, ttlMs ?? undefined)
   }
 
-  /** Whether `error` says that the attempt has read too much. Running it again would not help. */
-  isOverLimit(error: unknown): boolean {
-    return error !== undefined && error === this.#limitError
-  }
-
   /** A read that failed has shown the function nothing, so it needs no check. */
-  async end(): Promise<{ checks: (TxnCheck | SpanCheck)[]; writes: (TxnWrite | IncrementOp)[] }> {
+  async end(): Promise<Footprint> {
     this.#isEnded = true
-    const checks = await Promise.all(
+    const settled = await Promise.all(
       Array.from(this.#reads.values(), ({ key, entry }) =>
         entry.then(
           (found) => [{ key, revision: found?.revision ?? 0 }],
@@ -135,23 +148,34 @@ export class Attempt implements SpanTx {
         ),
       ),
     )
+    const gets = settled.flat()
+    const scans = joinScans(this.#scans.flatMap((scan) => scan.seen() ?? []))
+    const excess = scans.splice(this.#readsMax - gets.length)
+    const keys = gets.map(({ key }) => spanOfKey(key))
     return {
-      checks: [...checks.flat(), ...this.#scans.flatMap((scan) => scan.check() ?? [])],
+      checks: [...gets, ...scans.map((scan) => ({ ...toKeySpan(scan), keys: scan.keys }))],
+      reads: [...keys, ...scans.map(toReadSpan)],
+      requested: [...keys, ...Array.from(this.#latestScans.values(), ({ span }) => span)],
       writes: this.#writes.all(),
+      refusal: excess.length > 0 ? this.#tooManyReads() : undefined,
     }
   }
 
   #count({ key, value }: KeyValue): void {
-    if (++this.#scanned.keys > limits.txnSpanKeysMax) throw (this.#limitError = tooManySpanKeys())
-    if ((this.#scanned.bytes += key.length + value.length) <= limits.txnSpanBytesMax) return
-    const message = `a transaction can scan at most ${limits.txnSpanBytesMax} bytes`
-    throw (this.#limitError = badRequest(message, 'give a limit, or a narrower span'))
+    const id = idOf(key)
+    if (this.#scannedKeys.has(id)) return
+    if (this.#scannedKeys.size >= limits.txnSpanKeysMax) throw tooManySpanKeys()
+    if ((this.#scannedBytes += key.length + value.length) > limits.txnSpanBytesMax)
+      throw badRequest(
+        `a transaction can scan at most ${limits.txnSpanBytesMax} bytes`,
+        'give a limit, or a narrower span',
+      )
+    this.#scannedKeys.add(id)
   }
 
-  #checkRoom(): void {
-    if (this.#reads.size + this.#scans.length < this.#readsMax) return
+  #tooManyReads(): KvError {
     const message = `a transaction can read at most ${this.#readsMax} keys or spans`
-    throw (this.#limitError = badRequest(message, 'split the transaction, or scan the keys'))
+    return badRequest(message, 'split the transaction, or scan the keys')
   }
 
   #checkCall(options: object | undefined, known: readonly string[]): void {

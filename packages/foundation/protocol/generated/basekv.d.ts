@@ -4828,6 +4828,9 @@ export namespace basekv {
             /** TxnTurn yieldsAt. */
             yieldsAt: Uint8Array;
 
+            /** TxnTurn writeOnlyTicket. */
+            writeOnlyTicket?: (number|null);
+
             /**
              * Encodes the specified TxnTurn message. Does not implicitly {@link basekv.v1.TxnTurn.verify|verify} messages.
              * @param message TxnTurn message or plain object to encode
@@ -4857,6 +4860,9 @@ export namespace basekv {
 
                 /** TxnTurn yieldsAt */
                 yieldsAt?: (Uint8Array|null);
+
+                /** TxnTurn writeOnlyTicket */
+                writeOnlyTicket?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5164,6 +5170,12 @@ export namespace basekv {
             /** AwaitLockRequest holdMs. */
             holdMs: number;
 
+            /** AwaitLockRequest span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** AwaitLockRequest onlyWrites. */
+            onlyWrites: boolean;
+
             /**
              * Encodes the specified AwaitLockRequest message. Does not implicitly {@link basekv.v1.AwaitLockRequest.verify|verify} messages.
              * @param message AwaitLockRequest message or plain object to encode
@@ -5196,6 +5208,12 @@ export namespace basekv {
 
                 /** AwaitLockRequest holdMs */
                 holdMs?: (number|null);
+
+                /** AwaitLockRequest span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** AwaitLockRequest onlyWrites */
+                onlyWrites?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5230,6 +5248,9 @@ export namespace basekv {
             /** AwaitLockReply isNext. */
             isNext: boolean;
 
+            /** AwaitLockReply rest. */
+            rest?: (Uint8Array|null);
+
             /**
              * Encodes the specified AwaitLockReply message. Does not implicitly {@link basekv.v1.AwaitLockReply.verify|verify} messages.
              * @param message AwaitLockReply message or plain object to encode
@@ -5259,6 +5280,9 @@ export namespace basekv {
 
                 /** AwaitLockReply isNext */
                 isNext?: (boolean|null);
+
+                /** AwaitLockReply rest */
+                rest?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12115,6 +12139,12 @@ export namespace basekv {
             /** LockPoll holdMs. */
             holdMs: number;
 
+            /** LockPoll span. */
+            span?: (basekv.v1.KeySpan.$Properties|null);
+
+            /** LockPoll onlyWrites. */
+            onlyWrites: boolean;
+
             /**
              * Encodes the specified LockPoll message. Does not implicitly {@link basekv.v1.LockPoll.verify|verify} messages.
              * @param message LockPoll message or plain object to encode
@@ -12154,6 +12184,12 @@ export namespace basekv {
                 /** LockPoll holdMs */
                 holdMs?: (number|null);
 
+                /** LockPoll span */
+                span?: (basekv.v1.KeySpan.$Properties|null);
+
+                /** LockPoll onlyWrites */
+                onlyWrites?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -12187,6 +12223,9 @@ export namespace basekv {
             /** LockPollReply isNext. */
             isNext: boolean;
 
+            /** LockPollReply rest. */
+            rest?: (Uint8Array|null);
+
             /** LockPollReply mustRejoin. */
             mustRejoin: boolean;
 
@@ -12219,6 +12258,9 @@ export namespace basekv {
 
                 /** LockPollReply isNext */
                 isNext?: (boolean|null);
+
+                /** LockPollReply rest */
+                rest?: (Uint8Array|null);
 
                 /** LockPollReply mustRejoin */
                 mustRejoin?: (boolean|null);

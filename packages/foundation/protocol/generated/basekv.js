@@ -7511,6 +7511,15 @@ export const basekv = $root.basekv = (() => {
 
             TxnTurn.prototype.ticket = 0;
             TxnTurn.prototype.yieldsAt = $util.newBuffer([]);
+            TxnTurn.prototype.writeOnlyTicket = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TxnTurn.prototype, "_writeOnlyTicket", {
+                get: $util.oneOfGetter($oneOfFields = ["writeOnlyTicket"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             TxnTurn.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7523,6 +7532,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(8).uint64(message.ticket);
                 if (message.yieldsAt != null && $Object.hasOwnProperty.call(message, "yieldsAt") && message.yieldsAt.length)
                     writer.uint32(18).bytes(message.yieldsAt);
+                if (message.writeOnlyTicket != null && $Object.hasOwnProperty.call(message, "writeOnlyTicket"))
+                    writer.uint32(24).uint64(message.writeOnlyTicket);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7572,6 +7583,13 @@ export const basekv = $root.basekv = (() => {
                                 message.yieldsAt = value;
                             else
                                 delete message.yieldsAt;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.writeOnlyTicket = toNumber(reader.uint64());
+                            message._writeOnlyTicket = "writeOnlyTicket";
                             continue;
                         }
                     }
@@ -8026,6 +8044,8 @@ export const basekv = $root.basekv = (() => {
             AwaitLockRequest.prototype.key = $util.newBuffer([]);
             AwaitLockRequest.prototype.ticket = 0;
             AwaitLockRequest.prototype.holdMs = 0;
+            AwaitLockRequest.prototype.span = null;
+            AwaitLockRequest.prototype.onlyWrites = false;
 
             AwaitLockRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8040,6 +8060,10 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(16).uint64(message.ticket);
                 if (message.holdMs != null && $Object.hasOwnProperty.call(message, "holdMs") && message.holdMs !== 0)
                     writer.uint32(24).uint32(message.holdMs);
+                if (message.span != null && $Object.hasOwnProperty.call(message, "span"))
+                    $root.basekv.v1.KeySpan.encode(message.span, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.onlyWrites != null && $Object.hasOwnProperty.call(message, "onlyWrites") && message.onlyWrites !== false)
+                    writer.uint32(40).bool(message.onlyWrites);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8100,6 +8124,21 @@ export const basekv = $root.basekv = (() => {
                                 delete message.holdMs;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.span = $root.basekv.v1.KeySpan.decode(reader, reader.size(), $undefined, _depth + 1, message.span);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.onlyWrites = value;
+                            else
+                                delete message.onlyWrites;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8131,6 +8170,15 @@ export const basekv = $root.basekv = (() => {
 
             AwaitLockReply.prototype.ticket = 0;
             AwaitLockReply.prototype.isNext = false;
+            AwaitLockReply.prototype.rest = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(AwaitLockReply.prototype, "_rest", {
+                get: $util.oneOfGetter($oneOfFields = ["rest"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             AwaitLockReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8143,6 +8191,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(8).uint64(message.ticket);
                 if (message.isNext != null && $Object.hasOwnProperty.call(message, "isNext") && message.isNext !== false)
                     writer.uint32(16).bool(message.isNext);
+                if (message.rest != null && $Object.hasOwnProperty.call(message, "rest"))
+                    writer.uint32(26).bytes(message.rest);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8192,6 +8242,13 @@ export const basekv = $root.basekv = (() => {
                                 message.isNext = value;
                             else
                                 delete message.isNext;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.rest = reader.bytes();
+                            message._rest = "rest";
                             continue;
                         }
                     }
@@ -18772,6 +18829,8 @@ export const basekv = $root.basekv = (() => {
             LockPoll.prototype.waiter = "";
             LockPoll.prototype.leave = false;
             LockPoll.prototype.holdMs = 0;
+            LockPoll.prototype.span = null;
+            LockPoll.prototype.onlyWrites = false;
 
             LockPoll.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18790,6 +18849,10 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(32).bool(message.leave);
                 if (message.holdMs != null && $Object.hasOwnProperty.call(message, "holdMs") && message.holdMs !== 0)
                     writer.uint32(40).uint32(message.holdMs);
+                if (message.span != null && $Object.hasOwnProperty.call(message, "span"))
+                    $root.basekv.v1.KeySpan.encode(message.span, writer.uint32(50).fork(), _depth + 1).ldelim();
+                if (message.onlyWrites != null && $Object.hasOwnProperty.call(message, "onlyWrites") && message.onlyWrites !== false)
+                    writer.uint32(56).bool(message.onlyWrites);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18868,6 +18931,21 @@ export const basekv = $root.basekv = (() => {
                                 delete message.holdMs;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.span = $root.basekv.v1.KeySpan.decode(reader, reader.size(), $undefined, _depth + 1, message.span);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.onlyWrites = value;
+                            else
+                                delete message.onlyWrites;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -18899,7 +18977,16 @@ export const basekv = $root.basekv = (() => {
 
             LockPollReply.prototype.ticket = 0;
             LockPollReply.prototype.isNext = false;
+            LockPollReply.prototype.rest = null;
             LockPollReply.prototype.mustRejoin = false;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LockPollReply.prototype, "_rest", {
+                get: $util.oneOfGetter($oneOfFields = ["rest"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             LockPollReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18912,6 +18999,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(8).uint64(message.ticket);
                 if (message.isNext != null && $Object.hasOwnProperty.call(message, "isNext") && message.isNext !== false)
                     writer.uint32(16).bool(message.isNext);
+                if (message.rest != null && $Object.hasOwnProperty.call(message, "rest"))
+                    writer.uint32(26).bytes(message.rest);
                 if (message.mustRejoin != null && $Object.hasOwnProperty.call(message, "mustRejoin") && message.mustRejoin !== false)
                     writer.uint32(120).bool(message.mustRejoin);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -18963,6 +19052,13 @@ export const basekv = $root.basekv = (() => {
                                 message.isNext = value;
                             else
                                 delete message.isNext;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.rest = reader.bytes();
+                            message._rest = "rest";
                             continue;
                         }
                     case 15: {

@@ -98,7 +98,7 @@ export class KvReplica {
       awaitClock: (isNeeded) => (isNeeded ? this.#awaitClock() : null),
       timeMs: (isByQuorum) => this.#timeMs(isByQuorum),
       hasLockWaiters: (key) => deps.lockQueues.hasWaiters(key),
-      earlierTurnAt: (keys, ticket) => deps.turnQueues.earlierWaiterAt(keys, ticket),
+      earlierTurnAt: (keys, ticket, roles) => deps.turnQueues.earlierWaiterAt(keys, ticket, roles),
       isCoordinating: (id) => deps.isCoordinating(id),
       proposingPrepare: (claim) => queue.proposing(claim),
     }

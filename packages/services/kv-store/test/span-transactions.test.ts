@@ -4,7 +4,7 @@ import { limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { lead, NodeCluster, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
-import { KvCommand } from '../src/internal.ts'
+import { checkKey, KvCommand } from '../src/internal.ts'
 import { loneCoprocessor } from './lone-coprocessor.ts'
 
 const badRequest = { code: 'BadRequest', applied: 'no' }
@@ -222,6 +222,11 @@ test('level 3 refuses what needs level 4, and its transactions still commit', as
     await expect(call()).rejects.toMatchObject({ code: 'Unimplemented', message: expect.stringContaining('upgrade') })
   await times(8, () => client.transact(async (tx) => tx.put('k', String(Number(text(await tx.get('k'))) + 1))))
   expect(await client.getText('k')).toBe('8')
+  const losing = async (tx) => (await tx.get('a'), await tx.get('k'), client.put('k', ''))
+  await expect(client.transact(losing, { attemptsMax: 1 })).rejects.toThrow('on the key k')
+  const lock = await client.lock('lock', { ttlMs: 50_000 })
+  await expect(lock.renew({ ttlMs: 1_000 })).rejects.toMatchObject({ code: 'Unimplemented' })
+  expect(lock.validForMs).toBeGreaterThan(40_000)
 })
 
 test('a gRPC batch takes increments, and no operation has an increment beside other fields', async () => {
@@ -235,4 +240,81 @@ test('a gRPC batch takes increments, and no operation has an increment beside ot
   expect(await pairs(client.scan())).toEqual(['a=', 'x=3'])
   const mixed = v1.TxnRequest.encode({ checks: [{ key: a, revision: 0, span: {} }] }).finish()
   expect(loneCoprocessor(1024).check(KvCommand.txn, mixed, 4)).toMatchObject(badRequest)
+})
+
+test.each([false, true])('a loop deletes the first key 600 times, with reverse %s', async (reverse) => {
+  const { client } = await start('k/1300')
+  await client.batch(puts(Array.from({ length: 601 }, (_, index) => `k/${1_000 + index}`)))
+  await client.transact(async (tx) => {
+    for (let count = 0; count < 600; count++)
+      for await (const { key } of tx.scan({ prefix: 'k/', limit: 1, reverse })) tx.delete(key)
+  })
+  expect(await pairs(client.scan())).toEqual([reverse ? 'k/1000=v' : 'k/1600=v'])
+})
+
+test('random scans and writes, with a foreign write among them, act as if they ran after it', async () => {
+  const { client, random } = await start('d')
+  const anyKey = () => 'abcdefg'[random.below(7)]
+  for (let round = 0; round < 300; round++) {
+    await client.batch(puts([anyKey(), anyKey(), anyKey()], String(round)))
+    const steps = Array.from({ length: 8 }, () => ({
+      range: {
+        ...(random.below(3) === 0 && { start: anyKey() }),
+        limit: 1 + random.below(2),
+        reverse: random.below(3) === 0,
+      },
+      action: random.below(4),
+      key: anyKey(),
+    }))
+    let [foreignAt, model] = [random.below(steps.length), new Map()]
+    const seen = await client.transact(async (tx) => {
+      const results = []
+      for (const [at, { range, action, key }] of steps.entries()) {
+        if (at === foreignAt) {
+          foreignAt = -1
+          await (random.below(2) ? client.put(anyKey(), 'foreign') : client.delete(anyKey()))
+          model = new Map((await pairs(client.scan())).map((pair) => pair.split('=')))
+        }
+        const found = await pairs(tx.scan(range))
+        results.push(found)
+        if (action === 0) tx.put(key, 'own')
+        if (action === 1 && found[0]) tx.delete(found[0][0])
+      }
+      return results
+    })
+    for (const [at, { range, action, key }] of steps.entries()) {
+      const keys = [...model.keys()].filter((one) => one >= (range.start ?? '')).sort()
+      const found = (range.reverse ? keys.reverse() : keys).slice(0, range.limit)
+      expect([round, seen[at]]).toEqual([round, found.map((one) => `${one}=${model.get(one)}`)])
+      if (action === 0) model.set(key, 'own')
+      if (action === 1) model.delete(found[0])
+    }
+  }
+})
+
+test.each([
+  ['an ended lease', 'LeaseEnded', (tx) => tx.put('out', '', { lease: { key: 'gone', revision: 5 } })],
+  ['an increment of text', 'BadRequest', (tx) => tx.increment('word')],
+  ['too many writes', 'BadRequest', (tx) => times(limits.batchOpsMax + 1, (at) => tx.delete(`k${at}`))],
+  ['too many gets', 'BadRequest', (tx) => times(limits.txnReadsMax, (at) => tx.get(`k${at}`))],
+  ['too many scans', 'BadRequest', (tx) => times(limits.txnReadsMax, (at) => tx.count({ prefix: `k${at}/` }))],
+])('%s fails a transaction only if its reads are current', async (_, code, refused) => {
+  const { client } = await start('m')
+  await client.batch(puts(['flag', 'word']))
+  const run = (meanwhile) =>
+    client.transact(async (tx) => {
+      if (!(await tx.get('flag'))) return 'ran again'
+      await meanwhile()
+      return refused(tx)
+    })
+  await expect(run(() => {})).rejects.toMatchObject({ code })
+  expect(await run(() => client.delete('flag'))).toBe('ran again')
+})
+
+test('a node explains the refusal of a leader that does not know span checks', async () => {
+  const cluster = await start()
+  const [node] = cluster.nodes
+  node.gateway.execute = (_, reply) => reply(checkKey(''))
+  const body = v1.TxnRequest.encode({ checks: [{ span: {} }] }).finish()
+  await expect(cluster.channel(node).unary('/basekv.v1.KV/Txn', body)).rejects.toMatchObject({ code: 'Unimplemented' })
 })

@@ -5,7 +5,7 @@ import { audit, batch, transfer } from './bank.ts'
 import { sharedCounter } from './counter.ts'
 import { abandonLease, lockContest } from './expiry.ts'
 import { Mirror } from './mirror.ts'
-import { incrementPair, takeSeat } from './seats.ts'
+import { incrementPair, readPair, takeSeat } from './seats.ts'
 import { SnapshotAudit } from './snapshot.ts'
 import type { DataLoadDeps, DataLoadOptions, Workload } from './workload.ts'
 
@@ -62,6 +62,7 @@ export class DataLoad {
       this.#repeat(4, count),
       ...[1, 2].map((worker) => this.#repeat(2, () => takeSeat(load, worker))),
       this.#repeat(4, () => incrementPair(load)),
+      this.#repeat(8, () => readPair(load)),
       this.#repeat(8, () => this.#mirror.follow(signal)),
       this.#repeat(8, () => loadMirror(load, signal)),
     ]

@@ -33,3 +33,20 @@ export async function incrementPair({ client, random, letters, key, check }: Wor
   const sum = entries.reduce((total, entry) => total + Number(text(entry?.value)), 0)
   check(sum === 0, `increments changed the sum of two counters by ${sum}`)
 }
+
+/** Reads the counters of `incrementPair` slowly enough to conflict, so that `transact` has to pin them. */
+export async function readPair({ client, random, letters, key, check, sleep, pauseMs }: Workload): Promise<void> {
+  const [first, second] = [key('pair', letters.charAt(0)), key('pair', letters.slice(-1))]
+  const isScan = random.below(2) === 0
+  const sum = await (client as CurrentClient).transact(
+    async (tx) => {
+      let total = Number(text(await tx.get(first)))
+      await sleep(4 * pauseMs)
+      if (!isScan) return total + Number(text(await tx.get(second)))
+      for await (const { value } of tx.scan({ prefix: second })) total += Number(text(value))
+      return total
+    },
+    { attemptsMax: 4 },
+  )
+  check(sum === 0, `a transaction that only reads saw two counters with the sum ${sum}`)
+}

@@ -5,10 +5,11 @@ import type { RangeWriter } from '@base-kv/range/internal'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
+import type { TurnRole } from '../locks/lock-queues.ts'
 import { holds, type Span, toKey } from '../spans.ts'
 import type { KvState } from '../state/kv-state.ts'
 import type { TxnId } from '../txn/txn-table.ts'
-import { turnKeysOf, type Txn } from '../txn/txn.ts'
+import { type Txn, writtenKeys } from '../txn/txn.ts'
 import type { CommandClaim } from '../txn/wait-queue.ts'
 
 /** The members are in the order in which a command meets them. Those after `check` get only valid bodies. */
@@ -25,7 +26,10 @@ export interface Command {
   readonly traits: readonly ('atomic' | 'urgent' | 'renewal' | 'background')[]
   /** Whether a nearly full disk accepts it: it deletes keys, or keeps locks and watches alive or releases them. */
   freesSpace(body: Uint8Array): boolean
-  /** Rejects a malformed or oversized body before it is logged. @throws if the body cannot be decoded */
+  /**
+   * Rejects a malformed or oversized body before it is logged.
+   * @throws if the body cannot be decoded
+   */
   check(body: Uint8Array, limits: KvLimits): KvError | null
   /** What the body uses of level 4, if the command itself is older. */
   level4Feature?(body: Uint8Array): string | null
@@ -46,7 +50,10 @@ export interface Command {
 export interface ClientRequest {
   /** Its field in a pipeline operation. Capitalized, it is also its unary RPC. */
   readonly operation: Exclude<NonNullable<v1.RawPipelineOp['op']>, 'get' | 'scan' | 'call' | 'readSnapshot'>
-  /** Runs on the node that received the request. @throws if the body cannot be decoded */
+  /**
+   * Runs on the node that received the request.
+   * @throws if the body cannot be decoded
+   */
   routingKey(body: Uint8Array): Uint8Array | KvError
   /** Replaces `gateway.execute` for a request that takes its node more than one step. */
   execute?(request: GatewayRequest, reply: GatewayReply, deps: RequestDeps): void
@@ -65,7 +72,7 @@ export interface Leader {
   timeMs(isByQuorum: boolean): number
   hasLockWaiters(key: string): boolean
   /** The first of these keys at which a caller waits for its turn ahead of `ticket`. Ticket 0 comes last. */
-  earlierTurnAt(keys: readonly string[], ticket: number): string | undefined
+  earlierTurnAt(keys: readonly string[], ticket: number, roles: readonly TurnRole[]): string | undefined
   isCoordinating(id: TxnId): boolean
   proposingPrepare(claim: CommandClaim): void
 }
@@ -130,7 +137,16 @@ export function yieldedTurn(
   turn: v1.TxnTurn.$Properties | null | undefined,
   leader: Leader,
 ): v1.TxnTurn.$Properties | null | undefined {
-  const key = turn ? leader.earlierTurnAt(turnKeysOf(txn), turn.ticket ?? 0) : undefined
+  if (!turn) return turn
+  // A commit yields only to callers whose reads it may change. Otherwise callers that never conflict would keep each other queued.
+  const ticket = turn.writeOnlyTicket ?? turn.ticket ?? 0
+  const written = writtenKeys(txn)
+  let key = leader.earlierTurnAt(written, ticket, turn.writeOnlyTicket == null ? ['reads', 'unknown'] : ['reads'])
+  for (const span of txn.spans) {
+    // The span of a scan with a limit grows as its first keys are deleted, so a waiter's span can be too short by now.
+    const isChanged = written.some((one) => holds(span, one))
+    key ??= leader.earlierTurnAt([span.start], ticket, isChanged ? ['reads', 'unknown'] : ['unknown'])
+  }
   return key === undefined ? turn : { yieldsAt: keyBytes(key) }
 }
 

@@ -1,11 +1,12 @@
 /** The calls AwaitLock and AwaitTurn. Each polls the leader's queue on behalf of one waiter, and leaves it when the call ends. */
 import { randomUUID } from 'node:crypto'
-import { KvError, sleep, type Timers, toKvError } from '@base-kv/base/internal'
+import { KvError, limits, sleep, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { ServerStreamHandler } from '@base-kv/rpc/internal'
 import type { Gateway } from '@base-kv/server/internal'
 import { Caller, retryLater } from '../caller.ts'
 import { checkKey, decodeRequest, KV_STORE, requireKvStore } from '../kv-commands.ts'
+import { toKey, toSpan } from '../spans.ts'
 
 /** Polls share the links between nodes with other requests. */
 const WAITERS_MAX = 4096
@@ -22,16 +23,19 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers, kind: number)
   return async (body, call, stream) => {
     requireKvStore(call.storeName())
     const request = decodeRequest(() => v1.AwaitLockRequest.decode(body))
-    const { key, holdMs } = request
+    const { key, holdMs, onlyWrites, span = null } = request
     let { ticket } = request
-    const invalid = checkKey(key) ?? (ticket > TICKET_MAX ? new KvError('BadRequest', 'the ticket is invalid') : null)
+    const invalid =
+      checkKey(key) ??
+      checkSpan(request) ??
+      (ticket > TICKET_MAX ? new KvError('BadRequest', 'the ticket is invalid') : null)
     if (invalid) throw invalid
     if (waiters >= WAITERS_MAX) {
       throw new KvError('TryLater', `this node already serves ${waiters} lock waiters`, { hint: 'use another node' })
     }
     const waiter = randomUUID()
     const send = (leave: boolean): Promise<Uint8Array> =>
-      caller.read(key, kind, v1.LockPoll.encode({ key, ticket, waiter, leave, holdMs }).finish())
+      caller.read(key, kind, v1.LockPoll.encode({ key, ticket, waiter, leave, holdMs, span, onlyWrites }).finish())
     const state = { isEnded: false }
     const end = (error?: KvError): void => {
       if (state.isEnded) return
@@ -55,11 +59,18 @@ export function awaitLockHandler(gateway: Gateway, timers: Timers, kind: number)
       if (state.isEnded) return call.cancelled ? void send(true).catch(retryLater) : undefined
       failures = 0
       const answer = v1.LockPollReply.decode(reply)
-      const { isNext } = answer
+      const { isNext, rest = null } = answer
       ticket = answer.ticket
       if (answer.mustRejoin) return end(new KvError('TryLater', 'call again with the ticket to stay in the queue'))
-      if (!stream.write(v1.AwaitLockReply.encode({ ticket, isNext }).finish())) await stream.drained()
+      if (!stream.write(v1.AwaitLockReply.encode({ ticket, isNext, rest }).finish())) await stream.drained()
       if (isNext) return
     }
   }
+}
+
+function checkSpan({ key, span }: v1.AwaitLockRequest): KvError | null {
+  if (!span) return null
+  const { start, end } = toSpan(span)
+  if (start === toKey(key) && start < end && end.length <= limits.keyBytesMax + 1) return null
+  return new KvError('BadRequest', 'the span must start at the key, and end at a later key')
 }

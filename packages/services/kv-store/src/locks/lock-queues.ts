@@ -7,13 +7,15 @@
  * offer, all others must rejoin. Each keeps its place for `ABSENT_MAX_MS`, and the dead ones then lose theirs together.
  *
  * A second instance orders the turns of transactions at hot keys. Its first waiter is notified whether or not the key exists.
+ * A waiter for a turn may name a span. It is queued at the span's first key, and ordered by ticket with all waiters in the span.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
 import { idleAnswers } from '@base-kv/server/internal'
+import { keyBytes } from '@base-kv/storage/internal'
 import { EMPTY, outside } from '../kv-commands.ts'
-import { firstIndex, holds, type Span, toKey } from '../spans.ts'
+import { firstIndex, holds, overlaps, type Span, successor, toKey, toSpan } from '../spans.ts'
 import type { Answer } from '../waiters.ts'
 
 const POLL_TIMEOUT_MS = 2_000
@@ -23,6 +25,8 @@ const ABSENT_MAX_MS = 1_000
 const SETTLE_MS = 300
 const SETTLE_MAX_MS = 1_000
 const TICK_MS = 100
+/** Each commit is compared with every waiter for a span. Further ones wait at the first key of their span only. */
+const SPAN_WAITERS_MAX = 1_024
 
 export interface LockQueuesDeps {
   readonly clock: Clock
@@ -32,9 +36,23 @@ export interface LockQueuesDeps {
   readonly isForTurns?: boolean
 }
 
-interface Waiter {
+/**
+ * What a waiter for a turn does with its keys. A waiter that does not say, as in release 0.4.0, may read its key or a span
+ * that starts there.
+ */
+export type TurnRole = 'reads' | 'onlyWrites' | 'unknown'
+
+/** A waiter's span is the key of its queue, or the part of the requested span that lies in the range. */
+interface Waiter extends Span {
   readonly id: string
   readonly ticket: number
+  readonly role: TurnRole
+  /** Where the requested span continues in another range. */
+  readonly rest: Uint8Array | null
+  /** An earlier waiter of another queue whose span overlaps this one's. It is kept to avoid a search at every tick. */
+  blocker?: Waiter | undefined
+  /** The waiter has been the `blocker` of another. */
+  isBlocker: boolean
   /** When its poll began or, without one, was answered. */
   sinceMs: number
   poll: { resolve(reply: Uint8Array): void; reject(error: KvError): void } | null
@@ -57,6 +75,9 @@ interface Queue {
 export class LockQueues {
   readonly #deps: LockQueuesDeps
   readonly #queues = new Map<string, Queue>()
+  /** The waiters for more than one key. */
+  readonly #spanWaiters = new Set<Waiter>()
+  #clockTicket = 0
   #size = 0
   #cancelTick: (() => void) | null = null
 
@@ -73,9 +94,16 @@ export class LockQueues {
     return (this.#queues.get(key)?.waiters.length ?? 0) > 0
   }
 
-  /** The first of these keys that has a waiter ahead of `ticket`. Ticket 0 comes last. */
-  earlierWaiterAt(keys: readonly string[], ticket: number): string | undefined {
-    return keys.find((key) => (this.#queues.get(key)?.waiters[0]?.ticket ?? Infinity) < (ticket || Infinity))
+  /** The first of these keys that has a waiter with one of `roles` ahead of `ticket`. Ticket 0 comes last. */
+  earlierWaiterAt(
+    keys: readonly string[],
+    ticket: number,
+    roles: readonly TurnRole[] = ['reads', 'unknown'],
+  ): string | undefined {
+    if (this.#size === 0) return undefined
+    const isAhead = (waiter: Waiter): boolean => waiter.ticket < (ticket || Infinity) && roles.includes(waiter.role)
+    const spans = [...this.#spanWaiters].filter(isAhead)
+    return keys.find((key) => this.#queues.get(key)?.waiters.some(isAhead) || spans.some((span) => holds(span, key)))
   }
 
   /** @throws KvError BadVersion, TryLater */
@@ -85,15 +113,16 @@ export class LockQueues {
     if (request.leave) return this.#leave(key, request.waiter)
     const queue = this.#queueOf(key)
     queue.isHeld = !this.#deps.isForTurns && reader.get(key) !== undefined
-    const waiter = queue.byId.get(request.waiter) ?? this.#join(queue, request)
+    const known = queue.byId.get(request.waiter)
+    const waiter = known ?? this.#join(queue, request, span)
     this.#answer(waiter, false)
     waiter.isOffered = false
     waiter.sinceMs = this.#deps.clock.monotonicMs()
     const answer = new Promise<Uint8Array>((resolve, reject) => (waiter.poll = { resolve, reject }))
     idleAnswers.add(answer)
     this.#offer(queue)
-    // The waiter needs its ticket before this leader can fail.
-    if (request.ticket === 0 || waiter.mustRejoin) this.#answer(waiter, false)
+    // The waiter needs its ticket before this leader can fail, and must queue for the rest of its span meanwhile.
+    if (request.ticket === 0 || waiter.mustRejoin || (!known && waiter.rest)) this.#answer(waiter, false)
     return answer
   }
 
@@ -126,19 +155,22 @@ export class LockQueues {
     return queue
   }
 
-  #join(queue: Queue, request: v1.LockPoll): Waiter {
+  #join(queue: Queue, request: v1.LockPoll, range: Span): Waiter {
     const former = queue.waiters[firstIndex(queue.waiters, (other) => other.ticket >= request.ticket)]
-    if (former?.ticket === request.ticket && !former.poll) this.#remove(queue, former)
+    const isReplaced = former?.ticket === request.ticket && !former.poll
+    if (isReplaced) this.#remove(queue, former)
     if (this.#size >= limits.pendingReadsMax) throw new KvError('TryLater', 'too many clients are waiting for locks')
     const { clock } = this.#deps
     const nowMs = clock.monotonicMs()
-    // The wall clock orders new waiters after those that are still on their way from an earlier leader.
-    const ticket =
-      request.ticket || Math.max((queue.waiters.at(-1)?.ticket ?? 0) + 1, Math.floor(clock.wallMs()) * 1000)
+    // The wall clock orders new waiters after those that are still on their way from an earlier leader. Turns in different
+    // queues are compared, so callers that arrive in the same millisecond need different tickets.
+    this.#clockTicket = Math.max(this.#clockTicket + 1, Math.floor(clock.wallMs()) * 1000)
+    const ticket = request.ticket || Math.max((queue.waiters.at(-1)?.ticket ?? 0) + 1, this.#clockTicket)
     if (request.ticket > 0 && !this.#deps.isForTurns)
       queue.settledMs = Math.min(nowMs + SETTLE_MS, queue.createdMs + SETTLE_MAX_MS)
     const holdMs = this.#deps.isForTurns ? Math.min(request.holdMs, limits.turnHoldMsMax) : 0
     const waiter = {
+      ...this.#placeOf(request, range),
       id: request.waiter,
       ticket,
       holdMs,
@@ -146,6 +178,7 @@ export class LockQueues {
       poll: null,
       isOffered: false,
       mustRejoin: false,
+      isBlocker: isReplaced && former.isBlocker,
     }
     // A waiter that has reconnected goes before its own abandoned entry, if a node still polls for that.
     queue.waiters.splice(
@@ -154,15 +187,43 @@ export class LockQueues {
       waiter,
     )
     queue.byId.set(waiter.id, waiter)
+    if (waiter.end !== successor(waiter.start)) this.#spanWaiters.add(waiter)
     this.#size++
     return waiter
+  }
+
+  #placeOf({ key, span, onlyWrites }: v1.LockPoll, range: Span): Pick<Waiter, 'start' | 'end' | 'role' | 'rest'> {
+    const start = toKey(key)
+    if (!span || !this.#deps.isForTurns || this.#spanWaiters.size >= SPAN_WAITERS_MAX)
+      return { start, end: successor(start), role: onlyWrites ? 'onlyWrites' : 'unknown', rest: null }
+    const { end } = toSpan(span)
+    const rest = end > range.end ? keyBytes(range.end) : null
+    return { start, end: rest ? range.end : end, role: 'reads', rest }
+  }
+
+  /** Whether an earlier waiter of another queue overlaps this one. */
+  #isBlocked(waiter: Waiter): boolean {
+    let { blocker } = waiter
+    if (blocker && this.#queues.get(blocker.start)?.byId.has(blocker.id)) return true
+    blocker = undefined
+    const others = [...this.#spanWaiters]
+    if (this.#spanWaiters.has(waiter))
+      for (const { waiters } of this.#queues.values()) if (waiters[0]) others.push(waiters[0])
+    // The latest of them is likely to leave last.
+    for (const other of others)
+      if (other.ticket < waiter.ticket && other.ticket > (blocker?.ticket ?? 0) && overlaps(other, waiter))
+        blocker = other
+    waiter.blocker = blocker
+    if (blocker) blocker.isBlocker = true
+    return blocker !== undefined
   }
 
   #leave(key: string, id: string): Uint8Array {
     const queue = this.#queues.get(key)
     if (!queue) return EMPTY
-    this.#remove(queue, queue.byId.get(id))
-    this.#offer(queue)
+    const waiter = queue.byId.get(id)
+    this.#remove(queue, waiter)
+    for (const one of waiter?.isBlocker ? this.#queues.values() : [queue]) this.#offer(one)
     return EMPTY
   }
 
@@ -171,19 +232,21 @@ export class LockQueues {
     this.#answer(waiter, false)
     queue.waiters.splice(queue.waiters.indexOf(waiter), 1)
     queue.byId.delete(waiter.id)
+    this.#spanWaiters.delete(waiter)
     this.#size--
   }
 
   #offer({ isHeld, settledMs, waiters: [first] }: Queue): void {
     if (isHeld || !first?.poll || first.mustRejoin || this.#deps.clock.monotonicMs() < settledMs) return
+    if (this.#isBlocked(first)) return
     first.isOffered = true
     this.#answer(first, true)
   }
 
   #answer(waiter: Waiter, isNext: boolean): void {
     if (!waiter.poll) return
-    const { ticket, mustRejoin } = waiter
-    waiter.poll.resolve(v1.LockPollReply.encode({ ticket, isNext, mustRejoin }).finish())
+    const { ticket, rest, mustRejoin } = waiter
+    waiter.poll.resolve(v1.LockPollReply.encode({ ticket, isNext, rest, mustRejoin }).finish())
     waiter.poll = null
     waiter.mustRejoin = false
     waiter.sinceMs = this.#deps.clock.monotonicMs()
@@ -198,6 +261,7 @@ export class LockQueues {
 
   #drop(key: string, { waiters }: Queue): void {
     for (const { poll } of waiters) poll?.reject(new KvError('TryLater', 'the range of the lock has a new leader'))
+    for (const waiter of waiters) this.#spanWaiters.delete(waiter)
     this.#size -= waiters.length
     this.#queues.delete(key)
   }

@@ -11,11 +11,11 @@ import { type KeyAt, keyAtToWire, toKeyAt } from '../state/entry.ts'
 
 /** The keys that a command needs. */
 export interface Claim {
-  /** They conflict with every lock. */
+  /** The keys that the command writes, which conflict with every lock. */
   readonly writes: readonly string[]
-  /** They conflict with exclusive locks. */
+  /** The keys that the command reads, which conflict with exclusive locks. */
   readonly reads: readonly string[]
-  /** They conflict with the exclusive locks in them. */
+  /** The spans that the command reads, which conflict with an exclusive lock on any of their keys. */
   readonly spans?: readonly Span[]
 }
 
@@ -33,11 +33,11 @@ export interface SpanCheck extends Span {
 
 export interface Write {
   readonly key: string
-  /** null deletes. */
+  /** Null if the write deletes the key. */
   readonly value: Uint8Array | null
   readonly ttlMs: number | null
   readonly lease: KeyAt | null
-  /** Makes it an increment. `value` is then a stand-in that is at least as long as the result. */
+  /** Set if the write is an increment. `value` is then a stand-in that is at least as long as the result. */
   readonly delta?: number
 }
 
@@ -143,7 +143,7 @@ const fromBatch = new LastDecoded((body): RoutedTxn => {
 export const hasLongTtl = (txn: Txn): boolean =>
   bothBranches(txn).some(({ ttlMs }) => (ttlMs ?? 0) > MONOTONIC_TTL_MAX_MS)
 
-/** False also if the request cannot be decoded. */
+/** Whether every write of the request is a delete. False if the request cannot be decoded. */
 export function onlyDeletes(decode: () => { readonly txn: Txn }): boolean {
   const request = tryDecode(decode)
   return !(request instanceof KvError) && bothBranches(request.txn).every(({ value }) => value === null)
@@ -161,11 +161,8 @@ export const readKeys = ({ checks, gets }: Txn): string[] => [...checks.map(({ k
 
 export const keysOf = (txn: Txn): string[] => writtenKeys(txn).concat(readKeys(txn))
 
-/** Its keys, and the first key of each span. */
+/** The keys that a transaction names, and the first key of each span that it checks. */
 export const anchorsOf = (txn: Txn): string[] => keysOf(txn).concat(txn.spans.map(({ start }) => start))
-
-/** Where it gives way to callers that wait for their turn. */
-export const turnKeysOf = (txn: Txn): string[] => writtenKeys(txn).concat(txn.spans.map(({ start }) => start))
 
 export const claimOf = (txn: Txn): Claim => ({ writes: writtenKeys(txn), reads: readKeys(txn), spans: txn.spans })
 

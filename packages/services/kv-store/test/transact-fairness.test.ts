@@ -1,0 +1,207 @@
+/** A slow caller of `transact` beside fast ones, for each way to read and each way to write, on simulated nodes. */
+import { expect } from '@jest/globals'
+import { KvError } from '@base-kv/base/internal'
+import type { SpanTx } from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { lead, type NodeCluster, noBalancers, sleep, splitAt, startNodes, test, text } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit/internal'
+import { KvQuery } from '../src/internal.ts'
+
+const times = <T>(count: number, run: (index: number) => Promise<T>): Promise<T[]> =>
+  Promise.all(Array.from({ length: count }, (_, index) => run(index)))
+
+async function start(...splits: string[]): Promise<NodeCluster> {
+  const cluster = await startNodes(3, { settings: noBalancers, latencyMs: 1 })
+  await until('the range is upgraded', () => cluster.nodes.every(({ range }) => range.level >= 4))
+  for (const [at, key] of splits.entries()) {
+    await splitAt(cluster, key)
+    await lead(cluster, key, cluster.nodes[at % 3]!)
+  }
+  return cluster
+}
+
+type Work = (tx: SpanTx, round: number) => unknown
+
+/** Runs `measure` while `count` callers repeat `write`. */
+async function beside<T>(
+  count: number,
+  write: (round: number) => Promise<unknown>,
+  measure: () => Promise<T>,
+): Promise<T> {
+  const state = { isRunning: true, round: 0 }
+  const running = times(count, async () => {
+    while (state.isRunning) await write(state.round++)
+  })
+  await sleep(50)
+  return measure().finally(() => ((state.isRunning = false), running))
+}
+
+const shard = (round: number): string => `p/${10 + (round % 30)}`
+const number = (value: Uint8Array | undefined): number => Number(text(value) ?? 0)
+const add = async (tx: SpanTx, key: string): Promise<void> => tx.put(key, String(number(await tx.get(key)) + 1))
+const count: Work = (tx) => tx.count({ prefix: 'p/' })
+const getAll: Work = (tx) => times(30, (at) => tx.get(shard(at)))
+const update: Work = (tx, round) => add(tx, shard(round))
+const append: Work = async (tx) => {
+  const [last] = await Array.fromAsync(tx.scan({ prefix: 'p/', reverse: true, limit: 1 }))
+  const next = number(last?.value) + 1
+  tx.put(`p/${90_000 + next}`, String(next))
+}
+const rotate: Work = async (tx) => {
+  const [first] = await Array.fromAsync(tx.scan({ prefix: 'p/', limit: 1 }))
+  if (first) tx.delete(first.key)
+  tx.put(`p/${90_000 + number(first?.value)}`, String(number(first?.value) + 1))
+}
+
+const contests: [string, Work, Work][] = [
+  ['appends beside appends', append, append],
+  ['takes the first key beside others that do', rotate, rotate],
+  [
+    'reads the first key beside callers that delete it',
+    (tx) => Array.fromAsync(tx.scan({ prefix: 'p/', limit: 1 })),
+    (tx, round) => (tx.delete(`p/${90_000 + round}`), tx.put(`p/${90_008 + round}`, '')),
+  ],
+  ['scans beside updates', count, update],
+  ['scans all keys beside updates', (tx) => tx.count(), update],
+  ['scans beside increments', count, (tx, round) => tx.increment(shard(round))],
+  ['scans beside callers that queue elsewhere', count, (tx, round) => (tx.put(shard(round), ''), add(tx, 'hot'))],
+  ['gets many keys beside updates', getAll, update],
+  ['gets a key beside puts', (tx) => tx.get('hot'), (tx) => tx.put('hot', '')],
+]
+
+for (const splits of [[], ['p/20', 'p/30']])
+  test.each(contests)(`with ${splits.length} splits, a slow caller that %s commits`, async (_, slow, fast) => {
+    const { client } = await start(...splits)
+    const work = async (tx: SpanTx): Promise<void> => {
+      await slow(tx, 0)
+      await sleep(100)
+      tx.put('out', '')
+    }
+    await beside(
+      4,
+      (round) => client.transact((tx) => fast(tx, round)),
+      async () => {
+        for (let round = 0; round < 3; round++) await client.transact(work, { attemptsMax: 6 })
+      },
+    )
+  })
+
+test.each<[string, (tx: SpanTx, rest: string) => Promise<Uint8Array | undefined>]>([
+  ['gets', (tx) => tx.get('x/last')],
+  ['scans', async (tx) => (await Array.fromAsync(tx.scan({ prefix: 'x/last' })))[0]?.value],
+  ['follows a pointer', (tx, first) => tx.get(`x/${first}`)],
+])('a function that only %s sees one instant beside plain writes', async (_, second) => {
+  const { client } = await start('m')
+  const write = (round: number): Promise<void> =>
+    client.batch(['a', 'x/last', `x/${round}`].map((key) => ({ put: { key, value: String(round) } })))
+  const work = async (tx: SpanTx): Promise<number> => {
+    const first = number(await tx.get('a'))
+    await sleep(100)
+    return number(await second(tx, String(first))) - first
+  }
+  expect(await beside(1, write, () => client.transact(work, { attemptsMax: 4 }))).toBe(0)
+})
+
+test.each(['writes', 'reads another key', 'loses its snapshot'])('a pinned run that %s is checked', async (what) => {
+  const { client, nodes } = await start()
+  let runs = 0
+  await client.transact(
+    async (tx) => {
+      await count(tx, 0)
+      if (++runs <= 3) await client.put(shard(runs), '')
+      if (runs !== 3) return
+      if (what === 'writes') return tx.put('out', '')
+      if (what === 'reads another key') return void (await tx.get('z'))
+      for (const node of nodes) await (node.crash(), node.start())
+      await count(tx, 0)
+    },
+    { timeoutMs: 30_000 },
+  )
+  expect([runs, await client.get('out')]).toEqual([4, undefined])
+})
+
+test('transactions that only write run once, and regain their speed after a turn', async () => {
+  const { client } = await start()
+  let runs = 0
+  const rate = async (): Promise<number> => -runs + (await sleep(100).then(() => runs))
+  await beside(
+    16,
+    () => client.transact((tx) => (runs++, tx.increment('hot'))),
+    async () => {
+      const before = await rate()
+      await client.transact((tx) => add(tx, 'hot').then(() => sleep(20)), { attemptsMax: 6 })
+      await sleep(400)
+      expect(await rate()).toBeGreaterThan(0.8 * before)
+    },
+  )
+  expect(number(await client.get('hot'))).toBe(runs + 1)
+})
+
+test('a caller that always loses to plain writes lets others commit, and its error names the span', async () => {
+  const { client, clock } = await start()
+  let longestMs = 0
+  const write = async (round: number): Promise<void> => {
+    const startedMs = clock.monotonicMs()
+    await client.transact((tx) => update(tx, round))
+    longestMs = Math.max(longestMs, clock.monotonicMs() - startedMs)
+    await sleep(20)
+  }
+  const work = async (tx: SpanTx): Promise<void> => {
+    await count(tx, 0)
+    await Promise.all([client.put('p/plain', ''), sleep(200)])
+    tx.put('out', '')
+  }
+  await expect(beside(2, write, () => client.transact(work, { attemptsMax: 12 }))).rejects.toThrow(
+    'the keys from p/ up to p0',
+  )
+  expect(longestMs).toBeLessThan(500)
+})
+
+test.each<[string, Work]>([
+  ['increment one key', async (tx) => (await tx.get('config'), tx.increment('p/counter'))],
+  ['scan one span', async (tx, round) => (await tx.count({ prefix: 'p/config/' }), tx.put(`q/${round}`, ''))],
+])('callers that %s without a conflict do not stay in a queue after the turn of another', async (_, work) => {
+  const { client } = await start()
+  let [reruns, runs] = [0, 0]
+  const write = (round: number, isRerun = false): Promise<unknown> =>
+    client.transact((tx) => ((reruns += Number(isRerun)), (isRerun = true), work(tx, round)))
+  await beside(8, write, async () => {
+    await client.transact(async (tx) => {
+      await count(tx, 0)
+      await (++runs <= 2 ? client.put('p/plain', '') : sleep(50))
+      tx.put('out', '')
+    })
+    await sleep(400)
+    reruns = 0
+    await sleep(100)
+  })
+  expect(reruns).toBe(0)
+})
+
+test('a reader that is denied snapshots and spans still gets a turn at the first key', async () => {
+  const { client, nodes } = await start()
+  for (const { gateway } of nodes) {
+    const execute = gateway.execute.bind(gateway)
+    gateway.execute = (request, reply) => {
+      const { write, kind, body } = request
+      const isDenied =
+        !write && (kind === KvQuery.locateSnapshot || (kind === KvQuery.turnQueue && v1.LockPoll.decode(body).span))
+      return isDenied ? reply(new KvError('PermissionDenied', 'denied')) : execute(request, reply)
+    }
+  }
+  const read = (): Promise<void> => client.transact(async (tx) => (await count(tx, 0), sleep(100)), { attemptsMax: 6 })
+  await beside(4, () => client.transact((tx) => rotate(tx, 0)), read)
+})
+
+test('without a conflict, a transaction costs its reads and one commit', async () => {
+  const { client, nodes } = await start()
+  let calls = 0
+  for (const { gateway } of nodes) {
+    const execute = gateway.execute.bind(gateway)
+    gateway.execute = (request, reply) => ((calls += Number(!request.isInternal)), execute(request, reply))
+  }
+  const works: Work[] = [(tx) => tx.get('a'), (tx) => tx.increment('a'), update, count, append, getAll]
+  const costs: number[] = []
+  for (const work of works) costs.push(-calls + (await client.transact((tx) => work(tx, 0)).then(() => calls)))
+  expect(costs).toEqual([1, 1, 2, 2, 2, 31])
+})
