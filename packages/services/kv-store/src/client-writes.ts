@@ -3,6 +3,7 @@ import { KvError } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { UnaryHandler } from '@base-kv/rpc/internal'
 import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { featureLevels } from '@base-kv/range/internal'
 import { explainOldLeader } from './caller.ts'
 import type { ClientRequest, Command, RequestDeps } from './commands/command.ts'
 import { commands } from './commands/table.ts'
@@ -25,7 +26,8 @@ export function routeWrite(
   body: Uint8Array,
 ): GatewayRequest | KvError {
   // For a command of level 1, the gateway refuses an unknown store.
-  const refusal = level === 1 ? refuseOtherService(store) : (refuseUnlessKvStore(store) ?? refuseLongRequest(body))
+  const refusal =
+    level === featureLevels.keys ? refuseOtherService(store) : (refuseUnlessKvStore(store) ?? refuseLongRequest(body))
   const key = refusal ?? tryDecode(() => request.routingKey(body))
   return key instanceof KvError ? key : { store, key, write: true, kind, consistency: 0, body, stamp, deadline }
 }
@@ -37,7 +39,7 @@ export function executeWrite(
   deps: RequestDeps,
 ): void {
   const answer: GatewayReply =
-    write.level === 1
+    write.level === featureLevels.keys
       ? reply
       : (error, response, position) => reply(error && explainOldLeader(error), response, position)
   if (write.request.execute) write.request.execute(request, answer, deps)

@@ -57,9 +57,6 @@ export const KvQuery = {
   findCursorBase: 21,
 } as const
 
-/** Has span checks, increments in transactions, turns, and renewals with a new TTL. */
-export const LEVEL_4 = 4
-
 export const EMPTY: Uint8Array = new Uint8Array(0)
 
 export interface KvLimits {

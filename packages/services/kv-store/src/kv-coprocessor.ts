@@ -1,9 +1,16 @@
 /** kv.store's coprocessor: dispatches a range's commands and queries according to its level. */
 import { assert, type Boundary, type KvError, needsUpgrade, unknownKind } from '@base-kv/base/internal'
-import type { Coprocessor, RangeReader, RangeWriter, ResetRange, ServiceRecords } from '@base-kv/range/internal'
+import {
+  featureLevels,
+  type Coprocessor,
+  type RangeReader,
+  type RangeWriter,
+  type ResetRange,
+  type ServiceRecords,
+} from '@base-kv/range/internal'
 import { applyLevel1 } from './commands/apply-level1.ts'
 import { commands } from './commands/table.ts'
-import { KV_STORE, type KvLimits, LEVEL_4, tryDecode } from './kv-commands.ts'
+import { KV_STORE, type KvLimits, tryDecode } from './kv-commands.ts'
 import { type KvQueryDeps, queries } from './kv-queries.ts'
 import { KvReplica } from './kv-replica.ts'
 import { toKey } from './spans.ts'
@@ -43,7 +50,7 @@ export class KvCoprocessor implements Coprocessor {
     if (level < command.level) return needsUpgrade(command.feature)
     const invalid = tryDecode(() => command.check(body, this.#limits))
     if (invalid) return invalid
-    const feature = level < LEVEL_4 && command.level4Feature?.(body)
+    const feature = level < featureLevels.extendedTransactions && command.level4Feature?.(body)
     return feature ? needsUpgrade(feature) : (this.#replica?.admit(kind, body) ?? null)
   }
 

@@ -1,7 +1,7 @@
 /** A level 2 replica between two resets: its replicated state, the queries that wait at it, and what its leader admits. */
 import { type Clock, KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader, RangeWriter, ServiceRecords } from '@base-kv/range/internal'
+import { featureLevels, type RangeReader, type RangeWriter, type ServiceRecords } from '@base-kv/range/internal'
 import { Blocked } from '@base-kv/server/internal'
 import type { PairMeta } from '@base-kv/storage/internal'
 import { BlockedReads } from './blocked-reads.ts'
@@ -76,7 +76,7 @@ export class KvReplica {
     this.state = new KvState(records, {
       span: this.span,
       floor: () => reader.floor ?? 0,
-      level: () => reader.level ?? 2,
+      level: () => reader.level ?? featureLevels.serviceRecords,
       lifetimeChanged: (key, revision, lifetime) => deps.lifetimeChanged(this, key, revision, lifetime),
       recorded: (event) => this.polls.recorded(event),
       written: (key, exists) => deps.lockQueues.written(key, exists),

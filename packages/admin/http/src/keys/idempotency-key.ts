@@ -1,12 +1,10 @@
 /** Derives what identifies a write from its `Idempotency-Key` header. */
 import type { FastifyRequest } from 'fastify'
 import { deriveWriteId, type WriteId } from '@base-kv/rpc/internal'
+import { featureLevels } from '@base-kv/landscape/internal'
 import type { AdminNode } from '../admin-node.ts'
 import { callerOf, type RouteGuard } from '../route-guard.ts'
 import type { Parameters } from './parameters.ts'
-
-/** Below this feature level, a node of release 0.3.0 may serve the repeat, and it gives each certificate its own keys. */
-const KEYS_PER_USER_LEVEL = 4
 
 export const IDEMPOTENCY_HEADER = {
   'idempotency-key':
@@ -29,7 +27,7 @@ export function writeIdOf(
   if (key === undefined) return undefined
   return deriveWriteId({
     key: String(key),
-    owner: node.keyLevel() >= KEYS_PER_USER_LEVEL ? guard.ownerOf(request) : callerOf(request).caller,
+    owner: node.keyLevel() >= featureLevels.idempotencyKeysPerUser ? guard.ownerOf(request) : callerOf(request).caller,
     head: [method, parameters.canonical(), headers['if-match'], headers['if-none-match']],
     body: Buffer.isBuffer(body) ? body : JSON.stringify(body, sortFields),
   })

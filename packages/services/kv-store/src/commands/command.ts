@@ -1,7 +1,7 @@
 /** What defines a command of kv.store, and the parts that several definitions share. */
 import { KvError, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeWriter } from '@base-kv/range/internal'
+import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
@@ -93,8 +93,8 @@ export interface Written {
 
 export const NO_KEYS: readonly string[] = []
 
-export const LEVEL_1 = { level: 1, feature: 'keys' } as const
-export const LEVEL_2 = { level: 2, feature: 'transactions, TTLs and locks' } as const
+export const LEVEL_1 = { level: featureLevels.keys, feature: 'keys' } as const
+export const LEVEL_2 = { level: featureLevels.transactions, feature: 'transactions, TTLs and locks' } as const
 
 /** A command that only nodes send, and that the leader logs as it is. */
 export const FROM_NODE = {

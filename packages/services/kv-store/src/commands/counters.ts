@@ -1,6 +1,7 @@
 /** The increment command: adds to the decimal integer in a key. */
 import { KvError, parseCounter } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { featureLevels } from '@base-kv/range/internal'
 import { MONOTONIC_TTL_MAX_MS } from '../expiry/quorum-clock.ts'
 import { checkKey, KvCommand } from '../kv-commands.ts'
 import { readKey } from '../request-readers.ts'
@@ -21,7 +22,7 @@ const ttlMsOf = (body: Uint8Array): number => v1.IncrementRequest.decode(body).t
 export const counterCommands: readonly Command[] = [
   {
     kind: KvCommand.increment,
-    level: 3,
+    level: featureLevels.increment,
     feature: 'increment',
     request: { operation: 'increment', routingKey: readKey },
     traits: [],

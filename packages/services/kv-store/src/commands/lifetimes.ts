@@ -1,6 +1,7 @@
 /** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
 import { v1 } from '@base-kv/protocol/internal'
-import { checkKeysAt, checkTtl, EMPTY, KvCommand, LEVEL_4, locked, outside } from '../kv-commands.ts'
+import { featureLevels } from '@base-kv/range/internal'
+import { checkKeysAt, checkTtl, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
 import { holds, toKey } from '../spans.ts'
 import { expiryVersion, type KeyAt, lifetimeOf, readEntry, toKeyAt } from '../state/entry.ts'
 import {
@@ -53,7 +54,7 @@ export const lifetimeCommands: readonly Command[] = [
       const oldTtlMs = entry?.revision === revision ? lifetimeOf(entry)?.ttlMs : 0
       if (!entry || !oldTtlMs) return EMPTY
       // A leader of an earlier release logs the field, and ignores it.
-      const ttlMs = (state.level >= LEVEL_4 && request.ttlMs) || oldTtlMs
+      const ttlMs = (state.level >= featureLevels.renewWithTtl && request.ttlMs) || oldTtlMs
       const lifetime = { ttlMs, deadlineMs: leaderTime(body) + ttlMs, renewedAt: state.advance(), lease: null }
       state.store(pairs, key, entry.value, revision, lifetime)
       return v1.RenewReply.encode({ alive: true, ttlMs }).finish()

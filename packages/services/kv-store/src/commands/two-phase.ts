@@ -1,7 +1,8 @@
 /** The steps of a transaction that spans ranges. docs/internals/transactions.md describes them. */
 import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { KvCommand, LEVEL_4 } from '../kv-commands.ts'
+import { featureLevels } from '@base-kv/range/internal'
+import { KvCommand } from '../kv-commands.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
 import { bothBranches, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
@@ -44,7 +45,7 @@ export const twoPhaseCommands: readonly Command[] = [
   // A kind of its own, because a leader of an earlier release would log a prepare without examining it.
   {
     ...PREPARE,
-    level: LEVEL_4,
+    level: featureLevels.extendedTransactions,
     feature: 'a span check or an increment in a transaction',
     kind: KvCommand.prepareLevel4,
   },

@@ -3,8 +3,9 @@ import { assert, compareKeys, KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { SpansRanges } from '@base-kv/server/internal'
 import { keyBytes, type VersionedValue } from '@base-kv/storage/internal'
+import { featureLevels } from '@base-kv/range/internal'
 import type { Applying } from '../commands/command.ts'
-import { EMPTY, LEVEL_4, locked, outside } from '../kv-commands.ts'
+import { EMPTY, locked, outside } from '../kv-commands.ts'
 import { holds, type Span, toBoundary } from '../spans.ts'
 import { describeMeta, readEntry } from '../state/entry.ts'
 import type { KvState, PairWriter } from '../state/kv-state.ts'
@@ -153,7 +154,7 @@ function evaluate({ pairs, state }: Applying, { txn, turn, nowMs }: Omit<Intent,
   }
   const counters = readCounters(pairs, txn)
   if (counters instanceof KvError) return counters
-  const takesTurns = turn && state.level >= LEVEL_4
+  const takesTurns = turn && state.level >= featureLevels.extendedTransactions
   if (takesTurns && turn.yieldsAt?.length)
     return { gets, counters, succeeded: false, conflict: { key: turn.yieldsAt, hasWaiters: true } }
   const failed = txn.checks.find((check) => !passes(check, readEntry(pairs, check.key)))

@@ -1,7 +1,7 @@
 /** The spans whose changes a range records, and from which counter on its history of each is complete. */
 import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { ServiceRecords } from '@base-kv/range/internal'
+import { featureLevels, type ServiceRecords } from '@base-kv/range/internal'
 import { EMPTY } from '../kv-commands.ts'
 import {
   byKey,
@@ -35,9 +35,6 @@ export interface Feed {
 // Apply depends on these bounds, so changing them needs a new range level.
 const FEEDS_MAX = 4096
 const KEY_BYTES_MAX = 2 * 1024 * 1024
-
-/** From this level on, only the leader decides which feeds to drop: apply cannot know which have watchers. */
-export const NO_EVICTION_LEVEL = 3
 
 /** What the size of a feed depends on. */
 export interface FeedExtent {
@@ -180,7 +177,7 @@ export class Feeds {
 
   /** A watcher of an evicted feed gets HistoryLost. The leader avoids this by admitting only feeds that fit. */
   #evict(): void {
-    if (this.#level() >= NO_EVICTION_LEVEL) return
+    if (this.#level() >= featureLevels.noFeedEviction) return
     let bytes = 0
     for (const feed of this.#feeds.values()) bytes += keyBytesOf(feed)
     for (const feed of this.#feeds.values()) {

@@ -288,7 +288,7 @@ export const coordinationMutants: readonly Mutant[] = [
       {
         package: 'client',
         file: 'lease.ts',
-        find: 'void removeLater(this.key, this.#grant.ttlMs, remove, this.#deps)',
+        find: 'void removeLater(this.key, this.#validity.ttlMs, remove, this.#deps)',
         replace: '',
       },
     ],
@@ -319,8 +319,8 @@ export const coordinationMutants: readonly Mutant[] = [
       {
         package: 'client',
         file: 'transact.ts',
-        find: '(await commit({ checks })).succeeded',
-        replace: '(await commit({ checks }).catch(() => ({ succeeded: true }))).succeeded',
+        find: 'const reply = await this.#send({ checks })',
+        replace: 'const reply = await this.#send({ checks }).catch(() => ({ succeeded: true }))',
       },
     ],
     seed: 73,

@@ -79,7 +79,7 @@ export const watchMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'watch/feeds.ts',
-        find: 'if (this.#level() >= NO_EVICTION_LEVEL) return\n',
+        find: 'if (this.#level() >= featureLevels.noFeedEviction) return\n',
         replace: '',
       },
     ],
