@@ -67,7 +67,8 @@ ${meanings.join('\n')}
 
 ## Statuses and retries
 
-The column "Applied" says whether a write that failed with this code took effect. If that is unknown, check the current state
+The column "Applied" says whether a write that failed with this code took effect. It does not cover an earlier request
+with the same [idempotency key](http-keys.md#idempotent-retries). If the outcome is unknown, check the current state
 before you retry. Do the same after a client-side timeout or a broken connection, whatever status the gRPC library reports.
 "Retryable" means that sending the same request again is safe and may succeed.
 
