@@ -27,6 +27,7 @@ export function writeIdOf(
   if (key === undefined) return undefined
   return deriveWriteId({
     key: String(key),
+    // Below this level, a node of release 0.3.0 may serve the repeat, and it gives each certificate its own keys.
     owner: node.keyLevel() >= featureLevels.idempotencyKeysPerUser ? guard.ownerOf(request) : callerOf(request).caller,
     head: [method, parameters.canonical(), headers['if-match'], headers['if-none-match']],
     body: Buffer.isBuffer(body) ? body : JSON.stringify(body, sortFields),

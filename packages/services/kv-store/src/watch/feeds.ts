@@ -177,6 +177,7 @@ export class Feeds {
 
   /** A watcher of an evicted feed gets HistoryLost. The leader avoids this by admitting only feeds that fit. */
   #evict(): void {
+    // From this level on, only the leader decides which feeds to drop, because apply cannot know which have watchers.
     if (this.#level() >= featureLevels.noFeedEviction) return
     let bytes = 0
     for (const feed of this.#feeds.values()) bytes += keyBytesOf(feed)
