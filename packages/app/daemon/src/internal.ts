@@ -1,8 +1,8 @@
 /** app/daemon: one node as a process. Start with node.ts. */
 export { checkNode, effectiveSettings } from './check-node.ts'
-export { chooseBalancers, type ChosenBalancers } from './choose-balancers.ts'
+export { chooseBalancers, type ChosenBalancers } from './balancing/choose-balancers.ts'
 export * from './config/index.ts'
-export { exportBackup } from './export-backup.ts'
+export { exportBackup } from './backup/export-backup.ts'
 export { withLostStores } from './membership/lost-directories.ts'
 export type { NodeIoDeps } from './node-io.ts'
 export { type RunningNode, startNode } from './node.ts'

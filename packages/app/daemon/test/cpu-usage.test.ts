@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { VirtualTime } from '@base-kv/test-kit/internal'
-import { cpuLimitCores } from '../src/cpu-limit.ts'
-import { CpuUsage, silenceFactor } from '../src/cpu-usage.ts'
+import { cpuLimitCores } from '../src/cpu/cpu-limit.ts'
+import { CpuUsage, silenceFactor } from '../src/cpu/cpu-usage.ts'
 
 const v1 = (group: string, quota: string) => ({
   [`/sys/fs/cgroup/cpu${group}/cpu.cfs_quota_us`]: `${quota}\n`,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { VirtualTime } from '@base-kv/test-kit/internal'
 import { loadMachineConfig } from '../src/config/index.ts'
-import { CpuSpeed } from '../src/cpu-speed.ts'
+import { CpuSpeed } from '../src/cpu/cpu-speed.ts'
 import { readNodeList } from '../src/restore/node-list.ts'
 
 const GIB = 2 ** 30

@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
 import { realClock } from '@base-kv/config/internal'
-import { Balancing } from '../src/balancing.ts'
+import { Balancing } from '../src/balancing/balancing.ts'
 import { LandscapeDirectory } from '../src/landscape-directory.ts'
 
 const SUSPENDED_MS = 60_000

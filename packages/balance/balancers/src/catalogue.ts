@@ -3,10 +3,10 @@ import type { BalancerFactory, StoreView, UnfitStores } from '@base-kv/runtime/i
 import { evacuationProblem, isDecommissioning, leaderProblems } from './eligible.ts'
 import { inactiveMergeRules, inactiveReplicaRules, inactiveSplitRules } from './inactive-rules.ts'
 import { rangeLeader } from './range-leader.ts'
-import { rangeMerge, rangeMergeRules } from './range-merge.ts'
-import { defaultRangesPerStore, rangeSplit, rangeSplitRules } from './range-split.ts'
-import { replicaCount, type ReplicaCountDefaults, replicaCountRules } from './replica-count.ts'
-import { unreachableReplica, unreachableReplicaRules } from './unreachable-replica.ts'
+import { rangeMerge, rangeMergeRules } from './boundaries/range-merge.ts'
+import { defaultRangesPerStore, rangeSplit, rangeSplitRules } from './boundaries/range-split.ts'
+import { replicaCount, type ReplicaCountDefaults, replicaCountRules } from './replicas/replica-count.ts'
+import { unreachableReplica, unreachableReplicaRules } from './replicas/unreachable-replica.ts'
 
 interface ServiceDefaults {
   readonly replicas: ReplicaCountDefaults

@@ -1,7 +1,7 @@
 /** The rules of the built-in balancers whose values do not apply, and what applies instead. */
 import { formatSize } from '@base-kv/base/internal'
 import type { RuleView } from '@base-kv/runtime/internal'
-import { copysetModes } from './copysets.ts'
+import { copysetModes } from './placement/copysets.ts'
 
 /** By rule name; undefined for a rule that applies. */
 type Reasons = Readonly<Record<string, string | undefined>>

@@ -21,14 +21,14 @@ import {
   type View,
 } from '@base-kv/runtime/internal'
 import { CoolDowns } from './cool-downs.ts'
-import { Distribution } from './distribution.ts'
+import { Distribution } from './placement/distribution.ts'
 import { impairmentOf, leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'
 import { Findings } from './findings.ts'
-import { FLUCTUATING, isFluctuating, isNearlyEven } from './fluctuation.ts'
+import { FLUCTUATING, isFluctuating, isNearlyEven } from './load/fluctuation.ts'
 import { leastOf } from './least.ts'
-import { heldBack, justified, LoadGate, TRANSFER_POLICY } from './load-gate.ts'
-import { initialPlacementState, type PlacementState, remembered } from './placement-state.ts'
-import { speedWeights } from './store-weights.ts'
+import { heldBack, justified, LoadGate, TRANSFER_POLICY } from './load/load-gate.ts'
+import { initialPlacementState, type PlacementState, remembered } from './placement/placement-state.ts'
+import { speedWeights } from './placement/store-weights.ts'
 
 /** After a leader change, only health moves the leader again within this time. */
 const COOL_DOWN_MS = 15_000

@@ -1,5 +1,5 @@
 /** What the engine needs from the broker that runs it. The host owns the sockets, CONNECT and SUBSCRIBE. */
-import type { Client, Done, LinkPacket, Packet, Subscription } from './packet.ts'
+import type { Client, Done, LinkPacket, Packet, Subscription } from './packets/packet.ts'
 
 export type Listener = (packet: Packet, done: () => void) => void
 

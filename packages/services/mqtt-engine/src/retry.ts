@@ -1,7 +1,7 @@
 /** Retries calls to the cluster whose outcome the caller must know before it can continue. */
 import { KvError, retry, sleep } from '@base-kv/base/internal'
 import { realDeps } from '@base-kv/client/internal'
-import type { Client } from './packet.ts'
+import type { Client } from './packets/packet.ts'
 
 const RETRY_MS = 1_000
 

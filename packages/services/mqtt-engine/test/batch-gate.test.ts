@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { BatchGate } from '../src/batch-gate.ts'
+import { BatchGate } from '../src/publishing/batch-gate.ts'
 
 async function delayAfter(durationsMs: number[]): Promise<number> {
   const gate = new BatchGate()

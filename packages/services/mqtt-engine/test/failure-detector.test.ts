@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { FailureDetector } from '../src/failure-detector.ts'
+import { FailureDetector } from '../src/sessions/failure-detector.ts'
 import type { Listener } from '../src/host.ts'
 
 const HEARTBEAT_MS = 2_000

@@ -4,9 +4,9 @@ import { type BrokerState, Inboxes } from '@base-kv/broker-state/internal'
 import { test } from '@base-kv/sim/stores'
 import { entityKey, nameText } from '@base-kv/topics/internal'
 import { startInboxes } from '../../inbox-store/test/inbox-cluster.ts'
-import type { Packet } from '../src/packet.ts'
-import { toBytes } from '../src/packet-bytes.ts'
-import { type PublishingBroker, Wills } from '../src/wills.ts'
+import type { Packet } from '../src/packets/packet.ts'
+import { toBytes } from '../src/packets/packet-bytes.ts'
+import { type PublishingBroker, Wills } from '../src/sessions/wills.ts'
 
 const tenant = 'mqtt'
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { Packet } from '../src/packet.ts'
-import { toBytes } from '../src/packet-bytes.ts'
-import { type OrphanedWills, type PublishingBroker, Wills } from '../src/wills.ts'
+import type { Packet } from '../src/packets/packet.ts'
+import { toBytes } from '../src/packets/packet-bytes.ts'
+import { type OrphanedWills, type PublishingBroker, Wills } from '../src/sessions/wills.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 

@@ -15,7 +15,7 @@ import {
   type SettingSpec,
 } from '@base-kv/config/internal'
 import { parseAddress } from '@base-kv/rpc/internal'
-import { cpuLimitCores } from '../cpu-limit.ts'
+import { cpuLimitCores } from '../cpu/cpu-limit.ts'
 import { OWNER_FILE } from '../data-dir-owner.ts'
 import { LIMIT_BYTES_MIN } from './memory-plan.ts'
 import type { NodeConfig } from './node-config.ts'

@@ -1,0 +1,320 @@
+/**
+ * How much a range boundary relieves the busiest node. The busy ranges of the leaders concerned are placed twice, once with the
+ * boundary and once without, where `range-leader` and `replica-count` could take them.
+ */
+import type { StoreId } from '@base-kv/base/internal'
+import type { StoreDescriptor } from '@base-kv/landscape/internal'
+import {
+  type LoadMeasure,
+  percentText,
+  rangeUsage,
+  type RangeUsage,
+  rateOf,
+  type View,
+} from '@base-kv/runtime/internal'
+import { leaderProblems, rebalanceProblem } from '../eligible.ts'
+import { FailureDomains } from '../placement/failure-domains.ts'
+import { compareText, leastOf } from '../least.ts'
+import { loadOf, NodeLoads, type Piece, pieceOf, replicaShareOf } from '../load/node-loads.ts'
+
+/** A store with this CPU usage has no room for further work. */
+export const CPU_FULL = 0.8
+/** The estimates are no more exact than this share of a store's load. */
+export const RELIEF_SHARE_MIN = 0.1
+/**
+ * A store with idle time spends it on more and smaller rounds, which costs clients nothing. Its rounds count as if they had the
+ * load that they would reach before it saturates.
+ */
+const LOAD_PER_ROUND = { min: 16, max: 512 }
+/** One leader collects larger log entries than several would, so its entries count as no larger than this many units. */
+const WRITES_PER_ROUND_MAX = 64
+/** From this CPU usage on, a store's rounds count as they are. Splits raise the usage, so merges need the higher threshold. */
+const CPU_SHORT = { split: 0.6, merge: 0.9 }
+/** Bounds the work of one estimate. The other ranges stay where they are. */
+const MOVABLE_MAX = 8
+
+/** The load of the busiest store concerned, in units per second. */
+export interface Relief {
+  readonly before: number
+  readonly after: number
+  /** What the change would cause to be copied. */
+  readonly bytes: number
+}
+
+export interface Assumptions {
+  readonly measure: LoadMeasure
+  /** Whether ranges may move to other stores, or only their leaders. */
+  readonly copies: boolean
+}
+
+interface Surroundings {
+  readonly loads: NodeLoads
+  /** Of the ranges that change. */
+  readonly leaders: readonly StoreId[]
+  readonly rounds: number
+  readonly copies: boolean
+  /** The mean cost of the requests on the stores that could share them. */
+  readonly meanWork: number
+}
+
+interface Placed {
+  readonly peak: number
+  readonly bytes: number
+}
+
+export const reliefOf = ({ before, after }: Relief): number => before - after
+
+/** Completes "a split" or "a merge". */
+export function reliefText({ before, after }: Relief): string {
+  const change = before > 0 ? Math.abs(after - before) / before : 0
+  if (change < 0.001) return "would hardly change the busiest node's load"
+  return `would ${after < before ? 'lower' : 'raise'} the busiest node's load by about ${percentText(change)}`
+}
+
+export const reliefFigures = ({ before, after }: Relief) => ({ loadBefore: before, loadAfter: after })
+
+export class BoundaryRelief {
+  readonly #view: View
+  readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
+  readonly #domains: FailureDomains
+  /** The stores that have room to lead, and to take replicas. */
+  readonly #mayLead: ReadonlySet<StoreId>
+  readonly #mayHost: readonly StoreId[]
+  readonly #healthy: ReadonlySet<StoreId>
+  readonly #loads = new Map<LoadMeasure, NodeLoads>()
+
+  constructor(view: View) {
+    const { stores } = view.landscape
+    const problems = leaderProblems(view)
+    const roomy = stores.filter(({ statistics }) => statistics['cpu.usage'] < CPU_FULL)
+    this.#view = view
+    this.#stores = new Map(stores.map((store) => [store.id, store]))
+    this.#domains = new FailureDomains(stores)
+    this.#mayLead = new Set(roomy.flatMap(({ id }) => (problems.has(id) ? [] : id)))
+    this.#healthy = new Set(stores.flatMap((store) => (rebalanceProblem(store, view) ? [] : store.id)))
+    this.#mayHost = roomy.flatMap(({ id }) => (this.#healthy.has(id) ? id : []))
+  }
+
+  /** The cost of the requests on a store. */
+  workOf(store: StoreId, measure: LoadMeasure): number {
+    return this.#at(measure).of(store, 0)
+  }
+
+  /**
+   * The mean of that cost over these stores and all that have room. No store counts with more than the busiest of `leaders`,
+   * because its excess may be unable to move, as that of a hot key.
+   */
+  meanWork(leaders: readonly StoreId[], voters: readonly StoreId[], measure: LoadMeasure): number {
+    const loads = this.#at(measure)
+    const most = Math.max(...leaders.map((id) => loads.of(id, 0)))
+    let [work, speed] = [0, 0]
+    for (const id of new Set([...this.#mayLead, ...voters])) {
+      work += Math.min(most, loads.of(id, 0)) * loads.speedOf(id)
+      speed += loads.speedOf(id)
+    }
+    return work / speed
+  }
+
+  /**
+   * Whether to assume that ranges are copied to other stores, in the order in which to try. A nearly empty store gets
+   * ranges at once. Other copies are expensive and may never be due, so transfers alone must be considered as well.
+   */
+  copyModes({ range: { config }, leader }: RangeUsage): readonly boolean[] {
+    const countOf = (id: StoreId | null): number => this.#stores.get(id as StoreId)?.ranges.length ?? 0
+    const spare = this.#mayHost.filter((id) => !config.voters.includes(id))
+    if (spare.length === 0 || this.#view.disabledMoves?.copies) return [false]
+    return spare.some((id) => 2 * countOf(id) <= countOf(leader)) ? [true] : [false, true]
+  }
+
+  /** Of dividing a range into each of these numbers of equal parts. */
+  ofSplits(usage: RangeUsage, partCounts: readonly number[], assumed: Assumptions): Relief[] {
+    const whole = this.#at(assumed.measure).pieces.get(usage)
+    if (whole === undefined) return partCounts.map(() => ({ before: 0, after: 0, bytes: 0 }))
+    const place = this.#placer('split', [whole], assumed)
+    const before = place([whole])
+    return partCounts.map((parts) => {
+      const part = { ...whole, reads: whole.reads / parts, writes: whole.writes / parts, bytes: whole.bytes / parts }
+      return difference(before, place(Array.from({ length: parts }, () => part)))
+    })
+  }
+
+  /** Of merging two ranges that have leaders. The right one moves to the stores of the left. */
+  ofMerge(left: RangeUsage, right: RangeUsage, assumed: Assumptions): Relief {
+    const loads = this.#at(assumed.measure)
+    const pieces = [left, right].map((usage) => loads.pieces.get(usage) ?? pieceOf(usage, assumed.measure))
+    const [a, b] = pieces as [Piece, Piece]
+    const merged = { ...a, reads: a.reads + b.reads, writes: a.writes + b.writes, bytes: a.bytes + b.bytes }
+    const bytes = copiedBytes(b, a.voters)
+    if (loadOf(merged) < RELIEF_SHARE_MIN * loads.of(a.leader, 0)) {
+      // Ranges this small fit anywhere, so only their own cost matters.
+      const rounds = this.#roundsOf(a.leader, assumed.measure, CPU_SHORT.merge)
+      const loadWith = (next: readonly Piece[]): number =>
+        replacing(loads, [a, b], next, () => loads.of(a.leader, rounds))
+      return { before: loadWith([a, { ...a, reads: b.reads, writes: b.writes }]), after: loadWith([merged]), bytes }
+    }
+    const place = this.#placer('merge', [a, b], assumed)
+    const relief = difference(place([a, b]), place([merged]))
+    return { ...relief, bytes: relief.bytes + bytes }
+  }
+
+  /** @returns a function that places its pieces instead of `old`, together with the other busy ranges of the same leaders */
+  #placer(
+    kind: keyof typeof CPU_SHORT,
+    old: readonly Piece[],
+    { measure, copies }: Assumptions,
+  ): (pieces: readonly Piece[]) => Placed {
+    const loads = this.#at(measure)
+    const leaders = [...new Set(old.map(({ leader }) => leader))]
+    const rounds = Math.max(...leaders.map((id) => this.#roundsOf(id, measure, CPU_SHORT[kind])))
+    const meanWork = this.meanWork(
+      leaders,
+      old.flatMap(({ voters }) => voters),
+      measure,
+    )
+    const others = leaders
+      .flatMap((id) => loads.heldBy(id).filter((piece) => piece.leader === id && !old.includes(piece)))
+      .sort((a, b) => loadOf(b) - loadOf(a))
+      .slice(0, MOVABLE_MAX)
+    const surroundings = { loads, leaders, rounds, meanWork, copies }
+    return (pieces) =>
+      replacing(loads, [...old, ...others], [], () => this.#place([...pieces, ...others], surroundings))
+  }
+
+  /** Places the busiest piece first, each where it leaves the lowest load. Leaves `loads` unchanged. */
+  #place(pieces: readonly Piece[], { loads, leaders, rounds, meanWork, copies }: Surroundings): Placed {
+    const concerned = new Set(leaders)
+    const placed: Piece[] = []
+    let bytes = 0
+    const sorted = pieces.toSorted((a, b) => loadOf(b) - loadOf(a))
+    for (const [at, piece] of sorted.entries()) {
+      const takers = ({ leader, voters }: Piece): StoreId[] => [
+        leader,
+        ...voters.filter((id) => !piece.voters.includes(id)),
+      ]
+      const peakWith = (option: Piece): number =>
+        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, rounds))))
+      const targets = (copies ? this.#otherVoters(piece, loads, placed) : []).filter((voters) =>
+        narrowsGap(piece, voters, loads, sorted.slice(at)),
+      )
+      const options = [piece.voters, ...targets].flatMap((voters) =>
+        this.#view.disabledMoves?.transfers
+          ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
+          : voters.flatMap((leader) =>
+              this.#mayLead.has(leader) || leaders.includes(leader) ? { ...piece, voters, leader } : [],
+            ),
+      )
+      const best = leastOf([piece, ...options], (option) => [Math.round(peakWith(option))]) as Piece
+      for (const id of takers(best)) concerned.add(id)
+      bytes += copiedBytes(piece, best.voters)
+      loads.add(best)
+      placed.push(best)
+    }
+    // Room below the mean will be taken by the work of other stores.
+    const peak = Math.max(...[...concerned].map((id) => loads.of(id, rounds) + Math.max(0, meanWork - loads.of(id, 0))))
+    for (const piece of placed) loads.add(piece, -1)
+    return { peak, bytes }
+  }
+
+  /** The voters around the lightest store that lacks the piece: those of its busy ranges, as in a copyset, or else the lightest. */
+  #otherVoters({ voters, learners }: Piece, loads: NodeLoads, placed: readonly Piece[]): (readonly StoreId[])[] {
+    const lightest = (stores: readonly StoreId[], beside: readonly StoreId[]): StoreId | undefined =>
+      leastOf(stores, (id) => [this.#domains.overlap(id, beside), loads.of(id, 0)], compareText)
+    // Learners apply every write wherever the voters are.
+    const first =
+      learners.length > 0
+        ? undefined
+        : lightest(
+            this.#mayHost.filter((id) => !voters.includes(id)),
+            [],
+          )
+    if (first === undefined) return []
+    const free = [...new Set([...this.#mayHost, ...voters])]
+    const known = [...loads.heldBy(first), ...placed].find((piece) => piece.voters.includes(first))?.voters
+    // `replica-count` keeps to the set even if its leader has no CPU time to spare.
+    if (known?.every((id) => voters.includes(id) || this.#healthy.has(id))) return [known]
+    const set = [first]
+    while (set.length < voters.length)
+      set.push(
+        lightest(
+          free.filter((id) => !set.includes(id)),
+          set,
+        ) as StoreId,
+      )
+    return this.#domains.totalOverlap(set) <= this.#domains.totalOverlap(voters) ? [set] : []
+  }
+
+  /** Whether a boundary of this range costs clients throughput, and not only idle time. */
+  isSaturated({ range }: RangeUsage): boolean {
+    return this.#isShort(range.config.voters, CPU_SHORT.merge)
+  }
+
+  #isShort(stores: readonly StoreId[], cpuShort: number): boolean {
+    return stores.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= cpuShort)
+  }
+
+  /** Rounds per second at this measure of load. Each round writes one log entry of the store's busiest range. */
+  #roundsOf(id: StoreId, measure: LoadMeasure, cpuShort: number): number {
+    const { ranges } = this.#stores.get(id) as StoreDescriptor
+    const load = sumOf(this.#at(measure).heldBy(id))
+    // A new leader's usage is not measured yet, but its predecessor's still is.
+    const voters = this.#at(measure)
+      .heldBy(id)
+      .flatMap((piece) => piece.voters)
+    if (!this.#isShort(voters, cpuShort)) return load / LOAD_PER_ROUND.max
+    let entries = 0
+    for (const range of ranges) {
+      const writes = rangeUsage(this.#view.landscape)
+        .get(range.id)
+        ?.range.hints.find(({ type }) => type === 'kv_io_mutation')
+      if (writes && writes.load.ioDensity > 0) entries = Math.max(entries, rateOf(writes.load) / writes.load.ioDensity)
+    }
+    const current = this.#at('current').heldBy(id)
+    const rounds = Math.max(entries, current.reduce((sum, { writes }) => sum + writes, 0) / WRITES_PER_ROUND_MAX)
+    const perRound = rounds > 0 ? sumOf(current) / rounds : LOAD_PER_ROUND.max
+    return load / Math.min(LOAD_PER_ROUND.max, Math.max(LOAD_PER_ROUND.min, perRound))
+  }
+
+  #at(measure: LoadMeasure): NodeLoads {
+    const loads = this.#loads.get(measure) ?? new NodeLoads(this.#view, measure)
+    this.#loads.set(measure, loads)
+    return loads
+  }
+}
+
+/**
+ * Whether the move leaves its stores no further apart than they were. `replica-count` makes no other, however well it would
+ * spread the leaders.
+ * @param unplaced the pieces that `loads` lacks, including this one
+ */
+function narrowsGap(piece: Piece, next: readonly StoreId[], loads: NodeLoads, unplaced: readonly Piece[]): boolean {
+  const share = replicaShareOf(piece)
+  const heldBy = (id: StoreId): number =>
+    unplaced.reduce((sum, one) => sum + (one.voters.includes(id) ? replicaShareOf(one) : 0), loads.replicaLoadOf(id))
+  let gap = 0
+  for (const id of piece.voters) if (!next.includes(id)) gap += heldBy(id) / loads.speedOf(id)
+  for (const id of next) if (!piece.voters.includes(id)) gap -= (heldBy(id) + share) / loads.speedOf(id)
+  return Math.round(gap) >= 0
+}
+
+/** Runs `read` while `loads` has `next` instead of `old`. */
+function replacing<T>(loads: NodeLoads, old: readonly Piece[], next: readonly Piece[], read: () => T): T {
+  const apply = (sign: number): void => {
+    for (const piece of old) loads.add(piece, -sign)
+    for (const piece of next) loads.add(piece, sign)
+  }
+  apply(1)
+  const result = read()
+  apply(-1)
+  return result
+}
+
+const difference = (before: Placed, after: Placed): Relief => ({
+  before: before.peak,
+  after: after.peak,
+  bytes: Math.max(0, after.bytes - before.bytes),
+})
+
+const sumOf = (pieces: readonly Piece[]): number => pieces.reduce((sum, piece) => sum + loadOf(piece), 0)
+
+const copiedBytes = ({ bytes, voters }: Piece, next: readonly StoreId[]): number =>
+  bytes * next.filter((id) => !voters.includes(id)).length

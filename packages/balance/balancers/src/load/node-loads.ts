@@ -1,0 +1,142 @@
+/**
+ * Estimates the CPU time that a placement of ranges costs each store, in units of load per second.
+ *
+ * Requests are served in rounds. A leader pays for each request, and a follower for each write. In every round, a store also pays
+ * for each busy range that it holds, and for each link: a leader and a follower that share a busy range. So more ranges and more
+ * leaders cost more for the same requests. The weights are fitted to `npm run bench -- --suite scale`.
+ */
+import type { StoreId } from '@base-kv/base/internal'
+import { type LoadMeasure, nodeWorkOf, type RangeUsage, rangeUsage, type View, workOf } from '@base-kv/runtime/internal'
+import { futureMembers } from '../replicas/move-targets.ts'
+import { speedWeights } from '../placement/store-weights.ts'
+
+/** A follower's part of the leader's cost of a write. */
+const FOLLOWER_SHARE = 0.75
+const RANGE_COST_PER_ROUND = 8
+const LINK_COST_PER_ROUND = 19
+/** A range or link with less than this share of the busiest store's load misses rounds in proportion. */
+const BUSY_SHARE = 1 / 256
+
+/** A range, or a part or union of ranges, and where it is. */
+export interface Piece {
+  readonly reads: number
+  readonly writes: number
+  readonly bytes: number
+  readonly leader: StoreId
+  readonly voters: readonly StoreId[]
+  readonly learners: readonly StoreId[]
+}
+
+interface Load {
+  /** As a share of the fastest store's. */
+  readonly speed: number
+  work: number
+  /** The load as `replica-count` weighs it, wherever the leaders are. */
+  held: number
+  ranges: number
+  links: number
+  /** The load that this store leads and each other one follows. */
+  readonly flows: Map<StoreId, number>
+}
+
+export const loadOf = ({ reads, writes }: Piece): number => reads + writes
+
+/** What each voter of a piece counts for in `replica-count`. */
+export const replicaShareOf = ({ reads, writes, voters }: Piece): number => writes + reads / voters.length
+
+export class NodeLoads {
+  /** The ranges that have load, by their usage. */
+  readonly pieces = new Map<RangeUsage, Piece>()
+  readonly #loads = new Map<StoreId, Load>()
+  readonly #held = new Map<StoreId, Piece[]>()
+  readonly #busyLoad: number
+
+  constructor({ landscape, nodes }: View, measure: LoadMeasure) {
+    const speeds = speedWeights(landscape)
+    const fastest = Math.max(1, ...(speeds?.values() ?? []))
+    const led = new Map<StoreId, number>()
+    for (const { id, host } of landscape.stores) {
+      const work = Math.max(
+        ...(['leader', 'replica'] as const).map((role) => nodeWorkOf(nodes?.get(host), role, measure)),
+      )
+      const held = nodeWorkOf(nodes?.get(host), 'replica', measure)
+      this.#loads.set(id, {
+        held,
+        speed: (speeds?.get(id) ?? 1) / fastest,
+        work,
+        ranges: 0,
+        links: 0,
+        flows: new Map(),
+      })
+      this.#held.set(id, [])
+    }
+    for (const usage of rangeUsage(landscape).values()) {
+      const piece = pieceOf(usage, measure)
+      if (piece === null || loadOf(piece) === 0) continue
+      this.pieces.set(usage, piece)
+      led.set(piece.leader, (led.get(piece.leader) ?? 0) + loadOf(piece))
+      for (const id of piece.voters) this.#held.get(id)?.push(piece)
+    }
+    this.#busyLoad = Math.max(1, BUSY_SHARE * Math.max(...led.values()))
+    for (const piece of this.pieces.values()) this.add(piece)
+  }
+
+  /** The pieces that a store had a voter of at first. */
+  heldBy(store: StoreId): readonly Piece[] {
+    return this.#held.get(store) ?? []
+  }
+
+  /** The sum of `replicaShareOf` over the pieces that a store has now. */
+  replicaLoadOf(store: StoreId): number {
+    return this.#loads.get(store)?.held ?? 0
+  }
+
+  speedOf(store: StoreId): number {
+    return this.#loads.get(store)?.speed ?? 1
+  }
+
+  /** The same work counts for more on a slower store. @param rounds per second; 0 for the cost of the requests alone */
+  of(store: StoreId, rounds: number): number {
+    const load = this.#loads.get(store)
+    if (load === undefined) return 0
+    return (load.work + rounds * (RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links)) / load.speed
+  }
+
+  /** @param sign -1 to remove the piece */
+  add(piece: Piece, sign = 1): void {
+    const leader = this.#loads.get(piece.leader)
+    if (leader === undefined) return
+    const total = loadOf(piece)
+    for (const members of [piece.voters, piece.learners]) {
+      for (const id of members) {
+        const load = this.#loads.get(id)
+        if (load === undefined) continue
+        load.held += sign * replicaShareOf(piece)
+        load.ranges += sign * this.#activity(total)
+        load.work += sign * (load === leader ? total : FOLLOWER_SHARE * piece.writes)
+        if (load === leader) continue
+        const before = leader.flows.get(id) ?? 0
+        const change = this.#activity(before + sign * total) - this.#activity(before)
+        leader.flows.set(id, before + sign * total)
+        leader.links += change
+        load.links += change
+      }
+    }
+  }
+
+  #activity(load: number): number {
+    return Math.min(1, load / this.#busyLoad)
+  }
+}
+
+/** Null without voters. A range that is moving counts at its target. The first voter stands in for a leader that is unknown or leaving. */
+export function pieceOf(usage: RangeUsage, measure: LoadMeasure): Piece | null {
+  const { statistics } = usage.range
+  const { voters, learners } = futureMembers(usage.range)
+  const leader = voters.find((id) => id === usage.leader) ?? voters[0]
+  if (leader === undefined) return null
+  // The replicas of a range that has just moved have measured nothing yet.
+  const known = usage.work?.isRecorded && usage.range.ver.low > 0 && workOf(usage, measure, 1) === 0 ? 0 : measure
+  const writes = workOf(usage, known, 0)
+  return { reads: workOf(usage, known, 1) - writes, writes, bytes: statistics.dataSize ?? 0, leader, voters, learners }
+}

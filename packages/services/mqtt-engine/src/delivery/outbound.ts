@@ -1,0 +1,359 @@
+/** Sends messages to one client: from its queue if it has one and the QoS is above 0, otherwise directly. */
+import {
+  isMembersTopic,
+  publishedTopic,
+  QUEUED_ID_MAX,
+  recordToken,
+  type SeenTokens,
+} from '@base-kv/broker-state/internal'
+import { checkAcknowledgement } from '../packets/acknowledgements.ts'
+import type { Backpressure } from '../publishing/backpressure.ts'
+import type { ExchangeRecord } from './exchange-record.ts'
+import type { Host, Link } from '../host.ts'
+import type { JobHandover } from '../groups/job-handover.ts'
+import { bufferedBytes } from '../packets/message-limits.ts'
+import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
+import { QueueSender } from './queue-sender.ts'
+import { Reason, reasonError } from '../packets/reasons.ts'
+import type { RetainedMessages } from '../retained/retained-messages.ts'
+import { RetainedSender } from '../retained/retained-sender.ts'
+import { RetainedVersions } from '../retained/retained-versions.ts'
+import { type Backlog, SendBuffer } from './send-buffer.ts'
+import type { AttachedQueue } from '../sessions/session-life.ts'
+import type { StoredQueue } from './stored-queue.ts'
+import { SubscriberPace } from './subscriber-pace.ts'
+import { type Match, SubscriptionIndex } from './subscription-index.ts'
+
+/** Publishers whose live QoS 2 messages are deduplicated. */
+const PUBLISHERS_MAX = 1_024
+/** Above this, no live message is accepted for the client. The queue and retained messages have windows instead. */
+export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
+/** Above this, the client lags. The rest is for the batches that its publishers have in flight. */
+const LAGGING_BYTES = UNSENT_BYTES_MAX / 4
+/** Topics whose retained version a persistent session remembers. */
+const SESSION_TOPICS = 2_048
+
+export interface OutboundDeps {
+  readonly broker: Host
+  readonly backpressure: Backpressure
+  readonly jobs: JobHandover
+  readonly retained: RetainedMessages
+  /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
+  readonly liveVersions: RetainedVersions
+}
+
+/** Where a persistent session keeps its deliveries. */
+export interface StoredDeliveries {
+  readonly queue: StoredQueue
+  readonly attached: AttachedQueue
+  readonly record: ExchangeRecord
+}
+
+export class Outbound {
+  /** After the close: the messages of shared subscriptions that a clean session has not finished. */
+  unfinishedJobs: LivePacket[] = []
+  readonly subscriptions: SubscriptionIndex
+  /** Null for a clean session. */
+  readonly sender: QueueSender | null
+  readonly retained: RetainedSender
+  readonly #deps: OutboundDeps
+  readonly #link: Link
+  readonly #buffer: SendBuffer
+  readonly #pace: SubscriberPace
+  readonly #record: ExchangeRecord | null
+  readonly #versions: RetainedVersions
+  #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
+  readonly #seen = new Map<string, SeenTokens>()
+  /** Live messages that wait while delivery is paused, as it is until CONNACK. */
+  #held: { readonly deliveries: (readonly [LivePacket, atQos0: boolean])[]; bytes: number } | null = {
+    deliveries: [],
+    bytes: 0,
+  }
+
+  constructor(link: Link, stored: StoredDeliveries | null, deps: OutboundDeps) {
+    const { broker } = deps
+    this.#deps = deps
+    this.#link = link
+    this.subscriptions = new SubscriptionIndex(link)
+    const record = (this.#record = stored?.record ?? null)
+    this.#versions = stored ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
+    const isTaken = (id: number): boolean => this.sender?.isInFlight(id) ?? false
+    const expired = (id: number): void => this.sender?.discard(id)
+    const grantedQos = (packet: Packet): number | undefined => this.subscriptions.find(packet)?.qos
+    const buffer = (this.#buffer = new SendBuffer(stored ? QUEUED_ID_MAX + 1 : 1, {
+      link,
+      record,
+      isTaken,
+      expired,
+      allWritten: () => this.sender?.roomGrew(),
+      grantedQos,
+    }))
+    this.#pace = new SubscriberPace({
+      backpressure: deps.backpressure,
+      isLagging: () => this.#isLagging,
+      isIdle: () => buffer.backlog.inFlight === 0,
+    })
+    this.sender =
+      stored &&
+      new QueueSender({
+        broker,
+        link,
+        ...stored,
+        grantedQos,
+        prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
+        send: (packet) => buffer.add(packet),
+        free: (ids) => buffer.free(ids),
+        isUnwritten: (id) => buffer.isUnwritten(id),
+        receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
+        passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
+        waited: (ms) => this.#pace.credit(ms),
+        sendUnqueued: (packet) => this.#sendOverflowed(packet),
+      })
+    this.retained = new RetainedSender({
+      broker,
+      link,
+      messages: deps.retained,
+      room: () => buffer.room(),
+      hasBacklog: () => this.sender?.hasBacklog ?? false,
+      isSubscribed: (topic) => Boolean(this.subscriptions.find({ topic })),
+      send: (packet, version) => this.#sendRetained(packet, version),
+    })
+  }
+
+  get backlog(): Backlog {
+    const { inFlight, buffered } = this.#buffer.backlog
+    return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
+  }
+
+  /** Continues the exchanges that an earlier connection has recorded. */
+  resend(exchanges: readonly LinkPacket[]): void {
+    for (const one of exchanges) {
+      const { cmd, messageId = 0, qos = 0, topic = '', properties } = one
+      const packet = cmd === 'publish' ? this.#authorize(one, qos, null) : null
+      if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: !one.isUnsent })
+      else if (qos !== 1) this.#buffer.addRecorded({ cmd: 'pubrel', messageId })
+      else this.#record?.delete(messageId)
+      if (packet && properties?.retainedVersion) this.retained.noteResent(topic, properties.retainedVersion)
+    }
+  }
+
+  /** Stops sending from the queue, and stores the remaining acknowledgements. Never rejects. */
+  async finish(): Promise<void> {
+    await Promise.all([this.sender?.finish(), this.#record?.save()])
+  }
+
+  /** Holds back everything except retained messages. */
+  pause(): void {
+    this.#held ??= { deliveries: [], bytes: 0 }
+    this.sender?.pause()
+  }
+
+  resume(): void {
+    const held = this.#held?.deliveries ?? []
+    this.#held = null
+    for (const [packet, atQos0] of held) this.#deliver(packet, atQos0, true)
+    this.sender?.resume()
+  }
+
+  close(): void {
+    this.#pace.release()
+    const held = (this.#held?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
+    this.#held = null
+    this.unfinishedJobs = [...this.#buffer.close(), ...held, ...this.unfinishedJobs]
+  }
+
+  /** Takes a message from the emitter, and leaves it unchanged for other clients. */
+  deliverLive(shared: LivePacket): void {
+    const found = this.subscriptions.find(shared)
+    if (!found) return
+    const packet = { ...shared, qos: Math.min(shared.qos ?? 0, found.qos), retain: Boolean(shared.retain) && found.rap }
+    // The publisher's broker may have another time.
+    if (shared.properties?.expirySeconds) packet.messageExpiry = Date.now() + shared.properties.expirySeconds * 1_000
+    this.deliver(packet, false)
+  }
+
+  /**
+   * Takes the client's own copy of a message that is not queued. It may come once for each matching filter.
+   * @param atQos0 the filter has QoS 0
+   * @param done called when the socket can take more
+   */
+  deliver(packet: LivePacket, atQos0: boolean, done?: () => void): void {
+    // Retained messages have no origin.
+    const held = packet.brokerId || !this.#link.client.connackSent ? this.#held : null
+    if (!held) this.#deliver(packet, atQos0)
+    else if (this.#isFull) this.#refuse(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))
+    else {
+      held.bytes += bufferedBytes(packet)
+      held.deliveries.push([packet, atQos0])
+    }
+    if (done) this.#buffer.afterDrain(done)
+  }
+
+  /** Handles PUBACK, PUBREC or PUBCOMP. @returns the PUBREL to send at once, if any */
+  acknowledge(packet: LinkPacket): Packet | null {
+    const { cmd, messageId = 0, reasonCode = 0 } = packet
+    // A PUBREC that refuses the message ends its delivery [MQTT-4.4.0-2].
+    const isFinal = cmd !== 'pubrec' || reasonCode >= Reason.unspecified
+    // It answers an earlier connection. Releasing a message that is about to be resent would deliver it twice.
+    if (this.#buffer.isUnwritten(messageId)) return null
+    const sent = this.sender?.exchangeOf(messageId) ?? this.#buffer.exchangeOf(messageId)
+    const error = sent && checkAcknowledgement(sent, packet)
+    if (error) {
+      this.#link.fail(error)
+      return null
+    }
+    const isQueued = this.sender?.acknowledge(messageId, isFinal)
+    if (isFinal) this.#buffer.completed(messageId)
+    else this.#buffer.received(messageId)
+    if (isFinal && sent) this.#pace.completed()
+    if (isQueued) return null
+    if (isFinal) {
+      this.sender?.roomGrew()
+      this.#deps.broker.acknowledged?.(undefined, this.#link.client)
+    } else if (!this.sender) {
+      return { cmd: 'pubrel', messageId }
+    } else if (messageId > QUEUED_ID_MAX || !this.sender.isBehind) {
+      // Otherwise it may belong to a queued message that is not yet read.
+      this.sender.releaseUnqueued(messageId)
+    }
+    return null
+  }
+
+  get #isLagging(): boolean {
+    return this.#buffer.bytes > LAGGING_BYTES || Boolean(this.sender?.isHalfFull)
+  }
+
+  get #isFull(): boolean {
+    return this.#buffer.bytes + (this.#held?.bytes ?? 0) > UNSENT_BYTES_MAX
+  }
+
+  #deliver(packet: LivePacket, atQos0: boolean, isHeld = false): void {
+    const { brokerId, brokerCounter = 0 } = packet
+    const { client } = this.#link
+    const found = this.subscriptions.find(packet)
+    if (client.closed && this.#isJob(packet) && isHeld) this.unfinishedJobs.push(packet)
+    if (client.closed || found === null) return
+    const qos = qosOf(packet, found, atQos0)
+    if (brokerId) {
+      // Overlapping filters deliver the same message consecutively.
+      const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
+      this.#previous = { brokerId, brokerCounter }
+      if (isRepeat) return
+      if (qos > 0 && this.sender) return this.#announce(packet, this.sender)
+      if (qos > 0 && !(this.#isLagging && this.#isDenied(packet))) this.#pace.arrived(packet)
+      if (this.#isRetransmission(packet)) return
+    }
+    if (this.#isFull) return this.#refuse(packet, qos)
+    this.#noteSent(packet)
+    const job = this.#isJob(packet) ? { ...packet } : null
+    const sent = this.#authorize(packet, qos, found)
+    if (job && !sent) void this.#deps.jobs.reassign(client.id, [this.#refused(job)])
+    this.#send(sent && job ? { ...sent, job } : sent)
+  }
+
+  /** Tells a persistent session's sender of a live message above QoS 0. */
+  #announce(packet: LivePacket, sender: QueueSender): void {
+    const isQueued = !hasOverflowed(packet, this.#link.client.id)
+    // The host only counts it. It must not take the memory of allowed messages.
+    if (!isQueued && this.#isDenied(packet)) return void this.#authorize(packet, 0, null)
+    this.#pace.arrived(packet)
+    sender.published(isQueued ? null : packet)
+  }
+
+  #isDenied({ topic = '' }: Packet): boolean {
+    return this.#deps.broker.access?.mayReceive(this.#link.client, publishedTopic(topic)) === false
+  }
+
+  /** A job must not circle among members that all refuse it. */
+  #refused(job: LivePacket): LivePacket {
+    if (!this.subscriptions.find(job)) return job
+    const refusedBy = [...(job.properties?.refusedBy ?? []), this.#link.client.id]
+    return { ...job, properties: { ...job.properties, refusedBy } }
+  }
+
+  /** A member that has lost its group keeps the jobs that it may still receive, if the host has rules for topics. */
+  #isRevoked({ topic = '' }: Packet): boolean {
+    return this.subscriptions.isRevoked(topic) && !(this.#deps.broker.access && isMembersTopic(topic))
+  }
+
+  #isJob({ qos, topic = '' }: Packet): boolean {
+    return !this.sender && Boolean(qos) && isMembersTopic(topic)
+  }
+
+  /** Drops a live message. A clean session that loses one above QoS 0 is ended, so that the client knows. */
+  #refuse(packet: LivePacket, qos: number): void {
+    if (qos === 0 || this.sender) return
+    if (this.#isJob(packet)) this.unfinishedJobs.push(packet)
+    const message = `the client is too slow: over ${UNSENT_BYTES_MAX} bytes of messages are waiting for it`
+    this.#link.fail(reasonError(Reason.quotaExceeded, message))
+  }
+
+  #noteSent(packet: LivePacket): void {
+    this.retained.noteSent(packet, !this.#versions.record(packet))
+  }
+
+  #sendRetained(packet: LinkPacket, retainedVersion: number): void {
+    const found = this.subscriptions.find(packet)
+    this.#versions.record({ ...packet, properties: { retainedVersion } })
+    // For the record, so that a resend can be checked against the current version.
+    if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
+    this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
+  }
+
+  #sendOverflowed(packet: LinkPacket): void {
+    if (isMembersTopic(packet.topic ?? '')) packet.memberTopic = packet.topic
+    if (!this.#isFull) this.#send(this.#prepareQueued(packet, false))
+  }
+
+  #isRetransmission({ properties }: LivePacket): boolean {
+    const id = properties?.publishId
+    if (!id) return false
+    const seen = this.#seen.get(id.publisher) ?? { floor: 0, tokens: [] }
+    this.#seen.delete(id.publisher)
+    const [oldest = ''] = this.#seen.set(id.publisher, seen).keys()
+    if (this.#seen.size > PUBLISHERS_MAX) this.#seen.delete(oldest)
+    return !recordToken(seen, id)
+  }
+
+  #prepareQueued(packet: LivePacket, isResent: boolean): Packet | null {
+    const found = this.subscriptions.find(packet)
+    if ((found === null && !isResent) || (!found && this.#isRevoked(packet))) return null
+    if (found) this.#noteSent(packet)
+    // [MQTT-3.3.1-9]
+    packet.retain = Boolean(packet.retain && found?.rap)
+    const { qos = 1, isGranted } = packet
+    // A resend keeps its QoS, whatever has happened to the subscription [MQTT-4.4.0-1], [MQTT-3.10.4-3].
+    const keepsQos = isResent && (qos === 1 || isGranted)
+    return this.#authorize(packet, keepsQos ? qos : Math.min(qos, found?.qos ?? 2), found)
+  }
+
+  /** @returns the packet to send, or null if the client may not or cannot receive it */
+  #authorize(packet: LinkPacket, qos: number, found: Match | null | undefined): Packet | null {
+    packet.topic = publishedTopic(packet.topic ?? '')
+    if (found?.ids) packet.subscriptionIds ??= found.ids
+    const allowed = this.#deps.broker.authorizeForward(this.#link.client, packet)
+    if (!allowed) return null
+    const sent = { ...allowed, cmd: 'publish', qos: Math.min(qos, allowed.qos ?? 0), dup: false }
+    if (this.#link.fits(sent)) return sent
+    this.#deps.broker.skipped?.(sent, this.#link.client)
+    return null
+  }
+
+  #send(packet: LinkPacket | null): void {
+    if (packet) this.#buffer.addUnqueued(packet)
+  }
+}
+
+/** Each of a message's subscribers looks itself up, so a search of the list would take quadratic time. */
+const overflowedSets = new WeakMap<readonly string[], ReadonlySet<string>>()
+
+function hasOverflowed({ properties }: LivePacket, client: string): boolean {
+  const clients = properties?.overflowed
+  if (!clients?.length) return false
+  const set = overflowedSets.get(clients) ?? new Set(clients)
+  overflowedSets.set(clients, set)
+  return set.has(client)
+}
+
+const qosOf = ({ qos = 0 }: Packet, found: Match | null | undefined, atQos0: boolean): number =>
+  Math.min(qos, found?.qos ?? (atQos0 ? 0 : 2))

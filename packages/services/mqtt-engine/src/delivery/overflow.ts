@@ -1,0 +1,47 @@
+/** Holds a connected client's messages that are not in its queue, until the queued messages before them are sent. */
+import { bufferedBytes } from '../packets/message-limits.ts'
+import type { Packet } from '../packets/packet.ts'
+
+/** Above this, further messages are dropped. */
+export const OVERFLOW_BYTES_MAX = 16 * 1024 * 1024
+
+export class Overflow {
+  /** By origin broker, in publishing order. */
+  readonly #held = new Map<string | undefined, Packet[]>()
+  #count = 0
+  #bytes = 0
+
+  get count(): number {
+    return this.#count
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** The newest message of each broker. */
+  get newest(): Packet[] {
+    return [...this.#held.values()].flatMap((held) => held.slice(-1))
+  }
+
+  add(packet: Packet): void {
+    if (this.#bytes > OVERFLOW_BYTES_MAX) return
+    this.#count++
+    this.#bytes += bufferedBytes(packet)
+    const held = this.#held.get(packet.brokerId)
+    if (held) held.push(packet)
+    else this.#held.set(packet.brokerId, [packet])
+  }
+
+  /** Removes the messages that the packet's broker has published up to that packet. */
+  takeUpTo({ brokerId, brokerCounter = 0 }: Packet): Packet[] {
+    const held = this.#held.get(brokerId)
+    if (!held) return []
+    const later = held.findIndex((one) => (one.brokerCounter ?? 0) > brokerCounter)
+    if (later < 0) this.#held.delete(brokerId)
+    const taken = later < 0 ? held : held.splice(0, later)
+    this.#count -= taken.length
+    for (const packet of taken) this.#bytes -= bufferedBytes(packet)
+    return taken
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * Gives the unfinished messages of a shared subscription's member to another member when its session ends, or when it
+ * may no longer receive them. A job is passed on before it is removed, so a failure can repeat it but not lose it.
+ */
+import {
+  type BrokerState,
+  isMembersTopic,
+  membershipOf,
+  membersTopic,
+  publishedTopic,
+  type PublishId,
+} from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { type Route, topicMatcher } from '../publishing/enqueue.ts'
+import { brokerOf } from './group-members.ts'
+import type { GroupPublisher, SharedMessage } from './group-publisher.ts'
+import type { Host } from '../host.ts'
+import { membershipOfRoute } from './member-states.ts'
+import { sizeOf } from '../packets/message-limits.ts'
+import { hasSameOwner, type OwnedSession, SessionLost } from '../sessions/owned-session.ts'
+import { fromBytes } from '../packets/packet-bytes.ts'
+import type { Client, LivePacket } from '../packets/packet.ts'
+import { publisherName } from '../publishing/receipts.ts'
+import { isPermanent, retryUnlessRejected } from '../retry.ts'
+import { isExpired } from '../delivery/send-buffer.ts'
+
+/** How long the jobs of a clean member, which are only in memory, are kept during an outage. */
+const RETRY_MS = 60_000
+const PAGE_JOBS = 256
+
+const { CONFLICT } = v1.InboxResult
+
+type Found = v1.GetSessionReply.$Properties
+
+export interface JobHandoverDeps {
+  readonly broker: Host
+  readonly tenant: string
+  readonly state: BrokerState
+  readonly groups: GroupPublisher
+  /** Whether the client's connection to this broker has closed. */
+  isLeaving(client: string): boolean
+}
+
+export interface Denial {
+  /** @param topic as it is queued */
+  isDenied(topic: string, wasSent: boolean): boolean
+  /** Also removes the denied messages that no other member takes, and those that are not jobs. */
+  readonly discardsRest?: boolean
+  /** The sequence number after which to start. */
+  readonly after?: number | null
+}
+
+/** A QoS 2 message that may have been sent must be completed with its client [MQTT-4.8.2-5]. */
+const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePacket[] =>
+  messages.flatMap(({ packet: bytes, qos, messageId }) => {
+    const packet = bytes?.length ? fromBytes<LivePacket>(bytes) : {}
+    return packet.cmd !== 'pubrel' && (messageId == null || (packet.qos ?? qos) === 1) ? packet : []
+  })
+
+const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMembersTopic(topic ?? '')
+
+/**
+ * Several brokers can move a denied job at once. With the same ID they prefer the same member, which drops the second copy.
+ * A job gets a new origin whenever it is assigned, so a later move has another ID.
+ */
+const moveId = (client: string, { qos, brokerId, brokerCounter = 0 }: LivePacket): PublishId | undefined =>
+  qos === 2 ? { publisher: publisherName(`moved ${brokerId} ${client}`), token: brokerCounter, floor: 0 } : undefined
+
+export class JobHandover {
+  readonly #deps: JobHandoverDeps
+
+  constructor(deps: JobHandoverDeps) {
+    this.#deps = deps
+  }
+
+  /** For a clean member. Never rejects. @param jobs on the member's private topics */
+  async reassign(client: string, jobs: readonly LivePacket[]): Promise<void> {
+    const untilMs = performance.now() + RETRY_MS
+    const shouldRetry = (thrown: unknown): boolean => {
+      this.#deps.broker.failed(thrown)
+      return performance.now() < untilMs
+    }
+    for (let at = 0; at < jobs.length; at += PAGE_JOBS) {
+      const left = new Set(jobs.slice(at, at + PAGE_JOBS))
+      const pass = (): Promise<void> => this.#passOn(client, [...left], (job) => left.delete(job))
+      await retryUnlessRejected(pass, shouldRetry).catch(() => {})
+    }
+  }
+
+  /** For a persistent session that is about to be deleted. @throws SessionLost if another connection has taken it */
+  async beforeDelete(client: string, { session, subscriptions }: Found): Promise<void> {
+    const { tenant, state } = this.#deps
+    const filters = (subscriptions ?? []).flatMap(({ filter }) =>
+      membershipOf(client, filter ?? '') ? (filter ?? '') : [],
+    )
+    if (filters.length === 0 && !session?.qos12?.count) return
+    let version = session?.version ?? null
+    // Without these subscriptions the queue refuses further jobs, and their publishers choose another member.
+    let reply = await state.inboxes.unsubscribe({ tenant, client, version, filters })
+    if (reply.result === CONFLICT && reply.session && hasSameOwner(session, reply.session)) {
+      version = reply.session.version ?? null
+      reply = await state.inboxes.unsubscribe({ tenant, client, version, filters })
+    }
+    if (reply.result === CONFLICT || !(await this.#emptyQueue({ tenant, client, version })))
+      throw new SessionLost(client)
+  }
+
+  /** For a session that has expired, and whose data is not yet deleted. */
+  async afterExpiry(client: string, { session }: Found): Promise<void> {
+    if (session?.qos12?.count)
+      await this.#emptyQueue({ tenant: this.#deps.tenant, client, version: session.version ?? null })
+  }
+
+  /** For a job that a connected member cannot be sent. */
+  afterRefusal(client: string, job: LivePacket): Promise<void> {
+    return this.#passOn(client, [job], () => {})
+  }
+
+  /** Moves the denied jobs of a queue to the members that can take them. @returns the last sequence number examined */
+  async clearDenied(owned: OwnedSession, { isDenied, discardsRest, after = null }: Denial): Promise<number | null> {
+    let last = after
+    const isOwned = await this.#forPages(owned, after, async (messages) => {
+      const denied = removableOf(messages.filter(({ topic, messageId }) => isDenied(topic ?? '', messageId != null)))
+      const settle = async (one: LivePacket, isAssigned: boolean): Promise<void> => {
+        if (isAssigned || discardsRest) await this.#remove(owned, one)
+      }
+      await Promise.all(denied.filter((one) => !isJob(one)).map((one) => settle(one, false)))
+      await this.#passOn(owned.client, denied.filter(isJob), settle, {
+        mustFit: true,
+        isLastAttempt: Boolean(discardsRest),
+      })
+      last = messages.at(-1)?.sequence ?? last
+    })
+    return isOwned ? last : after
+  }
+
+  /** @returns false if the session has another version */
+  #emptyQueue(owned: OwnedSession): Promise<boolean> {
+    return this.#forPages(owned, null, (messages) =>
+      this.#passOn(owned.client, removableOf(messages.filter(isJob)), (job) => this.#remove(owned, job)),
+    )
+  }
+
+  async #remove(owned: OwnedSession, { brokerId: broker = '', brokerCounter = 0 }: LivePacket): Promise<void> {
+    await this.#deps.state.inboxes.acknowledge({ ...owned, broker, brokerCounter })
+  }
+
+  /** @returns false if the session has another version */
+  async #forPages(
+    owned: OwnedSession,
+    startAfter: number | null,
+    visit: (messages: readonly v1.QueuedMessage.$Properties[]) => Promise<void>,
+  ): Promise<boolean> {
+    for (let after = startAfter; ;) {
+      const page = await this.#deps.state.inboxes.fetch({ ...owned, after, limit: PAGE_JOBS, withExpired: true })
+      await visit(page.messages ?? [])
+      if (page.isEnd) return page.result !== CONFLICT
+      after = page.messages?.at(-1)?.sequence ?? 0
+    }
+  }
+
+  /**
+   * A job whose group has no other member ends with the subscription.
+   * @param passed called for each job that needs no retry
+   * @param mustFit see `SharedMessage`
+   * @param isLastAttempt allows deduplication. A full queue also records the ID, and would drop a later attempt as a duplicate
+   * @throws the first failure
+   */
+  async #passOn(
+    client: string,
+    jobs: readonly LivePacket[],
+    passed: (job: LivePacket, isAssigned: boolean) => unknown,
+    { mustFit = false, isLastAttempt = false } = {},
+  ): Promise<void> {
+    const { tenant, state, groups } = this.#deps
+    const match = topicMatcher(state, tenant)
+    const matched = await Promise.all(jobs.map(({ topic = '' }) => match(publishedTopic(topic))))
+    const lane: Client = { id: client }
+    const passOn = async (job: LivePacket, at: number): Promise<void> => {
+      const packet = { ...job, topic: publishedTopic(job.topic ?? '') }
+      const routes = isExpired(job) ? [] : this.#successors(client, job, matched[at] ?? [])
+      const { isAssigned = false } = await new Promise<SharedMessage>((resolve, reject) => {
+        const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve(message))
+        const id = isLastAttempt ? moveId(client, job) : undefined
+        const message: SharedMessage = { packet, id, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
+        groups.publish(message)
+      })
+      await passed(job, isAssigned)
+    }
+    for (const result of await Promise.allSettled(jobs.map(passOn)))
+      if (result.status === 'rejected') throw result.reason
+  }
+
+  /** The other members of the job's group, which is the one that would give the client this private topic. */
+  #successors(client: string, { topic = '', properties }: LivePacket, routes: readonly Route[]): Route[] {
+    const isItsGroup = new Map<string, boolean>()
+    return routes.filter((route) => {
+      const { group, ordered, filter, receiver } = route
+      if (!group || receiver === client || (brokerOf(route) && this.#deps.isLeaving(receiver ?? ''))) return false
+      if (properties?.refusedBy?.includes(receiver ?? '')) return false
+      const key = `${ordered}/${group}/${filter}`
+      if (!isItsGroup.has(key))
+        isItsGroup.set(key, membersTopic({ ...membershipOfRoute(route), client }, publishedTopic(topic)) === topic)
+      return isItsGroup.get(key)
+    })
+  }
+}

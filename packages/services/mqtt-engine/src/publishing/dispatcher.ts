@@ -1,0 +1,48 @@
+/** The last two steps of publishing: adding messages to queues, and emitting them to all brokers. */
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import { EmitOrder } from './emit-order.ts'
+import { enqueue, type Enqueued, type Route } from './enqueue.ts'
+import type { Host } from '../host.ts'
+import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
+import type { Done, LivePacket } from '../packets/packet.ts'
+
+export interface Dispatched extends Enqueued {
+  readonly packet: LivePacket
+  readonly bytes: number
+  routes: readonly Route[]
+  /** The clients whose routes were denied. If one is connected, its own broker has the last word. */
+  withheld?: readonly string[]
+  error?: Error
+}
+
+export class Dispatcher {
+  readonly #broker: Host
+  readonly #tenant: string
+  readonly #state: BrokerState
+  readonly #order: EmitOrder
+
+  constructor(broker: Host, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
+    this.#broker = broker
+    this.#tenant = tenant
+    this.#state = state
+    this.#order = new EmitOrder(broker)
+  }
+
+  /** Numbers and enqueues the messages, and sets `error` on those that fail. Emit the others as soon as it resolves. */
+  store(batch: readonly Dispatched[]): Promise<void> {
+    for (const { packet } of batch) packet.brokerCounter = this.#broker.nextNumber()
+    const stored = enqueue(this.#state, this.#tenant, batch).catch((error: Error) => {
+      for (const one of batch) if (one.packet.qos) one.error = error
+    })
+    return this.#order.after(stored)
+  }
+
+  emit({ packet, id, bytes, overflowed, withheld = [] }: Dispatched, done: Done): void {
+    if (id || overflowed.length + withheld.length > 0) {
+      let room = MESSAGE_BYTES_MAX - bytes
+      const listed = [...overflowed, ...withheld].filter((name) => (room -= 2 * name.length + 4) >= 0)
+      packet.properties = { ...packet.properties, publishId: id, overflowed: listed }
+    }
+    this.#broker.mq.emit(packet, done)
+  }
+}
