@@ -40,6 +40,8 @@ export interface Lease extends KeyAt {
    * @throws KvError LeaseEnded
    */
   renew(options?: RenewOptions): Promise<void>
+  /** This signature lets a bound `renew` serve as a callback of any type. */
+  renew(): Promise<void>
   /** Stops renewing and deletes the key, unless it has another holder by now. If it fails, it is retried in the background. */
   release(): Promise<void>
   [Symbol.asyncDispose](): Promise<void>

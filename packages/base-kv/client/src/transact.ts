@@ -1,5 +1,5 @@
 /** Optimistic transactions: run a function, commit its writes if nothing that it read has changed, or else run it again. */
-import { contains, KvError, type Random, toKvError } from '@base-kv/base/internal'
+import { contains, isRetryable, KvError, type Random, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { delay } from './abort.ts'
 import { checkCallOptions, checkFields, wrongType } from './check-arguments.ts'
@@ -80,6 +80,8 @@ class Transact<T> {
   /** What the runs before each pin have asked for. */
   readonly #pins: (readonly ReadSpan[])[] = []
   #mayPin = true
+  /** Why the commit of the latest run was refused, if it was. */
+  #refusal: KvError | undefined
 
   constructor(settings: Settings<T>, deps: TransactDeps & { readonly turn: Turn }) {
     this.#settings = settings
@@ -102,7 +104,8 @@ class Transact<T> {
       if (count >= attemptsMax) throw await this.#gaveUp(run, conflict?.key, count)
       const isContended = conflict?.hasWaiters || count >= CONFLICTS_BEFORE_TURN
       const attemptMs = router.nowMs - startedMs
-      if (isContended && ((await this.#pin(run)) || (await this.#awaitTurn(run, conflict, attemptMs)))) continue
+      const pin = isContended && (await this.#pin(run))
+      if (pin === 'pinned' || (pin === 'refused' && (await this.#awaitTurn(run, conflict, attemptMs)))) continue
       turn.leave()
       await delay(timers, random.below(Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** count)), call.signal)
     }
@@ -111,6 +114,7 @@ class Transact<T> {
   async #runFunction(): Promise<Run<T>> {
     const { work, guards, call } = this.#settings
     const source = this.#source
+    this.#refusal = undefined
     this.#source = new TxSource(call, this.#deps.client)
     const attempt = new Attempt(guards.length, { source, limit: this.#deps.limit })
     const [settled] = await Promise.allSettled([(async () => work(attempt))()])
@@ -130,6 +134,9 @@ class Transact<T> {
     const reply = await this.#send({ checks: [...guards, ...checks], writes }, turn).catch((thrown: unknown) => {
       // A commit that may have been applied has made its own reads stale, and must not run again.
       if (toKvError(thrown).applied !== 'no' || writes.length === 0) throw thrown
+      // The client has retried such an error until its deadline, and the check would only wait as long again.
+      if (isRetryable(thrown)) throw thrown
+      this.#refusal = toKvError(thrown)
       return this.#throwUnlessStale(run, thrown)
     })
     if (reply.succeeded || (await this.#send({ checks: guards })).succeeded) return reply
@@ -147,14 +154,14 @@ class Transact<T> {
     return reply
   }
 
-  /** @returns whether the next run of a function that has written nothing gets the keys of one instant */
-  async #pin({ result, writes, requested }: Run<T>): Promise<boolean> {
-    if (!this.#mayPin || requested.length === 0 || (result.status === 'fulfilled' && writes.length > 0)) return false
+  /** Tries to give the next run of a function that has written nothing the keys of one instant. */
+  async #pin({ result, writes, requested }: Run<T>): ReturnType<TxSource['pin']> {
+    if (!this.#mayPin || requested.length === 0 || (result.status === 'fulfilled' && writes.length > 0))
+      return 'refused'
     this.#deps.turn.leave()
-    const count = this.#pins.push(requested)
-    const isPinned = await this.#source.pin(this.#pins.flat(), count > 1)
-    this.#mayPin = isPinned && count < PINS_MAX
-    return isPinned
+    const outcome = await this.#source.pin([...this.#pins.flat(), ...requested], this.#pins.length > 0)
+    if (outcome !== 'busy') this.#mayPin = outcome === 'pinned' && this.#pins.push(requested) < PINS_MAX
+    return outcome
   }
 
   async #awaitTurn(
@@ -177,9 +184,12 @@ class Transact<T> {
       ? reads.findLast((span) => contains(span, key))
       : reads[replies.findIndex((reply) => reply.status === 'fulfilled' && !reply.value.succeeded)]
     const last = changed ? `; the last conflict was on ${describeSpan(changed)}` : ''
+    const refused = this.#refusal
+      ? `; its commit was also refused with ${this.#refusal.code}: ${this.#refusal.message}`
+      : ''
     return new KvError(
       'TryLater',
-      `other writers changed the keys of the transaction in all ${count} attempts${last}`,
+      `other writers changed the keys of the transaction in all ${count} attempts${last}${refused}`,
       {
         hint: 'raise attemptsMax, or use increment or a lock for keys that many clients write',
       },

@@ -16,8 +16,11 @@ export const OUT_OF_TURN: v1.TxnTurn.$Properties = { ticket: 1 }
 const READ_SPANS_MAX = 8
 /** Further places replace the earliest. */
 const PLACES_MAX = 2 * READ_SPANS_MAX
-/** A caller can lose a turn to earlier callers that queue elsewhere, so it keeps its ticket for a few turns to outlast them. */
-const LOST_TURNS_MAX = 4
+/** A caller can lose a turn to earlier callers that queue elsewhere. It queues again at once until its lost turns add up to this. */
+const FREE_LOSS_MS = 500
+/** After a further loss, it makes this many attempts without a turn. The number doubles with each loss. */
+const SKIPPED_MIN = 4
+const SKIPPED_MAX = 16
 
 export interface Conflict {
   readonly key: Uint8Array
@@ -41,7 +44,10 @@ export class Turn {
   #calls: TurnCalls | null = null
   /** The current turn has been extended to everything that an attempt has read. */
   #isExtended = false
-  #lostTurns = 0
+  /** How long this caller has held up others in vain. */
+  #lostMs = 0
+  #skipsLeft = 0
+  #nextSkips = SKIPPED_MIN
   /** A node has refused a queue, so this caller cannot take turns. */
   #isRefused = false
 
@@ -57,16 +63,20 @@ export class Turn {
 
   /**
    * Waits until the caller is first at the place of the conflict, and at those of its earlier conflicts.
-   * @returns false if the caller has no turn, and should back off instead
+   * @returns false if the caller has no turn, and should `leave` and back off instead
    * @throws KvError Cancelled
    */
   async await({ key, hasWaiters, reads, requested, attemptMs }: Conflict): Promise<boolean> {
     // The turn would end before the attempt does, and only delay the others.
-    if (attemptMs > limits.turnHoldMsMax) return this.#lose()
+    if (attemptMs > limits.turnHoldMsMax) return false
+    if (this.#skipsLeft > 0) {
+      this.#skipsLeft--
+      return false
+    }
     let spans = reads.filter((span) => contains(span, key))
     if (this.#calls && !hasWaiters) {
       // A write that did not wait for the turn has changed the keys. Holding up the other callers would not help.
-      if (this.#isExtended || spans.every((span) => this.#hasPlaceFor(span))) return this.#lose()
+      if (this.#isExtended || spans.every((span) => this.#hasPlaceFor(span))) return this.#lose(attemptMs)
       this.#isExtended = true
       spans = coverSpans(requested, READ_SPANS_MAX)
     }
@@ -86,9 +96,11 @@ export class Turn {
     this.leave()
   }
 
-  #lose(): false {
-    this.leave()
-    if (++this.#lostTurns % LOST_TURNS_MAX === 0) this.#ticket = 0
+  #lose(attemptMs: number): false {
+    this.#lostMs += attemptMs
+    if (this.#lostMs <= FREE_LOSS_MS) return false
+    this.#skipsLeft = this.#nextSkips
+    this.#nextSkips = Math.min(2 * this.#nextSkips, SKIPPED_MAX)
     return false
   }
 

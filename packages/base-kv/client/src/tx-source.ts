@@ -28,6 +28,10 @@ export interface SourceClient {
 
 /** A snapshot can depend on ranges and nodes that the function does not need, so their outage must not hold it up. */
 const SNAPSHOT_TIMEOUT_MS = 1_000
+/** The snapshots that one client's readers may hold. A node allows few, and most must remain for programs that ask for one. */
+const SNAPSHOTS_MAX = 16
+
+const snapshotHolders = new WeakMap<SourceClient, Set<TxSource>>()
 
 export class TxSource {
   /** Every read so far has shown the state at the instant of `pin`. */
@@ -45,23 +49,31 @@ export class TxSource {
   /**
    * Fixes the state of the keys that the function is expected to read. Call it before the first read.
    * @param isWide also fixes all other keys with their common prefix, for a function that reads other keys each time
-   * @returns false if the cluster refuses
+   * @returns `busy` if the client's other readers hold all its snapshots
    */
-  async pin(spans: readonly ReadSpan[], isWide: boolean): Promise<boolean> {
-    try {
-      if (!isWide && spans.every(isOneKey)) {
-        const gets = spans.map(({ start }) => start)
-        const { entries } = await this.#client.txn({ gets }, this.#call)
-        this.#entries = new Map(gets.map((key, at) => [idOf(key), entries[at]]))
-      } else {
-        const [extent] = coverSpans(spans, 1) as [ReadSpan]
-        const span = isWide ? enclosingPrefix(extent) : extent
+  async pin(spans: readonly ReadSpan[], isWide: boolean): Promise<'pinned' | 'busy' | 'refused'> {
+    if (isWide || !spans.every(isOneKey) || !(await this.#fetch(spans.map(({ start }) => start)))) {
+      const holders = snapshotHolders.get(this.#client) ?? new Set<TxSource>()
+      if (holders.size >= SNAPSHOTS_MAX) return 'busy'
+      snapshotHolders.set(this.#client, holders.add(this))
+      const [extent] = coverSpans(spans, 1) as [ReadSpan]
+      const span = isWide ? enclosingPrefix(extent) : extent
+      try {
         this.#pinned = { span, snapshot: await this.#client.snapshot(toKeySpan(span), this.#snapshotCall) }
+      } catch {
+        holders.delete(this)
+        return 'refused'
       }
-      return (this.isOneInstant = true)
-    } catch {
-      return false
     }
+    this.isOneInstant = true
+    return 'pinned'
+  }
+
+  /** @returns false if one transaction cannot read the keys, for example because their values are too large */
+  async #fetch(gets: Uint8Array[]): Promise<boolean> {
+    const result = await this.#client.txn({ gets }, this.#call).catch(() => null)
+    if (result) this.#entries = new Map(gets.map((key, at) => [idOf(key), result.entries[at]]))
+    return result !== null
   }
 
   async getEntry(key: Uint8Array): Promise<Entry | undefined> {
@@ -94,6 +106,7 @@ export class TxSource {
   }
 
   async close(): Promise<void> {
+    snapshotHolders.get(this.#client)?.delete(this)
     await this.#pinned?.snapshot.close()
   }
 

@@ -32,6 +32,7 @@ export const idOf = (key: Uint8Array): string => Buffer.from(key).toString('lati
 export function describeSpan(span: ReadSpan): string {
   const start = showBytesShort(span.start)
   if (isOneKey(span)) return `the key ${start}`
+  if (span.end && compareEnds(span.end, prefixEnd(span.start)) === 0) return `the prefix ${start}`
   return `the keys from ${start} ${span.end ? `up to ${showBytesShort(span.end)}` : 'on'}`
 }
 

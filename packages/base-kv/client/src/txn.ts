@@ -276,7 +276,13 @@ function keyAtToWire(keyAt: KeyAt, name: string) {
 }
 
 function checkedRevision(revision: number): number {
-  if (typeof revision !== 'number') throw wrongType('revision', 'a number', revision, 'write it without quotes')
+  if (typeof revision !== 'number')
+    throw wrongType(
+      'revision',
+      'a number',
+      revision,
+      revision === undefined ? 'getEntry returns it' : 'write it without quotes',
+    )
   if (Number.isSafeInteger(revision) && revision >= 0) return revision
   throw badRequest(`invalid revision ${String(revision)}`, 'use an integer from 0 to 2^53 - 1')
 }

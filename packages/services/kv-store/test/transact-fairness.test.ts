@@ -151,9 +151,7 @@ test('a caller that always loses to plain writes lets others commit, and its err
     await Promise.all([client.put('p/plain', ''), sleep(200)])
     tx.put('out', '')
   }
-  await expect(beside(2, write, () => client.transact(work, { attemptsMax: 12 }))).rejects.toThrow(
-    'the keys from p/ up to p0',
-  )
+  await expect(beside(2, write, () => client.transact(work, { attemptsMax: 12 }))).rejects.toThrow('the prefix p/')
   expect(longestMs).toBeLessThan(500)
 })
 
@@ -204,4 +202,56 @@ test('without a conflict, a transaction costs its reads and one commit', async (
   const costs: number[] = []
   for (const work of works) costs.push(-calls + (await client.transact((tx) => work(tx, 0)).then(() => calls)))
   expect(costs).toEqual([1, 1, 2, 2, 2, 31])
+})
+
+test('several slow callers that always lose to plain writes leave most of the time to others', async () => {
+  const { client } = await start()
+  const doomed = async (tx: SpanTx): Promise<void> => {
+    await count(tx, 0)
+    await Promise.all([client.put('p/plain', ''), sleep(1_000)])
+    tx.put('out', '')
+  }
+  const callers = times(4, () => client.transact(doomed, { attemptsMax: 30 }).catch(() => {}))
+  let commits = 0
+  const write = (): Promise<void> => client.transact((tx) => tx.increment('p/c')).then(() => (commits++, sleep(200)))
+  await beside(1, write, () => sleep(40_000))
+  expect(commits).toBeGreaterThan(100)
+  await callers
+})
+
+test('a caller that gives up names the refusal of its last commit', async () => {
+  const { client } = await start()
+  const lease = await client.lease()
+  await lease.release()
+  const work = async (tx: SpanTx): Promise<void> => {
+    await tx.get('hot')
+    await client.put('hot', '')
+    tx.put('out', '', { lease })
+  }
+  await expect(client.transact(work, { attemptsMax: 3 })).rejects.toMatchObject({
+    code: 'TryLater',
+    message: expect.stringContaining('LeaseEnded'),
+  })
+})
+
+test('many readers leave room for a snapshot that the program asks for', async () => {
+  const { client } = await start()
+  await beside(
+    1,
+    () => client.put('p/a', '').then(() => sleep(300)),
+    async () => {
+      const readers = times(140, () => client.transact(async (tx) => (await count(tx, 0), sleep(1_000))))
+      await sleep(2_700)
+      await (await client.snapshot({ prefix: 'z' }, { timeoutMs: 300 })).close()
+      await readers
+    },
+  )
+})
+
+test('a reader of more bytes than one transaction returns is pinned too', async () => {
+  const { client } = await start()
+  for (let at = 0; at < 10; at++) await client.put(shard(at), new Uint8Array(500_000))
+  let runs = 0
+  await client.transact(async (tx) => (runs++, await getAll(tx, 0), client.put(shard(29), '')), { attemptsMax: 4 })
+  expect(runs).toBe(3)
 })
