@@ -1,7 +1,14 @@
 /** Access rules never cost a client its allowed messages. backlog.test.ts has random histories. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { abandonConnect, type FailingBroker, HEARTBEAT_MS, startCluster, tenant } from './failing-brokers.ts'
+import {
+  abandonConnect,
+  type FailingBroker,
+  HEARTBEAT_MS,
+  startCluster,
+  tenant,
+  unavailable,
+} from './failing-brokers.ts'
 import { ruledBroker } from './ruled-brokers.ts'
 import { publish } from './servers.ts'
 
@@ -223,16 +230,16 @@ test('a stream of denied messages does not cost a read for each subscriber and m
   expect(one.calls.length).toBeLessThan(100)
 })
 
-test.each(['has slow routes', 'stores no principal'])(
+test.each(['has slow routes', 'cannot write routes', 'stores no principal'])(
   'a denial ends at once when another user resumes the session at a broker that %s',
   async (what) => {
     const cluster = await startCluster()
     const one = await ruledBroker(cluster, NO_RAW)
-    const two = await (what === 'has slow routes' ? ruledBroker(cluster, NO_RAW) : cluster.broker())
+    const two = await (what !== 'stores no principal' ? ruledBroker(cluster, NO_RAW) : cluster.broker())
     await subscribeAndLeave(one)
     await send(one, ['raw'])
-    two.faults.aroundRoutes = (_call, run) => sleep(300).then(run)
-    if (what === 'has slow routes') await (await two.connect('c', { username: 'other' })).disconnect()
+    two.faults.aroundRoutes = what === 'cannot write routes' ? unavailable : (_call, run) => sleep(300).then(run)
+    if (what !== 'stores no principal') await (await two.connect('c', { username: 'other' })).disconnect()
     else await two.state.inboxes.attach({ tenant, client: 'c', broker: two.id })
     await send(one, ['raw'])
     expect(await backlogAt(one, { username: 'other' })).toEqual(['raw'])

@@ -9,14 +9,12 @@ import { isQueuedRoute, type Route } from './enqueue.ts'
 import type { FailureDetector } from '../sessions/failure-detector.ts'
 import type { Host, Rights } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
-import { hasCurrentPrincipal, type Sessions } from '../sessions/sessions.ts'
+import { CONFIRMED_MS, hasCurrentPrincipal, type Sessions } from '../sessions/sessions.ts'
 import { allowsAll, allowsSome, delivers, isDenied, rightsOf } from './subscriber-rights.ts'
 import { Throttle } from '../throttle.ts'
 
 /** The share of a queue that this broker may fill between two checks. Other brokers fill it too. */
 const UNCHECKED_SHARE = 0.1
-/** How long one read of a session confirms denials. Another user that resumes it meanwhile changes its routes. */
-const CONFIRMED_MS = 1_000
 
 export interface QueueScreenDeps {
   readonly broker: Host

@@ -11,6 +11,7 @@ import { checkOwned, hasSameOwner, type OwnedSession, SessionLost } from './owne
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import { Reason, refusal } from '../packets/reasons.ts'
 import { retryUnlessRejected } from '../retry.ts'
+import { within } from '../within.ts'
 
 const { INBOX_DONE, CONFLICT } = v1.InboxResult
 
@@ -23,6 +24,9 @@ export interface SessionOptions {
   /** For the persistent sessions of MQTT 3; 0 means never. */
   readonly expirySeconds: number
 }
+
+/** How long a publisher's broker may rely on one read of a session to confirm the principal of a route. */
+export const CONFIRMED_MS = 1_000
 
 export interface Resumption {
   readonly subscriptions: readonly StoredSubscription[]
@@ -96,9 +100,11 @@ export class Sessions {
         incarnation = reply.stamp || incarnation
       }
     } finally {
-      const added = this.addRoutes(owned.client, current, incarnation).catch(() => {})
-      // Until then, publishers could apply the rules of the previous login.
-      if (subscriptions.some((one) => (principalOf(one) ?? principal) !== principal)) await added
+      const added = new Promise(
+        (resolve) => void this.addRoutes(owned.client, current, incarnation).then(resolve, () => {}),
+      )
+      // Publishers could apply the rules of the previous login until the routes change, or until they read the session again.
+      if (subscriptions.some((one) => (principalOf(one) ?? principal) !== principal)) await within(CONFIRMED_MS, added)
     }
   }
 
