@@ -104,12 +104,15 @@ describe('the choice of the format', () => {
     ['{"kvs":[]}', ['kvs=[]'], { from: 'json', nested: 'json' }],
     [ENTRY, ['a=1'], { fileName: 'export.csv' }],
   ])
+  refuses({}, [['{"key":"YQ==","mod_revision":2,"value":"MQ=="}', /etcd/, { fileName: 'a.json' }]], read)
   accepts({ fileName: 'a.json' }, [
     ['{"key":"a","value":"1","host":"db"}', ['key=a', 'value=1', 'host=db']],
     ['{"key":"a","value":"1","count":2}', ['key=a', 'value=1', 'count=2']],
     [ENTRY, ['a=1']],
     ['', []],
     ['[]', []],
+    ['{"key":"a","value":"true"}', ['a=true']],
+    ['{"header":"revision"}', ['header=revision']],
     ['[{"key":"a","flags":0,"value":"MQ=="}]', ['a=1']],
     ['{"kvs":[{"key":"YQ==","value":"MQ=="}]}', ['a=1']],
   ])
@@ -249,7 +252,9 @@ describe('CSV', () => {
     ['EMPTY,\nname,x', ['EMPTY=', 'name=x', /no header was found/]],
     ['app/mode,value', ['app/mode=value', /no header was found/]],
     ['Setting,Value\nmotd,hello', ['motd=hello', /"Setting" is taken as the header/]],
-    ['Report;\nValue;Setting\n1,5;a', ['a=1,5', /line 2: .*header/, /line 1: a title/]],
+    ['Key,Text\na,b', ['a=b', /taken as the header/]],
+    ['value,high\nb,low', ['value=high', 'b=low', /no header was found/]],
+    ['Report;\nSetting;Value\na;1,5', ['a=1,5', /line 2: .*header/, /line 1: a title/]],
     ['colour,red', ['colour=red'], { header: 'none' }],
     ['Date,today\nSetting,Content\na,1', ['a=1'], { header: '2' }],
     ['Price,SKU\n1,a', ['a=1'], { keyColumn: 'sku' }],

@@ -127,10 +127,10 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   const shown = ({ cells }: Row): string => `the row that starts with ${quoted(cells.find(isFilled) ?? '')}`
   const header = named ?? rows.find((row) => !isTitle(row)) ?? first
   if (!named && ![flags.keyColumn, flags.valueColumn].some(isName)) {
-    if (!namesValueColumn(header)) {
+    if (!namesColumn(header)) {
       warn(
         `line ${first.line}`,
-        `no header was found, so ${shown(first)} is imported as data; --header ${header.line} would skip it`,
+        `no header was found, so ${shown(first)} is imported as data; if line ${header.line} is a header, add --header ${header.line}`,
       )
       return undefined
     }
@@ -149,8 +149,11 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   return header
 }
 
-/** True for `Setting,Value`, but not for data such as `key1,value` or `app/mode,value`. */
-const namesValueColumn = (row: Row): boolean => namesOf(row).includes('value') && !/[\d/]/.test(row.cells.join())
+/** True for `Setting,Value` and `Key,Text`, but not for data such as `key1,value` or `value,high`. */
+function namesColumn(row: Row): boolean {
+  const names = namesOf(row)
+  return (names[0] === 'key' || names.includes('value', 1)) && !/[\d/]/.test(row.cells.join())
+}
 
 /** @param row the header, or else the first row @param names empty if there is no header */
 function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn: Warn) {

@@ -1,4 +1,5 @@
 /** The format of `export`, and the array that `scan -o json` prints. */
+import { isUtf8 } from 'node:buffer'
 import { bytesField } from '../commands/key-flags.ts'
 import { JsonCursor } from './json-cursor.ts'
 import { atPlace, decodeBase64, invalid, quoted, type Reader, ttlField } from './record.ts'
@@ -13,6 +14,7 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
   let hint = OTHER_FORMATS
   // Without its flags, a Consul export has the same fields as this format, so only the user can tell them apart.
   let mayBeConsul = flags.from === undefined
+  const isArray = (await cursor.peek()) === '['
   let firstValuePlace: string | undefined
   for await (const place of cursor.records()) {
     // `scan --metadata` adds `revision` and `lease`. The cluster assigns new revisions.
@@ -30,10 +32,16 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
     }
     yield { place, key: bytes(key, 'key'), value: bytes(value, 'value'), ttlMs: ttlField(place, ttlMs) }
     hint = SHAPE
-    mayBeConsul &&= ttlMs === undefined && revision === undefined && decodeBase64(value) !== undefined
+    mayBeConsul &&= ttlMs === undefined && revision === undefined && mayBeEncoded(value, isArray)
     if (value !== '') firstValuePlace ??= place
   }
   if (mayBeConsul && firstValuePlace) warn(firstValuePlace, BASE64_WARNING)
+}
+
+/** Consul writes an array. In the lines that `export` writes, text such as `true` or `5432` is base64 only by chance. */
+function mayBeEncoded(value: unknown, isArray: boolean): boolean {
+  const bytes = decodeBase64(value)
+  return bytes !== undefined && (isArray || isUtf8(bytes))
 }
 
 /** A user who only removed the unknown fields of these records would store their base64 text. */

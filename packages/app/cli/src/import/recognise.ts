@@ -41,11 +41,13 @@ async function exportFormat(cursor: JsonCursor): Promise<Format | undefined> {
   for await (const name of cursor.members()) {
     const next = await cursor.peek()
     if (name === 'kvs' && next === '[') return 'etcd'
+    // A single entry of etcd holds base64. The reader of exports refuses it, and says why.
+    if (['create_revision', 'mod_revision'].includes(name) && names.has('key')) return 'jsonl'
     // Only etcd's header is nested, and a nested value of another format could be of any size.
     if (!EXPORT_FIELDS.has(name) || (name !== 'header' && (next === '{' || next === '['))) return undefined
     names.add(name)
     const { text } = await cursor.value(cursor.place)
-    if (name === 'header' && /"(?:cluster_id|revision)"/.test(text)) return 'etcd'
+    if (name === 'header' && next === '{' && /"(?:cluster_id|revision)"/.test(text)) return 'etcd'
   }
   if (!names.has('key') || !names.has('value')) return undefined
   const hasOnly = (fields: readonly string[]): boolean => [...names].every((name) => fields.includes(name))
