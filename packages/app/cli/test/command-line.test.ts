@@ -69,8 +69,10 @@ function unreachable(...reasons: (ErrorReason | undefined)[]): KvError {
 
 test('refused connections are summarized, also after a timeout', () => {
   const cause = unreachable('connectionRefused')
-  const error = new KvError('Unreachable', `timed out: ${cause.message}`, { cause })
-  expect(explainUnreachable(error).message).toBe('timed out: no node is reachable at a:1: connection refused')
+  const error = new KvError('Unreachable', `timed out after 1000 ms and 0 rejected attempts: ${cause.message}`, {
+    cause,
+  })
+  expect(explainUnreachable(error).message).toBe('no node is reachable at a:1: connection refused')
 })
 
 test.each([

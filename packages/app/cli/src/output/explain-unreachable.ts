@@ -24,5 +24,6 @@ export function explainUnreachable(error: KvError): KvError {
   const addresses = failures.map(({ address }) => address).join(', ')
   // What a caller has added, such as the progress of an import, is kept.
   const message = error.message.replace(origin.message, `no node is reachable at ${addresses}: connection refused`)
-  return new KvError(error.code, message, { hint: error.hint })
+  // Whether the deadline passed first is chance, and of no interest here.
+  return new KvError(error.code, message.replace(/^timed out after [^:]*: /, ''), { hint: error.hint })
 }

@@ -158,7 +158,12 @@ export async function mergeRanges(router: Router, options: Timed<MergeOptions>):
     const voters = ranges?.find(({ id }) => id === leftId)?.config?.voters ?? []
     // The right range first moves to the members of the left one. The leader reports an unknown range.
     if (cluster.ranges.some(({ rangeId }) => rangeId === rightId))
-      refuseLowDisk(cluster, rightId, voters, 'move the left range off it with `base-kv range replicas`')
+      refuseLowDisk(
+        cluster,
+        rightId,
+        voters,
+        'move the left range off it with `base-kv range replicas --range ID --voters LIST`',
+      )
     // A merge needs every replica.
     new StalledMembers(cluster, leftId).refuseAny()
     return v1.MergeRequest.encode({ leftId, rightId, ...wireVersion(ver) }).finish()
