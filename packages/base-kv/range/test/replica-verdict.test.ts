@@ -71,6 +71,29 @@ describe('the verdict on the digests', () => {
     expect(judge(config, reports(text))).toEqual({ differ, odd: members(...odd) })
   })
 
+  test('the work does not grow exponentially with the number of learners', () => {
+    const all = Array.from({ length: 50 }, (_, at) => ({
+      ...member(1),
+      store: storeId(`00000000-0000-4000-8000-000000000${100 + at}`),
+    }))
+    let reads = 0
+    const counted = <T extends object>(list: T): T =>
+      new Proxy(list, {
+        get(target, key) {
+          if (++reads > 1_000_000) throw new Error('too much work')
+          return Reflect.get(target, key)
+        },
+      })
+    const found = all.map((one, at) => ({
+      ...one,
+      index: logIndex(7),
+      log: '',
+      digest: at === 3 ? 'b' : 'a',
+      provenance: counted(at < 47 ? [one.store] : [one.store, all[0]!.store]),
+    }))
+    expect(judge({ ...emptyConfig, voters: all.slice(0, 3), learners: all.slice(3) }, found).odd).toEqual([all[3]])
+  })
+
   test('round-trips through the log encoding', () => {
     const verdict = { differ: true, odd: [member(2), { ...member(3), replica: replicaId(2 ** 40) }] }
     expect(decodeVerdict(encodeVerdict(verdict))).toEqual(verdict)

@@ -48,16 +48,20 @@ export function judge({ voters, nextVoters }: Config, reports: readonly ReplicaR
 function outweighs(version: readonly ReplicaReport[], rival: readonly ReplicaReport[]): boolean {
   const known = (reports: readonly ReplicaReport[]): Provenance[] =>
     reports.flatMap(({ provenance }) => (provenance?.length ? [provenance] : []))
-  return countIndependent(known(version)) > countIndependent(known(rival)) + rival.length - known(rival).length
+  return independentMin(known(version)) > independentMax(known(rival)) + rival.length - known(rival).length
 }
 
-/** The size of the largest set of provenances in which no two have a store in common. */
-function countIndependent([first, ...rest]: readonly Provenance[]): number {
-  if (first === undefined) return 0
-  const unrelated = rest.filter((other) => !other.some((store) => first.includes(store)))
-  const withFirst = 1 + countIndependent(unrelated)
-  return withFirst >= rest.length ? withFirst : Math.max(withFirst, countIndependent(rest))
+/** At least this many provenances have no store in common. Finding the exact number takes exponential time. */
+function independentMin(provenances: readonly Provenance[]): number {
+  const chosen: Provenance[] = []
+  for (const one of provenances.toSorted((a, b) => a.length - b.length))
+    if (!chosen.some((other) => other.some((store) => one.includes(store)))) chosen.push(one)
+  return chosen.length
 }
+
+/** At most this many do, because those that end with the same store have it in common. */
+const independentMax = (provenances: readonly Provenance[]): number =>
+  new Set(provenances.map((one) => one.at(-1))).size
 
 // The reason stored with a diverged replica. It is matched after a restart, so the text must not change.
 export const divergedReason = 'it does not hold the same as the other replicas'
