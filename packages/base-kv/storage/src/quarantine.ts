@@ -7,7 +7,7 @@ import { mkdir, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import type { Log, RangeId, ReplicaId, Timers } from '@base-kv/base/internal'
+import { KvError, type Log, type RangeId, type ReplicaId, type Timers } from '@base-kv/base/internal'
 import type { RangeData } from './data/data-port.ts'
 
 const HOUR_MS = 3_600_000
@@ -61,12 +61,22 @@ export class Quarantine {
         return
       }
       await mkdir(this.#folder, { recursive: true })
-      await pipeline(Readable.from(linesOf(data, range, replica)), createWriteStream(file))
+      await pipeline(Readable.from(withinSpace(linesOf(data, range, replica), spareBytes)), createWriteStream(file))
       log.warn("quarantined a replica's data", { range, file })
     } catch (thrown) {
       log.warn("cannot quarantine a replica's data", { range, error: String(thrown) })
       await rm(file, { force: true })
     }
+  }
+}
+
+/** The estimate is too low for data that compresses well, and other dumps may use the same space. */
+async function* withinSpace(texts: AsyncIterable<string>, spareBytes: () => number): AsyncGenerator<string> {
+  let leftBytes = Number.POSITIVE_INFINITY
+  for await (const text of texts) {
+    leftBytes = Math.min(leftBytes, spareBytes()) - text.length
+    if (leftBytes < 0) throw new KvError('NoSpace', 'the disk has too little space for the dump')
+    yield text
   }
 }
 
