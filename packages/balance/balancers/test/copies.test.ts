@@ -96,6 +96,26 @@ describe('the admission of copies', () => {
   })
 })
 
+test.each([
+  ['a voter is being decommissioned', 0, 2, { leaving: 'forGood' }],
+  ['a learner has a full disk', -1, 5, { free: 0.04 }],
+])('a diverged range replaces a dead voter while %s', (_name, learnersPerRange, kept, trouble) => {
+  const { model, bench, nodes } = start(5, 1, { builtIn: { 'replica-count': { learnersPerRange } } })
+  const range = Object.assign(model.ranges[0]!, { differ: true })
+  nodes.changed(range)
+  bench.pass(MINUTE_MS)
+  Object.assign(model.stores.get(kept)!, trouble)
+  nodes.says(kept)
+  nodes.kill(3)
+  bench.pass(15 * MINUTE_MS)
+  expect(range.voters.filter((n) => n !== 3)).toHaveLength(3)
+  expect([...range.voters, ...range.learners]).toContain(kept)
+  const { instances, situation } = nodes.controller(1).snapshot()
+  expect(explain(instances, situation)[0]?.balancers).toContainEqual(
+    expect.objectContaining({ status: 'blocked', reason: expect.stringContaining('diverged') }),
+  )
+})
+
 describe('a node that restarts', () => {
   function crashes(times: number, downMs: number, upMs: number) {
     const cluster = start(4, 8, {}, (i) => [1, 2, 3, 4].filter((n) => n !== 1 + (i % 4)))

@@ -219,7 +219,7 @@ export function evaluate(
  * Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. A store
  * with a hung disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
  */
-function losesVersion(command: Command, { landscape, nodes }: Situation): boolean {
+export function losesVersion(command: Command, { landscape, nodes }: Situation): boolean {
   const range = rangeUsage(landscape).get(command.range)?.range
   if (command.kind !== 'changeReplicas' || !range?.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]

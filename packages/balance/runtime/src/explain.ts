@@ -3,7 +3,7 @@ import type { RangeId } from '@base-kv/base/internal'
 import { type Command, rangesOf } from '@base-kv/landscape/internal'
 import type { Evidence, Finding } from './balancer.ts'
 import { Conflicts } from './conflicts.ts'
-import { type BalancerInstance, evaluate, judgeCopies, type Situation } from './decide.ts'
+import { type BalancerInstance, evaluate, judgeCopies, losesVersion, type Situation } from './decide.ts'
 import { type RangeUsage, rangeUsage } from './range-usage.ts'
 
 export interface Explanation extends Evidence {
@@ -74,6 +74,10 @@ export function explain(
         }
       }
       if (move === undefined) return { status: 'ok', reason: outcome.reason, ...outcome.findings?.get(id), ...name }
+      if (losesVersion(move.command, situation)) {
+        const reason = `${move.reason}, but the replicas have diverged, and the move could delete the correct one`
+        return { ...name, command: move.command, status: 'blocked', reason }
+      }
       const noRoom = obstacles.get(move)
       if (noRoom) return { ...noRoom, ...name, command: move.command, reason: `${move.reason}, but ${noRoom.reason}` }
       const first = takenBy.get(id)

@@ -71,6 +71,8 @@ export interface ModelRange extends ModelMembers {
   /** What its leader reports besides the size. */
   statistics?: RangeStatistics | undefined
   middleKey?: string
+  /** Whether its replicas have diverged. */
+  differ?: boolean
   level?: number
   /** Commands for this range never take effect. */
   isStuck?: boolean
@@ -333,7 +335,7 @@ export class ModelCluster {
       progress: isLeader ? [...range.voters, ...range.learners].map((member) => this.#progress(range, member)) : [],
       fact: new Uint8Array(),
       hints: isLeader ? range.hints : [],
-      replicasDiffer: false,
+      replicasDiffer: range.differ ?? false,
       damage: '',
       statistics:
         isLeader && range.statistics ? { dataSize: range.size, ...range.statistics } : { dataSize: range.size },

@@ -26,7 +26,9 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   if (!voterChange && resumeMove(plan, entry)) return
   const voters = voterChange?.ids ?? config.voters
   const learners = config.learners.filter((learner) => !voters.includes(learner))
-  const learnerChange = repairLearners(plan, entry.range, voters, learners)
+  // A change that drops a live replica of a diverged range is refused, so a repair must not include one.
+  const learnerChange =
+    voterChange && entry.range.replicasDiffer ? null : repairLearners(plan, entry.range, voters, learners)
   const why = voterChange?.why ?? learnerChange?.why
   if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
 }
@@ -61,8 +63,9 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
   const next = down.length > 0 && placement.forVoter(range.id, { voters: living, learners: range.config.learners }, [])
   const sharesMachine = next ? placement.domains.sharesMachine(next, living) : false
   const dead = down.filter((id) => isDead(plan, range, id, sharesMachine))
+  const leaving = range.replicasDiffer && dead.length > 0 ? [] : living.filter((id) => isRetired(plan, id))
   // Live voters come first, because they are the ones to keep if there are too few replacements.
-  const replaceable = [...living.filter((id) => isRetired(plan, id)), ...dead]
+  const replaceable = [...leaving, ...dead]
   const kept = voters.filter((id) => !replaceable.includes(id))
   const count = { rule: 'votersPerRange', measured: kept.length, limit: target }
   const causes = replaceable.map((id) => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`)
