@@ -128,6 +128,13 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   const header = named ?? rows.find((row) => !isTitle(row)) ?? first
   if (!named && ![flags.keyColumn, flags.valueColumn].some(isName)) {
     if (!namesColumn(header)) {
+      // Either guess could swap the keys and the values.
+      if (namesOf(header)[0] === 'value' && !/[\d/]/.test(header.cells.join()))
+        throw invalid(
+          `line ${header.line}`,
+          `${shown(header)} could be a header or data`,
+          `add --header ${header.line} or --header none`,
+        )
       warn(
         `line ${first.line}`,
         `no header was found, so ${shown(first)} is imported as data; if line ${header.line} is a header, add --header ${header.line}`,

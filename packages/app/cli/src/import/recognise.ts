@@ -42,7 +42,7 @@ async function exportFormat(cursor: JsonCursor): Promise<Format | undefined> {
     const next = await cursor.peek()
     if (name === 'kvs' && next === '[') return 'etcd'
     // A single entry of etcd holds base64. The reader of exports refuses it, and says why.
-    if (['create_revision', 'mod_revision'].includes(name) && names.has('key')) return 'jsonl'
+    if (['create_revision', 'mod_revision'].includes(name)) return 'jsonl'
     // Only etcd's header is nested, and a nested value of another format could be of any size.
     if (!EXPORT_FIELDS.has(name) || (name !== 'header' && (next === '{' || next === '['))) return undefined
     names.add(name)
