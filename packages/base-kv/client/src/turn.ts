@@ -7,7 +7,7 @@ import type { v1 } from '@base-kv/protocol/internal'
 import { cancelled } from './abort.ts'
 import type { CallOptions } from './options.ts'
 import { type Place, TurnCalls, type TurnDeps } from './turn-calls.ts'
-import { coverSpans, idOf, type ReadSpan } from './tx-spans.ts'
+import { coverSpans, idOf, isOneKey, type ReadSpan } from './tx-spans.ts'
 
 /** No ticket is earlier, so the commit yields to no caller. Its reply still names the key of a conflict. */
 export const OUT_OF_TURN: v1.TxnTurn.$Properties = { ticket: 1 }
@@ -18,6 +18,8 @@ const READ_SPANS_MAX = 8
 const PLACES_MAX = 2 * READ_SPANS_MAX
 /** A caller can lose a turn to earlier callers that queue elsewhere. It queues again at once until its lost turns add up to this. */
 const FREE_LOSS_MS = 500
+/** A turn for single keys holds up few others, so this many losses do not count. A stray put or a new leader can cause one. */
+const FREE_KEY_LOSSES = 3
 /** After a further loss, it makes this many attempts without a turn. The number doubles with each loss. */
 const SKIPPED_MIN = 4
 const SKIPPED_MAX = 16
@@ -46,6 +48,7 @@ export class Turn {
   #isExtended = false
   /** How long this caller has held up others in vain. */
   #lostMs = 0
+  #keyLosses = 0
   #skipsLeft = 0
   #nextSkips = SKIPPED_MIN
   /** A node has refused a queue, so this caller cannot take turns. */
@@ -97,6 +100,12 @@ export class Turn {
   }
 
   #lose(attemptMs: number): false {
+    const isNarrow = [...this.#places.values()].every(({ span }) => !span || isOneKey(span))
+    if (isNarrow && ++this.#keyLosses <= FREE_KEY_LOSSES) {
+      // A new ticket lets the waiting callers go first.
+      if (attemptMs > FREE_LOSS_MS) this.#ticket = 0
+      return false
+    }
     this.#lostMs += attemptMs
     if (this.#lostMs <= FREE_LOSS_MS) return false
     this.#skipsLeft = this.#nextSkips

@@ -255,3 +255,16 @@ test('a reader of more bytes than one transaction returns is pinned too', async 
   await client.transact(async (tx) => (runs++, await getAll(tx, 0), client.put(shard(29), '')), { attemptsMax: 4 })
   expect(runs).toBe(3)
 })
+
+test('a slow caller that loses a turn for a key to plain writes soon gets another', async () => {
+  const { client } = await start()
+  let runs = 0
+  const work = async (tx: SpanTx): Promise<void> => {
+    await add(tx, 'hot')
+    if (++runs <= 3) await client.increment('hot')
+    await sleep(600)
+  }
+  const write = (): Promise<void> => client.transact((tx) => add(tx, 'hot')).then(() => sleep(200))
+  await beside(1, write, () => client.transact(work))
+  expect(runs).toBeLessThanOrEqual(5)
+})
