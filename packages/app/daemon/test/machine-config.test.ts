@@ -116,6 +116,7 @@ test.each([
 
 test('a restore refuses a list that contradicts the machine, and only warns a single node', () => {
   expect(() => placesOf('a,a-2,a-3')).toThrow('this machine runs a, a-2')
+  expect(() => placesOf('a,a-2@a-2,a-3@a-3')).toThrow('runs both')
   expect(() => placesOf('a,a:east')).toThrow('repeated')
   expect(() => placesOf('a@')).toThrow('malformed')
   const warnings: string[] = []

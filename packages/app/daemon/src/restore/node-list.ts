@@ -52,6 +52,15 @@ export function readNodeList(
     onWarning(`${message}; ${hint}`)
   }
   const { name, zone } = local[0].node
+  // Two machines would otherwise restore the same store.
+  const own = places.get(name)
+  const foreign = own && local.find(({ node }) => (places.get(node.name) ?? own).machine !== own.machine)
+  if (foreign) {
+    const message = `--nodes lists ${foreign.node.name} on another machine than ${name}, but this machine runs both`
+    throw new KvError('BadRequest', message, {
+      hint: 'if another host has that name, give this machine another node.name; otherwise list both with the same machine',
+    })
+  }
   if (zone && places.has(name) && places.get(name)?.zone !== zone)
     onWarning(`--nodes does not list ${name}:${zone}, so voters may share a zone until the balancers have moved them`)
   return places
