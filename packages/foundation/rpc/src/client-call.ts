@@ -224,7 +224,7 @@ export class ClientCall implements ClientBidi {
     this.#queue = []
     this.queuedBytes = 0
     this.#options.signal?.removeEventListener('abort', this.#onAbort)
-    this.#connection?.remove(this)
+    this.#connection?.remove(this, error)
     this.#events.onEnd(error)
   }
 }

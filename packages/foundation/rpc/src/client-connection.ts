@@ -9,9 +9,10 @@ import { KvError, limits } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 import type { ClientHttp2Session } from 'node:http2'
 import type { ChannelOptions } from './channel-types.ts'
-import { dial, dialError } from './dial.ts'
+import { dial, dialError, isRefusal } from './dial.ts'
 import { sessionOf } from './grpc-internals.ts'
 import { SilenceWatch } from './silence-watch.ts'
+import { clientKeyPair } from './tls-options.ts'
 
 const STUCK_MS = 2000
 const WINDOW_BYTES = 1024 * 1024
@@ -41,6 +42,7 @@ export class ClientConnection {
   readonly #silence: SilenceWatch
   readonly #abort = new AbortController()
   readonly #calls = new Set<OpenCall>()
+  readonly #dialledWith: Buffer | undefined
   #callCount = 0
   #isConnected = false
   #isRetired = false
@@ -57,6 +59,7 @@ export class ClientConnection {
     this.#address = address
     this.#options = options
     this.#deps = deps
+    this.#dialledWith = this.#certificate
     this.#stuckMs = options.stuckMs ?? STUCK_MS
     this.#silence = new SilenceWatch(this.#stuckMs)
     this.channel = dial(address, {
@@ -86,9 +89,11 @@ export class ClientConnection {
     this.#timer = setInterval(() => this.#check(), Math.min(this.#stuckMs, this.#connectTimeoutMs) / 8).unref()
   }
 
-  remove(call: OpenCall): void {
+  /** A replaced certificate stays in use until the server refuses it, because the new one may be faulty. */
+  remove(call: OpenCall, error?: KvError | null): void {
     this.#calls.delete(call)
-    if (this.#isRetired) this.#retire()
+    const isOutdated = error && isRefusal(error) && this.#dialledWith !== this.#certificate
+    if (this.#isRetired || isOutdated) this.#retire()
   }
 
   /** The error for a call that grpc-js failed before it had a connection. */
@@ -120,6 +125,10 @@ export class ClientConnection {
     for (const call of this.#calls) call.abandon(reason)
     this.channel.close()
     this.#deps.onClosed()
+  }
+
+  get #certificate(): Buffer | undefined {
+    return this.#options.tls && clientKeyPair(this.#options.tls).cert
   }
 
   get #connectTimeoutMs(): number {

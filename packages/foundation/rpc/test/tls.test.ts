@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
+import { KvError } from '@base-kv/base/internal'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { openChannel, readTls, startRpcServer, type TlsOptions } from '../src/internal.ts'
 import { authority } from './certificates.ts'
@@ -63,6 +64,21 @@ describe('mutual TLS', () => {
     await once(server, 'listening')
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
     await expect(ask(address, ours.issue())).rejects.toThrow('it does not speak gRPC')
+  })
+
+  test('a channel presents its new certificate once the server refuses the old one', async () => {
+    const tls = ours.issue()
+    const services = [{ unary: { '/t/Echo': (): void => {} } }]
+    const admit = (): KvError => new KvError('Unauthenticated', 'unknown name')
+    const server = await startRpcServer({ bind: '127.0.0.1:0', tls: ours.issue(), log, services, admit })
+    cleanups.push(() => server.close(0))
+    const channel = open(server.address, tls)
+    const call = (): Promise<string> => channel.unary('/t/Echo', Buffer.from('hi')).then(String, String)
+    expect(await call()).toMatch('unknown name')
+    // Only a new handshake notices that this one has expired.
+    Object.assign(tls, ours.issue({ days: -0.5 }))
+    expect(await call()).toMatch('unknown name')
+    expect(await call()).toMatch('expired')
   })
 
   test('both sides have certificates of one CA', async () => {
