@@ -194,10 +194,12 @@ export class WritePacer {
    * the balancers.
    */
   #giveUpLeaderships(nowMs: number): void {
-    const { id, hibernation } = this.#context
+    const { id, hibernation, peers } = this.#context
     for (const { isLeader, driver } of hibernation.awake) {
       if (!isLeader || !isOutlier(driver.config, id, (store) => this.#limitOf(store) ?? NO_WRITE_LIMIT)) continue
+      // A store whose disk is slow or hangs may report no limit, but would lead no better.
       const isEligible = (store: StoreId): boolean =>
+        peers.of(store).syncMs < impairmentLimits.slowSyncMs &&
         (this.#limitOf(store)?.bytesPerSecond ?? 0) >= impairmentLimits.writeLimitBytesPerSecond
       driver.moveLeadershipAway(nowMs, 'compaction', isEligible)
     }

@@ -1,0 +1,31 @@
+/** A voter whose flush hangs can acknowledge entries, but should not lead. */
+import { expect } from '@jest/globals'
+import { type ClusterNode, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+
+async function start() {
+  const c = await startNodes(3, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
+  const leader = await c.leader()
+  const [hung, healthy] = c.others(leader) as [ClusterNode, ClusterNode]
+  const writeFor = async (seconds: number): Promise<void> => {
+    for (let left = 2 * seconds; left > 0; left--, await sleep(500)) await c.client.put('key', 'value')
+  }
+  hung.disk.hold('data')
+  await writeFor(7)
+  return { c, leader, healthy, writeFor }
+}
+
+test('a leader whose log hangs gives way to a quorum that includes a voter with a hung flush', async () => {
+  const { c, leader } = await start()
+  leader.disk.hold('log')
+  await c.client.put('key', 'after', { timeoutMs: 30_000 })
+  expect(leader.range.isLeader).toBe(false)
+})
+
+test('a leader in deep debt does not hand over to a voter with a hung flush', async () => {
+  const { leader, healthy, writeFor } = await start()
+  const { term } = leader.range.driver
+  healthy.crash()
+  leader.disk.limitWrites(100_000)
+  await writeFor(10)
+  expect(leader.range.driver.term).toBe(term)
+})
