@@ -103,7 +103,10 @@ export class AedesPersistence {
     return this.#broker
   }
 
-  /** Called by aedes. @throws KvError if the cluster is unreachable, or BadConfig if this aedes is not supported */
+  /**
+   * Called by aedes.
+   * @throws KvError if the cluster is unreachable, or BadConfig if this aedes is not supported
+   */
   async setup(broker: Broker): Promise<void> {
     const { tenant, state } = this
     const host = 'handle' in broker && 'publish' in broker ? checkAedes(broker) : null

@@ -62,7 +62,10 @@ export class AccessControl {
     return this.#authenticator?.verify(transport, authorization)
   }
 
-  /** Calls `end` when the token of admitted credentials stops being valid. @returns stops watching */
+  /**
+   * Calls `end` when the token of admitted credentials stops being valid.
+   * @returns stops watching
+   */
   watch(action: string, credentials: Credentials, end: (reason: KvError) => void): () => void {
     return (
       this.#authenticator?.watch(credentials, (reason) => end(this.#deny(action, credentials, reason))) ?? (() => {})
@@ -87,7 +90,10 @@ export class AccessControl {
     return isAllowed(caller.user) ? undefined : this.#deny(action, credentials, keysDenied(caller.user, KV_STORE))
   }
 
-  /** Who owns the idempotency keys that come with these credentials. @throws KvError if they are no longer valid */
+  /**
+   * Who owns the idempotency keys that come with these credentials.
+   * @throws KvError if they are no longer valid
+   */
   ownerOf(credentials: Credentials): string {
     const caller = this.#authenticator?.authenticate(credentials)
     if (caller instanceof KvError) throw caller

@@ -85,7 +85,10 @@ export class Authenticator {
     return caller
   }
 
-  /** Calls `end` when the JSON Web Token of authenticated credentials stops being valid. @returns stops watching */
+  /**
+   * Calls `end` when the JSON Web Token of authenticated credentials stops being valid.
+   * @returns stops watching
+   */
   watch(credentials: Credentials, end: (reason: KvError) => void): () => void {
     const token = this.#tokensInUse.get(credentials)
     if (!token || !this.#tokens) return () => {}

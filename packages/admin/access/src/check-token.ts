@@ -94,7 +94,10 @@ async function decode(token: string): Promise<Decoded> {
   }
 }
 
-/** @returns undefined if no key verifies the signature @throws KvError if one does, but a claim is wrong */
+/**
+ * @returns undefined if no key verifies the signature
+ * @throws KvError if one does, but a claim is wrong
+ */
 async function signingKey(
   token: string,
   { header, claims }: Decoded,

@@ -52,13 +52,19 @@ export class Identities<Owner> {
   /** The user's name, by kind and certificate name. */
   readonly #claimedBy = new Map<string, string>()
 
-  /** @param issuers the section of that name @throws KvError BadConfig */
+  /**
+   * @param issuers the section of that name
+   * @throws KvError BadConfig
+   */
   constructor(issuers: unknown, file: string, yaml: StrictYaml) {
     this.#yaml = yaml
     this.issuers = readIssuers(issuers, `${file}: issuers`, yaml)
   }
 
-  /** Reads the keys `certificates` and `jwt` of a user. @throws KvError BadConfig */
+  /**
+   * Reads the keys `certificates` and `jwt` of a user.
+   * @throws KvError BadConfig
+   */
   add(user: string, owner: Owner, entry: ReadonlyMap<string, unknown>, at: string): void {
     const { invalid, list } = this.#yaml
     const names = list(entry.get('certificates'), `${at}.certificates`, (item, itemAt) => this.#readName(item, itemAt))
@@ -74,7 +80,10 @@ export class Identities<Owner> {
       this.tokenRules.push({ ...rule, owner })
   }
 
-  /** An exact name goes before a pattern, and a longer pattern before a shorter one. @returns the owner, or why there is none */
+  /**
+   * An exact name goes before a pattern, and a longer pattern before a shorter one.
+   * @returns the owner, or why there is none
+   */
   ofCertificate({ commonName, uris, dnsNames }: CertificateNames): CertificateOwner<Owner> | string {
     const names = { commonName: commonName ? [commonName] : [], uri: uris, dns: dnsNames.map(lowerCase) }
     const exact = kinds.map((kind) =>

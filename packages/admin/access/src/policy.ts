@@ -18,7 +18,10 @@ export interface Policy {
   readonly identities?: Identities<User>
 }
 
-/** @param file for error messages @throws KvError BadConfig */
+/**
+ * @param file for error messages
+ * @throws KvError BadConfig
+ */
 export function parsePolicy(yaml: string, file: string): Policy {
   const root = mapping(contents(parse(yaml, file), file), file, ['users', 'issuers'])
   if (!root.has('users')) throw invalid(file, 'lacks the key "users"')

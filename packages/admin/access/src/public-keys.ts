@@ -14,7 +14,10 @@ const PEM_BLOCK = /-----BEGIN ([A-Z ]*PUBLIC KEY|CERTIFICATE)-----[^-]+-----END 
 
 export const NO_KEYS = `has no public key for signatures, so all its tokens are refused; RSA needs ${RSA_BITS_MIN} bits, and key_ops must include "verify"`
 
-/** @param directory where a relative path starts @returns the text for `parseKeys` */
+/**
+ * @param directory where a relative path starts
+ * @returns the text for `parseKeys`
+ */
 export const readKeys = (source: KeySource, directory: string): Promise<string> =>
   'file' in source ? readFile(resolve(directory, source.file), 'utf8') : download(source.url)
 
@@ -23,7 +26,8 @@ export const hasNoContent = (text: string): boolean => text.replaceAll(/#.*/g, '
 
 /**
  * Accepts a JWKS, one JWK, or PEM keys and certificates. Keys that may not or cannot verify a signature are skipped.
- * @returns no keys if the issuer has withdrawn them all @throws if the text is not a set of keys
+ * @returns no keys if the issuer has withdrawn them all
+ * @throws if the text is not a set of keys
  */
 export function parseKeys(text: string): JsonWebKey[] {
   if (hasNoContent(text)) return []
@@ -36,7 +40,8 @@ export function parseKeys(text: string): JsonWebKey[] {
 /**
  * A JWKS server may be down for a while, but a file must be usable.
  * @param inUse issuers whose files are skipped, so that a fault in one of them does not hold up a revocation
- * @returns warnings @throws KvError BadConfig
+ * @returns warnings
+ * @throws KvError BadConfig
  */
 export async function checkKeyFiles(
   issuers: readonly Issuer[],

@@ -48,7 +48,10 @@ function read(given: string): { document: Document; scalars: WrittenScalar[]; li
 
 export type StrictYaml = ReturnType<typeof strictYaml>
 
-/** @param page the documentation for the default hint @returns functions that throw KvError BadConfig naming `at` */
+/**
+ * @param page the documentation for the default hint
+ * @returns functions that throw KvError BadConfig naming `at`
+ */
 export function strictYaml(page: string) {
   const invalid = (at: string, problem: string, hint = `see ${page}`): KvError =>
     new KvError('BadConfig', `${at} ${problem}`, { hint })
@@ -66,7 +69,10 @@ export function strictYaml(page: string) {
     return document
   }
 
-  /** Mappings become Maps. @param maxAliasCount -1 for no limit */
+  /**
+   * Mappings become Maps.
+   * @param maxAliasCount -1 for no limit
+   */
   function contents(document: Document, file: string, maxAliasCount = 100): unknown {
     try {
       return document.toJS({ mapAsMap: true, maxAliasCount })

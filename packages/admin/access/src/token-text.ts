@@ -7,7 +7,8 @@ export const hashToken = (token: string): string => `sha256:${createHash('sha256
 
 /**
  * Drops a byte order mark, surrounding white space and the `Bearer ` of a copied header. Errors never quote the text.
- * @param source the file or variable, for error messages @throws KvError BadConfig
+ * @param source the file or variable, for error messages
+ * @throws KvError BadConfig
  */
 export function parseToken(text: string, source: string): string {
   const token = text.trim().replace(/^(?:Authorization:\s*)?Bearer[ \t]+/i, '')

@@ -84,7 +84,10 @@ export class TokenVerifier {
     return new KvError('TryLater', "the keys or settings of the token's issuer have changed", { hint: 'try again' })
   }
 
-  /** Calls `end` once, within a second after the token has a problem. @returns stops watching */
+  /**
+   * Calls `end` once, within a second after the token has a problem.
+   * @returns stops watching
+   */
   watch(token: VerifiedToken, end: (reason: KvError) => void): () => void {
     const watch = { token, end }
     this.#watches.add(watch)

@@ -12,7 +12,10 @@ import { CHUNK_BYTES_MAX, LENGTH_BYTES, lengthOf, type Progress, RangeChecker } 
 /** One large sync at the end would stall a node that shares the disk. */
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024
 
-/** A URL would otherwise become a local directory, and the backup would stay on this machine unnoticed. @throws KvError BadRequest */
+/**
+ * A URL would otherwise become a local directory, and the backup would stay on this machine unnoticed.
+ * @throws KvError BadRequest
+ */
 export function refuseUrl(path: string, example: string): void {
   // A single letter is a drive on Windows. `remote:bucket` is how rclone and scp name other machines.
   if (!/^[\w+.@-]{2,}:(?!\d\d)/.test(path) || existsSync(path)) return
@@ -74,7 +77,10 @@ export async function directoryReader(directory: string): Promise<BackupReader> 
   }
 }
 
-/** The file's SHA-256 is checked last, so the caller must read to the end. @throws KvError Corrupt */
+/**
+ * The file's SHA-256 is checked last, so the caller must read to the end.
+ * @throws KvError Corrupt
+ */
 export async function* readRangeFile(
   directory: string,
   entry: RangeEntry,

@@ -21,7 +21,8 @@ export interface BackupReader {
   readonly header: BackupHeader
   /**
    * Passes on every part, with the index of its range. Parts of different ranges may alternate. Nothing is certain to be
-   * intact or complete until this resolves. Call it once. @throws KvError Corrupt, or what `visit` throws
+   * intact or complete until this resolves. Call it once.
+   * @throws KvError Corrupt, or what `visit` throws
    */
   read(visit: (index: number, part: SnapshotPart) => void | Promise<void>, progress: Progress): Promise<Manifest>
 }

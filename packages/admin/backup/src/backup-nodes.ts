@@ -20,7 +20,10 @@ export class BackupNodes {
     this.#open = open
   }
 
-  /** Combines the plans of all endpoints that answer, because a partitioned node knows too little. @throws KvError */
+  /**
+   * Combines the plans of all endpoints that answer, because a partitioned node knows too little.
+   * @throws KvError
+   */
   async plan(): Promise<v1.BackupPlanReply> {
     const replies = await Promise.allSettled(this.#endpoints.map((endpoint) => this.#askPlan(endpoint)))
     const plans = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []))
@@ -56,7 +59,10 @@ export class BackupNodes {
     return errors
   }
 
-  /** Reports a written backup to the first of these nodes that accepts it. @returns whether one did */
+  /**
+   * Reports a written backup to the first of these nodes that accepts it.
+   * @returns whether one did
+   */
   async record(addresses: readonly string[], services: string[]): Promise<boolean> {
     const request = v1.BackupRecordRequest.encode({ services }).finish()
     for (const address of addresses) {
@@ -73,7 +79,8 @@ export class BackupNodes {
 
   /**
    * Streams one range. A node closes the connection of a client that has stalled, and refuses the next call on it. Its
-   * session is still open, so a call that it has not seen is retried on a new connection. @throws KvError
+   * session is still open, so a call that it has not seen is retried on a new connection.
+   * @throws KvError
    */
   async *read(address: string, request: Uint8Array, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     for (let attempt = 1, hasBegun = false; ; attempt++) {

@@ -40,7 +40,10 @@ export function streamWriter(write: (bytes: Uint8Array) => Promise<void>): Backu
   }
 }
 
-/** @param name what errors call the stream. @throws KvError Corrupt, or BadConfig for a newer format */
+/**
+ * @param name what errors call the stream.
+ * @throws KvError Corrupt, or BadConfig for a newer format
+ */
 export async function streamReader(input: AsyncIterable<Uint8Array>, name: string): Promise<BackupReader> {
   const frames = new Frames(input, name)
   await frames.begin()

@@ -47,7 +47,10 @@ interface Attempt extends Pick<Cut, 'plan' | 'session' | 'services'> {
   readonly unreachable: readonly KvError[]
 }
 
-/** Retries through elections, splits and merges until `timeoutMs` has passed. @throws KvError */
+/**
+ * Retries through elections, splits and merges until `timeoutMs` has passed.
+ * @throws KvError
+ */
 export async function takeCut(nodes: BackupNodes, options: CutOptions, signal: AbortSignal): Promise<Cut> {
   const deadlineMs = performance.now() + options.timeoutMs
   for (let holdMs = FIRST_HOLD_MS, partialAttempts = 0; ;) {

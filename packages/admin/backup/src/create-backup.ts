@@ -26,7 +26,10 @@ interface BackupDeps {
   onDiverged?(service: string, range: RangeId): void
 }
 
-/** Durable when resolved. On failure, removes what it has written. @throws KvError, and errors of the file system */
+/**
+ * Durable when resolved. On failure, removes what it has written.
+ * @throws KvError, and errors of the file system
+ */
 export async function createBackup(
   options: BackupOptions & { readonly directory: string },
   deps: BackupDeps,

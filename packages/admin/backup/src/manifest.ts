@@ -69,7 +69,10 @@ export async function readManifest(directory: string): Promise<Manifest> {
   return parseManifest(path, text)
 }
 
-/** @param path what errors call it. @throws KvError Corrupt, or BadConfig for a newer format */
+/**
+ * @param path what errors call it.
+ * @throws KvError Corrupt, or BadConfig for a newer format
+ */
 export function parseManifest(path: string, text: string): Manifest {
   const { format, sha256, ...manifest } = parse(path, text)
   if (format > FORMAT)

@@ -28,7 +28,10 @@ export class RangeChecker {
   #bytes = 0
   #keys = 0
 
-  /** @returns null for the last chunk, which has no content. @throws KvError Corrupt */
+  /**
+   * @returns null for the last chunk, which has no content.
+   * @throws KvError Corrupt
+   */
   add(message: Uint8Array): SnapshotPart | null {
     if (this.#decoder.hasEnded) throw new KvError('Corrupt', 'data follows the last chunk')
     const isFirst = this.#bytes === 0
@@ -47,7 +50,10 @@ export class RangeChecker {
     return { bytes: this.#bytes, keys: this.#keys, sha256: this.#hash.digest('hex') }
   }
 
-  /** `end`, for a range that was read back. @throws KvError Corrupt */
+  /**
+   * `end`, for a range that was read back.
+   * @throws KvError Corrupt
+   */
   verify({ sha256 }: RangeSums): void {
     if (!this.#decoder.hasEnded) throw new KvError('Corrupt', 'a range ends before its last chunk')
     if (this.end().sha256 !== sha256) throw new KvError('Corrupt', 'the SHA-256 of a range differs from the manifest')

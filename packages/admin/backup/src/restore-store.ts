@@ -73,7 +73,10 @@ interface RestoredRange {
   readonly load: SnapshotLoad | null
 }
 
-/** Restores from a directory, with this store as the only voter. See `StoreRestore`. @throws KvError */
+/**
+ * Restores from a directory, with this store as the only voter. See `StoreRestore`.
+ * @throws KvError
+ */
 export async function restoreStore(storage: Storage, options: RestoreOptions): Promise<void> {
   const { directory, ranges, progress, level = FIRST_LEVEL } = options
   const restore = new StoreRestore(storage, options)
@@ -105,7 +108,10 @@ export class StoreRestore {
     return [...this.#ranges.values()].reduce((level, { state }) => Math.max(level, state.level), FIRST_LEVEL)
   }
 
-  /** Call it with every part of every range of the service, one call at a time. @throws KvError */
+  /**
+   * Call it with every part of every range of the service, one call at a time.
+   * @throws KvError
+   */
   async add(savedId: RangeId, voters: readonly StoreId[], part: SnapshotPart): Promise<void> {
     if ('state' in part) {
       const saved = parseRangeId(savedId)
@@ -127,7 +133,8 @@ export class StoreRestore {
 
   /**
    * Installs the ranges. Keys that the backup lacks get empty ones, with these voters; `level` applies if that is all keys.
-   * Durable when resolved. @throws KvError
+   * Durable when resolved.
+   * @throws KvError
    */
   async finish(empty: { readonly voters: readonly StoreId[]; readonly level: number }): Promise<void> {
     const storage = this.#storage

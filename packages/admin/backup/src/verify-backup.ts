@@ -18,7 +18,10 @@ export async function openBackup(source: BackupSource): Promise<BackupReader> {
   return isStream ? streamReader(createReadStream(source), source) : directoryReader(source)
 }
 
-/** Reads and decodes the whole backup. @throws KvError as `openBackup` does */
+/**
+ * Reads and decodes the whole backup.
+ * @throws KvError as `openBackup` does
+ */
 export async function verifyBackup(source: BackupSource, progress: Progress): Promise<Manifest> {
   const reader = await openBackup(source)
   return reader.read((_, part) => void ('state' in part && decodeState(part.state)), progress)

@@ -43,7 +43,10 @@ export function useHasUnsavedEdits(): boolean {
 export const mayDiscard = (isLost: (param: string | undefined) => boolean): boolean =>
   ![...edits].some(({ param }) => isLost(param)) || confirm(QUESTION)
 
-/** Asks before a reload, so that the browser does not ask again. @returns false if the user keeps the edits */
+/**
+ * Asks before a reload, so that the browser does not ask again.
+ * @returns false if the user keeps the edits
+ */
 export function discardAllEdits(): boolean {
   if (!mayDiscard(() => true)) return false
   edits.clear()

@@ -46,7 +46,10 @@ export interface AdminNode {
   keys(traffic?: KeyTraffic): Client
   /** Executes one write, unless its range has already applied one with this ID. */
   idempotentWriter(id: WriteId, traffic: KeyTraffic): KeyWriter
-  /** The feature level of kv.store. @throws KvError TryLater until the node knows it */
+  /**
+   * The feature level of kv.store.
+   * @throws KvError TryLater until the node knows it
+   */
   keyLevel(): number
   readonly cursorBases: CursorBases
   /** Channels to all other reachable nodes. */

@@ -28,7 +28,10 @@ const epochOf = (range: string): string => range.slice(0, range.indexOf('_'))
 export const unknownRange = (name: string): KvError =>
   new KvError('NotFound', `Range not found: ${name}`, { hint: '`base-kv range list` shows the IDs' })
 
-/** Resolves a full or short ID. @throws KvError NotFound, or BadRequest if it is ambiguous */
+/**
+ * Resolves a full or short ID.
+ * @throws KvError NotFound, or BadRequest if it is ambiguous
+ */
 export function rangeNamed(landscape: Landscape, name: string): RangeId {
   const id = findRangeId(name, rangeIdsOf(landscape))
   if (id === undefined) throw unknownRange(name)

@@ -25,7 +25,10 @@ export class Drain {
     this.#count(response)
   }
 
-  /** Calls `end` when the drain begins, or now if it has. @returns stops watching */
+  /**
+   * Calls `end` when the drain begins, or now if it has.
+   * @returns stops watching
+   */
   watch(end: (reason: KvError) => void): () => void {
     if (this.hasBegun) end(new Stopping())
     else this.#streams.add(end)

@@ -131,7 +131,11 @@ export const landscapeEndpoints = [
   }),
 ]
 
-/** The live stores of a service. @param what the word in Apache BifroMQ's error message @throws KvError NotFound */
+/**
+ * The live stores of a service.
+ * @param what the word in Apache BifroMQ's error message
+ * @throws KvError NotFound
+ */
 export function landscapeOf(node: AdminNode, name: string, what: 'Store' | 'Service' = 'Store'): Landscape {
   const landscapes = node.landscapes()
   const landscape = landscapes.get(name)

@@ -10,7 +10,10 @@ export interface Lifecycle {
   select(selection: NodeSelection): NodeNames
   /** Several nodes are judged together. */
   drain(...nodes: NodeNames): Promise<void>
-  /** Also cancels a decommission. @returns the progress, if the cluster no longer knows the node afterwards */
+  /**
+   * Also cancels a decommission.
+   * @returns the progress, if the cluster no longer knows the node afterwards
+   */
   undrain(node: string): Promise<LifecycleProgress | void>
   /** Several nodes are judged together. */
   decommission(...nodes: NodeNames): Promise<void>

@@ -61,6 +61,9 @@ export interface MqttOverview {
   clients?(tenant: string, after: string, limit: number): Promise<MqttClientPage>
   /** @throws KvError NotFound if the client has neither a connection nor a session */
   client?(tenant: string, id: string): Promise<MqttClient>
-  /** @returns the client as it was before @throws KvError NotFound if it is not connected */
+  /**
+   * @returns the client as it was before
+   * @throws KvError NotFound if it is not connected
+   */
   disconnect?(tenant: string, id: string): Promise<MqttClient>
 }

@@ -5,7 +5,10 @@ import type { FastifyInstance } from 'fastify'
 import { type Endpoint, endpoint } from './endpoint.ts'
 import { mapOf, namedSchemas } from './schema.ts'
 
-/** Must run before routes are added. @returns the endpoint that serves the document */
+/**
+ * Must run before routes are added.
+ * @returns the endpoint that serves the document
+ */
 export async function registerOpenApi(app: FastifyInstance): Promise<Endpoint> {
   await app.register(swagger, {
     openapi: {

@@ -120,7 +120,10 @@ function checkSelection(range: string | undefined, all: boolean, kind = 'split')
     throw new KvError('BadRequest', `unknown kind of pin "${kind}"`, { hint: 'use split or leader' })
 }
 
-/** Only ranges with a leader can be pinned, so "all" would silently leave the others out. @throws KvError TryLater */
+/**
+ * Only ranges with a leader can be pinned, so "all" would silently leave the others out.
+ * @throws KvError TryLater
+ */
 function refuseOutage(node: AdminNode, store: string, led: ReadonlySet<string>): void {
   const outage = node
     .health()

@@ -72,12 +72,18 @@ export class RouteGuard {
     return this.#access.admitKeys(actionOf(request), this.#credentialsOf(request), isAllowed)
   }
 
-  /** Who owns the idempotency key of an admitted request. @throws KvError */
+  /**
+   * Who owns the idempotency key of an admitted request.
+   * @throws KvError
+   */
   ownerOf(request: FastifyRequest): string {
     return this.#access?.ownerOf(this.#credentialsOf(request)) ?? ANONYMOUS
   }
 
-  /** Calls `end` when the token of an admitted request stops being valid. @returns stops watching */
+  /**
+   * Calls `end` when the token of an admitted request stops being valid.
+   * @returns stops watching
+   */
   watch(request: FastifyRequest, end: (reason: KvError) => void): () => void {
     return this.#access?.watch(actionOf(request), this.#credentialsOf(request), end) ?? (() => {})
   }

@@ -6,7 +6,10 @@ import type { AdminNode } from './admin-node.ts'
 /** Timers can fire slightly early by the wall clock. */
 const MARGIN_MS = 5
 
-/** Samples on whole seconds, so that the intervals of all nodes line up. @returns a function that stops it */
+/**
+ * Samples on whole seconds, so that the intervals of all nodes line up.
+ * @returns a function that stops it
+ */
 export function sampleHistory({ node, clock, log }: { node: AdminNode; clock: Clock; log: Log }): () => void {
   const warn = throttledWarn(log)
   const schedule = (): NodeJS.Timeout =>

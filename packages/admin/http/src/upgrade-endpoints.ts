@@ -80,7 +80,10 @@ function statusAt(node: AdminNode, given: string | undefined): UpgradeStatus {
   return upgradeStatus(node.landscapes(), { level, nodes: node.health().nodes })
 }
 
-/** For some seconds after a partition, gossip still shows the other side as alive. @throws KvError TryLater */
+/**
+ * For some seconds after a partition, gossip still shows the other side as alive.
+ * @throws KvError TryLater
+ */
 async function confirmMajority(node: AdminNode): Promise<void> {
   const members = node.members().length
   const reached = 1 + (await askOthers(node, PATH)).length

@@ -176,7 +176,10 @@ class Endpoints {
   }
 }
 
-/** Removes the first promise that resolves from `running`. @returns its value, or null after `waitMs` */
+/**
+ * Removes the first promise that resolves from `running`.
+ * @returns its value, or null after `waitMs`
+ */
 async function firstToEnd<T>(running: Set<Promise<T>>, waitMs: number | null): Promise<T | null> {
   let timer: NodeJS.Timeout | undefined
   const timeout = new Promise<null>((resolve) => {

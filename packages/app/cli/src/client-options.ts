@@ -55,7 +55,10 @@ export function addClientOptions(
 export const isClientOption = ({ flags }: Option): boolean =>
   addClientOptions(new Command()).options.some((option) => option.flags === flags)
 
-/** From 1 ms to one day; a plain number means seconds. @throws KvError BadRequest */
+/**
+ * From 1 ms to one day; a plain number means seconds.
+ * @throws KvError BadRequest
+ */
 export function parseDuration(text = DEFAULT_TIMEOUT): number {
   const ms = parseDurationMs(text, 's') ?? Number.NaN
   if (ms >= 1 && ms <= 86_400_000) return ms

@@ -57,7 +57,10 @@ export class FittedHelp extends Help {
 export const fitParagraph = (text: string, context: AddHelpTextContext): string =>
   new FittedHelp().boxWrap(text, columnsOf(context))
 
-/** Lines that a shell still reads as the same commands. @param lines without the program's name */
+/**
+ * Lines that a shell still reads as the same commands.
+ * @param lines without the program's name
+ */
 export const fitExamples = (lines: readonly string[], context: AddHelpTextContext): string =>
   lines.map((line) => fitExample(line.replace(' base-kv ', ` ${programName()} `), columnsOf(context))).join('\n')
 

@@ -28,7 +28,10 @@ export const bestInformedFirst = ({ nodes }: ClusterDescription): string[] =>
     .toSorted((a, b) => badLinks(a) - badLinks(b) || (b.store?.uptimeMs ?? 0) - (a.store?.uptimeMs ?? 0))
     .flatMap(({ address, store }) => (store ? address : []))
 
-/** Passes over nodes that fail or run an earlier release. @throws KvError if no node lists brokers */
+/**
+ * Passes over nodes that fail or run an earlier release.
+ * @throws KvError if no node lists brokers
+ */
 export async function listBrokers(flags: ClientFlags, addresses: readonly string[]): Promise<BrokerList> {
   let failure: KvError | undefined
   for (const source of addresses.length > 0 ? addresses.map((endpoints) => ({ ...flags, endpoints })) : [flags]) {

@@ -1,6 +1,9 @@
 import { coerceQuantities, coerceQuantity, KvError, refuseDuplicateFields } from '@base-kv/base/internal'
 
-/** Parses `rule=value`, or a JSON object of rules. Values take the units of the configuration file. @throws KvError BadRequest */
+/**
+ * Parses `rule=value`, or a JSON object of rules. Values take the units of the configuration file.
+ * @throws KvError BadRequest
+ */
 export function parseRules(text: string): [string, number][] {
   const [, name, value = ''] = /^([^={]+)=(.*)$/s.exec(text) ?? []
   if (name !== undefined) return [[name, ruleValue(name, value)]]

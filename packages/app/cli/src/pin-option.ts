@@ -1,6 +1,9 @@
 import { KvError, parseDurationMs } from '@base-kv/base/internal'
 
-/** Parses a pin duration into the API's `pinMs`. @throws KvError BadRequest */
+/**
+ * Parses a pin duration into the API's `pinMs`.
+ * @throws KvError BadRequest
+ */
 export function pinOption(text: string | undefined): { readonly pinMs?: number } {
   if (text === undefined) return {}
   if (text === 'forever') return { pinMs: -1 }

@@ -9,7 +9,10 @@ import { program } from './program.ts'
 import { asTyped } from './program-name.ts'
 import { habitHint, helpAsArgumentHint } from './usage-hints.ts'
 
-/** Runs one command line. @returns the exit code of the process */
+/**
+ * Runs one command line.
+ * @returns the exit code of the process
+ */
 export async function runCli(typed: readonly string[]): Promise<number> {
   const answer: { exitCode: number } = { exitCode: 0 }
   const root = program(answer)

@@ -18,7 +18,10 @@ const ATTRIBUTES_MAX = 32
 
 export const isPackageExport = (name: string): boolean => name.startsWith('npm:')
 
-/** @param folder the base of relative paths @throws KvError BadConfig */
+/**
+ * @param folder the base of relative paths
+ * @throws KvError BadConfig
+ */
 export function checkValue(spec: SettingSpec, given: Given, folder: string): SettingValue {
   const units = isDurationName(spec.key) ? ' (milliseconds, or with a unit such as 2s)' : ''
   const refuse = (hint?: string) =>

@@ -8,7 +8,11 @@ import { configError, type Origin } from './origin.ts'
 /** Nested aliases grow exponentially, so the number of nodes after expansion is bounded. */
 const EXPANDED_NODES_MAX = 10_000
 
-/** Changes `document` in place. @param at the position of an offset in its source @throws KvError BadConfig */
+/**
+ * Changes `document` in place.
+ * @param at the position of an offset in its source
+ * @throws KvError BadConfig
+ */
 export function expandYaml(document: Document, at: (offset: number) => Origin): void {
   /** `size` is null while the anchored node is still being expanded. */
   const anchors = new Map<string, { readonly node: Node; size: number | null }>()

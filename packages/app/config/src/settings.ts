@@ -35,7 +35,10 @@ export interface Settings {
   readonly origin: (key: string) => Origin
 }
 
-/** @param page documents the schema; hints refer to it @throws KvError BadConfig */
+/**
+ * @param page documents the schema; hints refer to it
+ * @throws KvError BadConfig
+ */
 export function loadSettings(schema: readonly SettingSpec[], options: LoadOptions, page = NODE_PAGE): Settings {
   const { onWarning = () => {} } = options
   const settings = new Map<string, ResolvedSetting>()

@@ -1,7 +1,10 @@
 /** Arms a kill point (base/src/kill-point.ts) for crash tests. */
 import { armKillPoint, type Log } from '@base-kv/base/internal'
 
-/** @param requested the value of BASE_KV_KILL_POINT at start-up @throws KvError BadConfig */
+/**
+ * @param requested the value of BASE_KV_KILL_POINT at start-up
+ * @throws KvError BadConfig
+ */
 export function armTestKillPoint(requested: string | undefined, log: Log): void {
   if (requested === undefined || requested === '') return
   const point = armKillPoint(requested, () => {

@@ -14,7 +14,10 @@ export const SHARED_THREAD = {
   hint: 'install base-kv with npm, because pnpm merges the two copies of LevelDB into one',
 } as const
 
-/** Loads certificates, the access file, plugins and balancer rules. @throws KvError BadConfig */
+/**
+ * Loads certificates, the access file, plugins and balancer rules.
+ * @throws KvError BadConfig
+ */
 export async function checkNode(config: NodeConfig, onWarning: (message: string) => void): Promise<void> {
   const security = await NodeSecurity.load(config, { clock: realClock, timers: realTimers, log: silentLog })
   for (const warning of await security.warnings()) onWarning(warning)

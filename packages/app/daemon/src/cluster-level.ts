@@ -36,7 +36,10 @@ export class ClusterLevel {
     if (!this.#isStopped) this.#run(this.#follow(), 'could not enable a feature level')
   }
 
-  /** An operator's request to raise every service, including those that are down. Durable when resolved. @throws KvError */
+  /**
+   * An operator's request to raise every service, including those that are down. Durable when resolved.
+   * @throws KvError
+   */
   async upgrade(level: number): Promise<void> {
     const { overlay, roster } = this.#deps
     const services = new Set(roster.members().map(({ service }) => service))
@@ -59,7 +62,10 @@ export class ClusterLevel {
     this.#run(this.#bootstrap(store, range, voters), 'could not bootstrap the first range')
   }
 
-  /** Gives a service that has lost all its stores the cluster's level, before its keys are re-created. @throws KvError */
+  /**
+   * Gives a service that has lost all its stores the cluster's level, before its keys are re-created.
+   * @throws KvError
+   */
   async prepareRecreation(service: string): Promise<void> {
     const store = this.#deps.stores.get(service)
     if (store) await enableUpTo(store, this.#inheritedLevel(service) ?? FIRST_LEVEL)

@@ -14,7 +14,10 @@ export type KnobType = SettingType
 /** @deprecated Use `NodeIoDeps`. */
 export type NodeDoors = NodeIoDeps
 
-/** Calls `reload` once after starting, and again whenever the files have changed. @returns stops watching */
+/**
+ * Calls `reload` once after starting, and again whenever the files have changed.
+ * @returns stops watching
+ */
 export function watchFiles(paths: readonly string[], timers: Timers, reload: () => Promise<void>): () => void {
   const files = followFiles(paths, timers, async () => {
     await reload()

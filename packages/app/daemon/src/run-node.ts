@@ -13,7 +13,10 @@ import { keepDataPrivate } from './security/private-data.ts'
 /** A graceful shutdown that takes longer is aborted. */
 const STOP_WITHIN_MS = 9_000
 
-/** Runs until SIGINT or SIGTERM arrives, then exits the process. @throws KvError if start-up fails; the caller prints it */
+/**
+ * Runs until SIGINT or SIGTERM arrives, then exits the process.
+ * @throws KvError if start-up fails; the caller prints it
+ */
 export async function runNode(config: NodeConfig, configWarnings: readonly string[] = []): Promise<never> {
   const log = openLog(config.log.level)
   for (const warning of configWarnings) log.warn('configuration warning', { warning })

@@ -36,7 +36,10 @@ export interface AccessDeps {
   certificateOf(client: ServerClient): CertificateNames | undefined
   /** What has become of the CA of the client's certificate since its TLS handshake. */
   caOf(client: ServerClient): CaState
-  /** The client must be disconnected. @param code for DISCONNECT; by default "not authorized" */
+  /**
+   * The client must be disconnected.
+   * @param code for DISCONNECT; by default "not authorized"
+   */
   onRevoked(client: ServerClient, reason: string, code?: typeof Reason.administrativeAction): void
 }
 

@@ -88,7 +88,10 @@ export class Broker {
     this.#probe = new ClusterProbe(config.tenant, this.#cluster, deps.log)
   }
 
-  /** Waits for the cluster without a time limit, and resolves when clients can connect. @throws KvError BadConfig */
+  /**
+   * Waits for the cluster without a time limit, and resolves when clients can connect.
+   * @throws KvError BadConfig
+   */
   async start(): Promise<void> {
     const [config, { log, credentials }] = [this.#config, this.#deps]
     for (const { protocol, bind } of config.listeners) await checkAddress(`mqtt.${protocol}.bind`, bind)

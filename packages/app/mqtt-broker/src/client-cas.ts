@@ -21,7 +21,10 @@ export class ClientCas {
   #current: Bundle = { cas: [], identities: [] }
   readonly #atHandshake = new WeakMap<Socket, Bundle>()
 
-  /** @param pem the contents of `mqtt.tls.ca` @returns whether a CA was removed; handshakes in progress must then be aborted */
+  /**
+   * @param pem the contents of `mqtt.tls.ca`
+   * @returns whether a CA was removed; handshakes in progress must then be aborted
+   */
   update(pem: Buffer): boolean {
     const [before, cas] = [this.#current, parseCertificates(pem)]
     const identities = cas.map(

@@ -22,7 +22,10 @@ export class ClusterProbe {
     this.#log = log
   }
 
-  /** Reads from one range of each MQTT service. @throws KvError */
+  /**
+   * Reads from one range of each MQTT service.
+   * @throws KvError
+   */
   async #read(): Promise<void> {
     const [state, tenant] = [this.#state, this.#tenant]
     await Promise.all([
@@ -32,7 +35,10 @@ export class ClusterProbe {
     ])
   }
 
-  /** Proves that the broker may write to each MQTT service, by removing what does not exist. @throws KvError */
+  /**
+   * Proves that the broker may write to each MQTT service, by removing what does not exist.
+   * @throws KvError
+   */
   async write(): Promise<void> {
     const [state, tenant] = [this.#state, this.#tenant]
     const writes = [
@@ -47,7 +53,10 @@ export class ClusterProbe {
     await Promise.all(writes.map((write) => write.catch(unlessFull)))
   }
 
-  /** Concurrent callers share one probe. @returns why the cluster cannot serve, or null */
+  /**
+   * Concurrent callers share one probe.
+   * @returns why the cluster cannot serve, or null
+   */
   problem(): Promise<string | null> {
     this.#running ??= Promise.race([
       this.#read().then(
@@ -66,7 +75,10 @@ export class ClusterProbe {
   }
 }
 
-/** Repeats a step while the cluster is starting or has no quorum. @throws KvError BadConfig if waiting cannot help */
+/**
+ * Repeats a step while the cluster is starting or has no quorum.
+ * @throws KvError BadConfig if waiting cannot help
+ */
 export async function untilClusterAnswers(step: () => Promise<void>, log: Log, usesTls: boolean): Promise<void> {
   const warn = throttledWarn(log)
   const pause = (thrown: unknown): Promise<void> => {

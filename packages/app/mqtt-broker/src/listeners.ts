@@ -48,7 +48,10 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
   return accepting(server)
 }
 
-/** @param key the setting that gave the address @throws KvError BadConfig */
+/**
+ * @param key the setting that gave the address
+ * @throws KvError BadConfig
+ */
 export async function listen(server: Server, key: string, bind: string): Promise<void> {
   const { host, port } = parseAddress(bind)
   await once(server.listen({ host, port, backlog: BACKLOG }), 'listening').catch((cause: unknown) => {
@@ -59,7 +62,10 @@ export async function listen(server: Server, key: string, bind: string): Promise
   })
 }
 
-/** Finds a taken port before the wait for the cluster, without accepting clients yet. @throws KvError BadConfig */
+/**
+ * Finds a taken port before the wait for the cluster, without accepting clients yet.
+ * @throws KvError BadConfig
+ */
 export async function checkAddress(key: string, bind: string): Promise<void> {
   const server = net.createServer((socket) => socket.destroy())
   await listen(server, key, bind)

@@ -49,7 +49,10 @@ export class Principals {
     this.digest = hash('sha256', JSON.stringify(all.sort()), 'base64url')
   }
 
-  /** @param name undefined for an anonymous client @returns undefined if the accounts are of an earlier version */
+  /**
+   * @param name undefined for an anonymous client
+   * @returns undefined if the accounts are of an earlier version
+   */
   of(name: string | undefined, accounts: readonly Account[]): string | undefined {
     const known = accounts.flatMap((account) => this.#byAccount.get(account) ?? [])
     if (known.length < accounts.length) return undefined

@@ -9,7 +9,10 @@ import { exposureWarnings } from './exposure.ts'
 /** Shorter than the 10 seconds after which container engines send SIGKILL. */
 const STOP_WITHIN_MS = 8_000
 
-/** Runs until SIGINT or SIGTERM arrives; never returns. @throws KvError if the broker cannot start */
+/**
+ * Runs until SIGINT or SIGTERM arrives; never returns.
+ * @throws KvError if the broker cannot start
+ */
 export async function runBroker(config: BrokerConfig, configWarnings: readonly string[]): Promise<never> {
   const log = openLog(config.logLevel)
   for (const warning of [...configWarnings, ...exposureWarnings(config)]) log.warn('configuration warning', { warning })

@@ -9,7 +9,10 @@ import type { ClusterEmitter } from '@base-kv/mqemitter/internal'
 
 const ANSWER_MS = 300
 
-/** Answers later claims for as long as the emitter is open. @throws KvError BadConfig */
+/**
+ * Answers later claims for as long as the emitter is open.
+ * @throws KvError BadConfig
+ */
 export async function claimId(id: string, emitter: ClusterEmitter): Promise<void> {
   const [topic, payload] = [`$SYS/${id}/id`, randomUUID()]
   let isTaken = false

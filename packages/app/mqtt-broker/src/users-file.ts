@@ -16,7 +16,10 @@ const QUOTE_HINT = 'write a filter that starts with # in quotes'
 const EDIT_HINT = 'edit the file; `base-kv mqtt hash-password` prints a hash'
 const CREATE_HINT = `write YAML with the key "users", or use \`base-kv mqtt add-user NAME --users FILE\`; see ${PAGE}`
 
-/** @param file for error messages @throws KvError BadConfig */
+/**
+ * @param file for error messages
+ * @throws KvError BadConfig
+ */
 export function parseUsers(yaml: string, file: string): Users {
   const root = contents(parse(yaml, file), file, -1)
   if (!(root instanceof Map)) throw invalid(file, describeNonMapping(yaml, root), CREATE_HINT)
@@ -42,7 +45,10 @@ export function parseUsers(yaml: string, file: string): Users {
   return new Users(users, isBlank(anonymous) ? null : account(mapping(anonymous, at, ACCOUNT_KEYS), at), identities)
 }
 
-/** Describes what is valid, but probably not meant. @param users the result of `parseUsers` for this text */
+/**
+ * Describes what is valid, but probably not meant.
+ * @param users the result of `parseUsers` for this text
+ */
 export function usersWarnings(yaml: string, file: string, users: Users = parseUsers(yaml, file)): string[] {
   const accounts = [...users.byName].map(([name, user]): [string, Account | null] => [`users.${name}`, user])
   const lockedOut = [...accounts, ['anonymous', users.anonymous] as const]
@@ -60,7 +66,11 @@ export interface UserChange {
   readonly clientIds?: readonly string[] | undefined
 }
 
-/** Adds or updates a user, and keeps comments. @returns the new text @throws KvError BadConfig */
+/**
+ * Adds or updates a user, and keeps comments.
+ * @returns the new text
+ * @throws KvError BadConfig
+ */
 export function withUser(yaml: string, file: string, { name, passwordHash: password, ...lists }: UserChange): string {
   return editUser(yaml, file, name, (document) => {
     if (isScalar(document.get('users', true))) replace(document, ['users'], document.createNode({}))
@@ -78,7 +88,10 @@ export function withUser(yaml: string, file: string, { name, passwordHash: passw
   })
 }
 
-/** @returns the new text @throws KvError BadConfig, NotFound */
+/**
+ * @returns the new text
+ * @throws KvError BadConfig, NotFound
+ */
 export function withoutUser(yaml: string, file: string, name: string): string {
   if (!parseUsers(yaml, file).byName.has(name)) {
     throw new KvError('NotFound', `${file} has no user "${name}"`, { hint: 'names are case-sensitive' })

@@ -246,7 +246,10 @@ class LeaderPlan {
     }
   }
 
-  /** Plans the best single transfer or, if none helps, the best exchange of two leaders. @returns whether it did */
+  /**
+   * Plans the best single transfer or, if none helps, the best exchange of two leaders.
+   * @returns whether it did
+   */
   #shiftLoad(from: StoreId, to: StoreId): boolean {
     const between = (a: StoreId, b: StoreId) =>
       [...(this.#movable.get(a) ?? [])].filter(

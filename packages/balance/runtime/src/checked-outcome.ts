@@ -1,7 +1,10 @@
 /** Validates what a balancer returns. A custom balancer's mistakes must neither crash the node nor reach a range. */
 import type { Evidence, Outcome } from './balancer.ts'
 
-/** @returns the outcome @throws TypeError that names the invalid field */
+/**
+ * @returns the outcome
+ * @throws TypeError that names the invalid field
+ */
 export function checkedOutcome(outcome: Outcome<unknown>): Outcome<unknown> {
   const { moves, waitMs, reason, findings = new Map(), timestamps = new Map() } = outcome
   check(Array.isArray(moves), 'moves', moves, 'an array')

@@ -135,7 +135,10 @@ export class Conflicts {
     return mayHaveLost && this.#rivals(balancer, aspect).length > 0 && !this.fitness().repairs(command, config)
   }
 
-  /** The record of a move that is issued now. @returns null if it cannot be part of a conflict */
+  /**
+   * The record of a move that is issued now.
+   * @returns null if it cannot be part of a conflict
+   */
   recordOf(balancer: string, command: Command): MoveRecord | null {
     const config = this.#configOf(command)
     if (config === undefined) return null

@@ -37,7 +37,10 @@ export function pluginFactories(exported: unknown): BalancerFactory[] {
   })
 }
 
-/** @param className as the configuration names it @throws KvError BadConfig */
+/**
+ * @param className as the configuration names it
+ * @throws KvError BadConfig
+ */
 export function customFactory(className: string, exported: unknown): BalancerFactory {
   const refuse = (what: string) =>
     new KvError('BadConfig', `${className} is not a balancer: ${what}`, {

@@ -73,7 +73,10 @@ export interface Situation extends Pick<
   readonly moves?: readonly MoveRecord[]
   /** For ranges that this store has just begun to lead, the time until their previous leader's moves are known. */
   readonly newlyLed?: ReadonlyMap<RangeId, number>
-  /** From the previous evaluation. @internal */
+  /**
+   * From the previous evaluation.
+   * @internal
+   */
   readonly copies?: CopyState | undefined
   /** How many commands may be issued. */
   readonly places: number
@@ -88,7 +91,10 @@ export interface Evaluation {
   readonly decisions: readonly Decision[]
   /** By class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
-  /** For the next evaluation. @internal */
+  /**
+   * For the next evaluation.
+   * @internal
+   */
   readonly copies?: CopyState
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null

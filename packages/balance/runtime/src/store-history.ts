@@ -54,7 +54,10 @@ const UPTIME_CREDIT = 1 / 3
 /** An outage is forgotten after this time. So is an absent store, unless it is still a member of a range. */
 const FORGOTTEN_AFTER_MS = 86_400_000
 
-/** Adds a landscape to the history. @param history null for the first landscape */
+/**
+ * Adds a landscape to the history.
+ * @param history null for the first landscape
+ */
 export function observeStores(history: StoreHistory | null, landscape: Landscape, nowMs: number): StoreHistory {
   const next = new Map<StoreId, StoreRecord>()
   for (const { id, host, attributes } of landscape.stores) {

@@ -26,7 +26,10 @@ export interface BalancerControl {
   states(store: string): ReadonlyMap<string, ReadonlyMap<StoreId, BalancerState>>
   /** Null if there is no such balancer or no override. */
   override(store: string, balancer: string): Override | null
-  /** Takes effect on every store within two seconds, and survives restarts. @throws KvError if it cannot be written */
+  /**
+   * Takes effect on every store within two seconds, and survives restarts.
+   * @throws KvError if it cannot be written
+   */
   change(store: string, balancer: string, change: Change): Promise<Changed>
   /** What the balancers would do now. Null if this node does not host the service. */
   plan(store: string): Plan | null

@@ -6,7 +6,10 @@ export const cancelled = (signal: AbortSignal): KvError =>
 /** One listener per signal: Node warns about a leak when many calls listen to the same one. */
 const subscribers = new WeakMap<AbortSignal, Set<() => void>>()
 
-/** Calls `run` when the signal aborts, or now if it has. @returns a function that unsubscribes */
+/**
+ * Calls `run` when the signal aborts, or now if it has.
+ * @returns a function that unsubscribes
+ */
 export function onAbort(signal: AbortSignal | undefined, run: () => void): () => void {
   if (signal?.aborted) run()
   if (!signal || signal.aborted) return () => {}

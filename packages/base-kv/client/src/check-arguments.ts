@@ -2,7 +2,10 @@
 import { types } from 'node:util'
 import { KvError, nearest } from '@base-kv/base/internal'
 
-/** @param name what the argument is called in the error @throws KvError BadRequest */
+/**
+ * @param name what the argument is called in the error
+ * @throws KvError BadRequest
+ */
 export function toBytes(value: unknown, name = 'key'): Uint8Array {
   if (typeof value === 'string') {
     // UTF-8 encodes every unpaired surrogate as U+FFFD, so different keys would collide.
@@ -36,7 +39,10 @@ export function checkFlag(value: unknown, name: string): void {
   if (typeof (value ?? false) !== 'boolean') throw wrongType(name, 'a boolean', value, 'pass true or false')
 }
 
-/** For objects where an ignored field would widen the request, such as `gte` in a range delete. @throws KvError BadRequest */
+/**
+ * For objects where an ignored field would widen the request, such as `gte` in a range delete.
+ * @throws KvError BadRequest
+ */
 export function checkFields(value: object, name: string, known: readonly string[]): void {
   for (const [field, given] of Object.entries(value)) {
     if (given === undefined || known.includes(field)) continue
@@ -47,7 +53,10 @@ export function checkFields(value: object, name: string, known: readonly string[
   }
 }
 
-/** The strict check for watches, leases and locks, which also check the names of the fields. @throws KvError BadRequest */
+/**
+ * The strict check for watches, leases and locks, which also check the names of the fields.
+ * @throws KvError BadRequest
+ */
 export function checkCallOptions(
   options: { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined } | undefined,
 ): void {

@@ -57,7 +57,10 @@ export class Claim {
     return this.#revision > 0 || this.#operation?.isInDoubt === true
   }
 
-  /** Call it once. While it may own the key, it waits through outages until `resolveUntil` aborts. @throws KvError */
+  /**
+   * Call it once. While it may own the key, it waits through outages until `resolveUntil` aborts.
+   * @throws KvError
+   */
   async acquire(signal: AbortSignal | undefined, resolveUntil: AbortSignal | undefined): Promise<ClaimOutcome> {
     const { key, value, ttlMs, yieldToWaiters, timeoutMs } = this.#options
     const create = { checks: [{ key, revision: 0 }], writes: [{ put: { key, value, ttlMs } }] }
@@ -77,7 +80,10 @@ export class Claim {
     })
   }
 
-  /** Deletes the key if this claim created it. It can be repeated after a failure. @throws KvError */
+  /**
+   * Deletes the key if this claim created it. It can be repeated after a failure.
+   * @throws KvError
+   */
   async withdraw(signal: AbortSignal | undefined): Promise<void> {
     await this.#resolve(signal)
     if (this.#revision === 0) return

@@ -25,7 +25,10 @@ export interface FieldRules {
   readonly code: KvErrorCode
 }
 
-/** Warns about each unknown field. @throws KvError with `rules.code` if one is unsafe to ignore */
+/**
+ * Warns about each unknown field.
+ * @throws KvError with `rules.code` if one is unsafe to ignore
+ */
 export function reportUnknownFields(object: object, rules: FieldRules): void {
   const { noun, known } = rules
   for (const name in object) {
@@ -68,7 +71,10 @@ export function coerceFlag(value: unknown, name: string): boolean {
   return Boolean(value)
 }
 
-/** A plain array is not a key: `delete([1, 2])` more likely means two keys. @throws KvError BadRequest */
+/**
+ * A plain array is not a key: `delete([1, 2])` more likely means two keys.
+ * @throws KvError BadRequest
+ */
 export function coerceKey(key: unknown): Uint8Array {
   return isOtherByteArray(key) ? converted(key, 'key') : toBytes(key)
 }
@@ -83,7 +89,10 @@ export function coerceValue(value: unknown, name: string): Uint8Array {
   return isOtherByteArray(value) || isArrayOfBytes(value) ? converted(value, name) : toBytes(value, name)
 }
 
-/** A scan bound or a split key. @throws KvError BadRequest */
+/**
+ * A scan bound or a split key.
+ * @throws KvError BadRequest
+ */
 export function coerceBound(bound: unknown, name: string): Uint8Array {
   const isBytes = isOtherByteArray(bound) || isArrayOfBytes(bound) || types.isArrayBuffer(bound)
   return isBytes ? converted(bound, name) : toBytes(bound, name)

@@ -33,7 +33,10 @@ export class EpochGuard {
     this.#wheel = wheel
   }
 
-  /** Resolves with a node's description if the client may use that node. @throws (rejects) ForeignClusterError */
+  /**
+   * Resolves with a node's description if the client may use that node.
+   * @throws (rejects) ForeignClusterError
+   */
   async check(address: string, describing: Promise<v1.DescribeReply>): Promise<v1.DescribeReply> {
     let reply: v1.DescribeReply
     let epoch: string

@@ -42,7 +42,10 @@ export function encodeCompareAndSet(
   }
 }
 
-/** `ops` is not empty. @throws KvError BadRequest */
+/**
+ * `ops` is not empty.
+ * @throws KvError BadRequest
+ */
 export function encodeBatch(
   ops: readonly (BatchOp | IncrementOp)[],
   options: Lifetime | undefined,

@@ -24,7 +24,10 @@ export interface IdempotentWriterOptions extends ValueLimit {
 }
 
 export interface IdempotentWriterDeps extends Pick<ClientDeps, 'clock' | 'timers' | 'random'> {
-  /** To any node that hosts kv.store. Called for each attempt. @throws KvError */
+  /**
+   * To any node that hosts kv.store. Called for each attempt.
+   * @throws KvError
+   */
   channel(): RpcChannel
 }
 
@@ -66,7 +69,10 @@ export class IdempotentWriter implements KeyWriter {
     return writeOnce((seen) => this.#send(request, seen))
   }
 
-  /** Retries with one `seen`. @returns the reply, or the range's position if `seen` is too old and the ID not recorded */
+  /**
+   * Retries with one `seen`.
+   * @returns the reply, or the range's position if `seen` is too old and the ID not recorded
+   */
   async #send(request: Request, seen: number): Promise<Uint8Array | number> {
     const { clock, timers, random } = this.#deps
     for (let mayBeApplied = false; ;) {

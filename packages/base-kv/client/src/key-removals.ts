@@ -22,7 +22,10 @@ const RETRY_PAUSE_MS = 250
 
 const removalsByClient = new WeakMap<AbortSignal, Set<Removal>>()
 
-/** Repeats `remove` after transient failures. @returns resolves, and never rejects, once it has succeeded or given up */
+/**
+ * Repeats `remove` after transient failures.
+ * @returns resolves, and never rejects, once it has succeeded or given up
+ */
 export function removeLater(
   key: Uint8Array,
   ttlMs: number,

@@ -101,7 +101,10 @@ class Waiter {
     })
   }
 
-  /** Resolves when the lock is worth claiming. @throws KvError Cancelled if `stop` aborts */
+  /**
+   * Resolves when the lock is worth claiming.
+   * @throws KvError Cancelled if `stop` aborts
+   */
   async untilNext(): Promise<void> {
     const { router } = this.#deps
     for (const sinceMs = router.nowMs; ;) {

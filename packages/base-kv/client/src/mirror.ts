@@ -70,7 +70,10 @@ type Write = Pick<WatchEvent, 'key' | 'value' | 'revision'>
 /** After this many bytes of changes without a boundary, the mirror drops them and reloads. */
 const UNAPPLIED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Keeps a copy of `span` in memory. It reconnects by itself, and reloads after `HistoryLost`. @throws KvError BadRequest */
+/**
+ * Keeps a copy of `span` in memory. It reconnects by itself, and reloads after `HistoryLost`.
+ * @throws KvError BadRequest
+ */
 export function mirror(client: Watching, span: WatchSpan, options: MirrorOptions = {}): Mirror {
   checkCallOptions(options)
   checkFields(options, 'the options object', ['onChange', 'onStatus', 'keepMs', 'timeoutMs', 'signal'])

@@ -9,7 +9,10 @@ export const isPermanentRefusal = (error: KvError | undefined): boolean =>
 const isTokenOutage = (error: KvError | undefined): boolean =>
   error?.reason === 'noToken' || error?.reason === 'issuerUnavailable'
 
-/** A token outage at a node explains why a call that changes nothing got no answer. @returns that outage, or else `error` */
+/**
+ * A token outage at a node explains why a call that changes nothing got no answer.
+ * @returns that outage, or else `error`
+ */
 export const withTokenOutage = (error: KvError, lastError: KvError | undefined): KvError =>
   ['Unreachable', 'OutcomeUnknown', 'Cancelled'].includes(error.code) && lastError && isTokenOutage(lastError)
     ? lastError

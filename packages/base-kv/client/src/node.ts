@@ -184,7 +184,10 @@ export class Node {
     }
   }
 
-  /** Closes the connection permanently. @returns its unfinished operations */
+  /**
+   * Closes the connection permanently.
+   * @returns its unfinished operations
+   */
   close(): UnfinishedOperations {
     this.#state = 'closed'
     return this.#tearDown()

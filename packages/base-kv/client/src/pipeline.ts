@@ -102,7 +102,10 @@ export class Pipeline {
     operation.pipeline = undefined
   }
 
-  /** Ends the pipeline. @returns what was written and not answered, and what was never written */
+  /**
+   * Ends the pipeline.
+   * @returns what was written and not answered, and what was never written
+   */
   close(): { written: Operation[]; unwritten: Operation[] } {
     this.#isClosed = true
     const written = [...this.#inFlight.values()]

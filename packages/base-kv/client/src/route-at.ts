@@ -1,7 +1,10 @@
 import { contains, KvError, showBytesShort } from '@base-kv/base/internal'
 import type { Route } from '@base-kv/landscape/internal'
 
-/** Every key belongs to a range, so a key without a route is an outage, not a wrong argument. @throws KvError Unreachable */
+/**
+ * Every key belongs to a range, so a key without a route is an outage, not a wrong argument.
+ * @throws KvError Unreachable
+ */
 export function routeAt(ranges: readonly Route[], key: Uint8Array): Route {
   const route = ranges.find(({ boundary }) => contains(boundary, key))
   if (route) return route

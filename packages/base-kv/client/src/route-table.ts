@@ -81,7 +81,8 @@ export class RouteTable {
 
   /**
    * Applies a report in place if its range keeps its start key or fills a gap. A range that has split leaves a gap
-   * until its right half is reported. @returns false if the table must be rebuilt
+   * until its right half is reported.
+   * @returns false if the table must be rebuilt
    */
   #fitIn(report: RangeReport): boolean {
     const { boundary } = report

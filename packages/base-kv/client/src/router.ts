@@ -437,7 +437,10 @@ export class Router implements NodeOwner, OperationOwner {
     return undefined
   }
 
-  /** Records a leader hint for the key's range. @returns whether it names a different node to try */
+  /**
+   * Records a leader hint for the key's range.
+   * @returns whether it names a different node to try
+   */
   #moved(key: Uint8Array, leader: string, node: Node): boolean {
     const address = this.#book.ofAdvertised(leader)
     if (address === undefined || address === node.address) return false

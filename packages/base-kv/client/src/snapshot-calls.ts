@@ -30,7 +30,11 @@ export class SnapshotCalls {
     this.#deps = deps
   }
 
-  /** @param maxAgeMs 0 for the default @returns the ID @throws KvError */
+  /**
+   * @param maxAgeMs 0 for the default
+   * @returns the ID
+   * @throws KvError
+   */
   async open(span: Boundary, maxAgeMs: number, options: CallOptions = {}): Promise<string> {
     const request = v1.OpenSnapshotRequest.encode({ span, maxAgeMs }).finish()
     const { signal } = options

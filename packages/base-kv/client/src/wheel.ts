@@ -122,7 +122,10 @@ export class Wheel {
     return new Promise((resolve) => this.set(new WaitAlarm(resolve), delayMs))
   }
 
-  /** Cancels all alarms and resolves pending `wait` calls. @returns the other alarms that were set */
+  /**
+   * Cancels all alarms and resolves pending `wait` calls.
+   * @returns the other alarms that were set
+   */
   stop(): Alarm[] {
     this.#disarm()
     const alarms: Alarm[] = []

@@ -75,7 +75,8 @@ export function debtImpairment({ statistics }: StoreEvidence): Impairment | null
 
 /**
  * What keeps one voter from committing promptly, if anything.
- * @param replica the voter's descriptor of the range @param leader the leader's
+ * @param replica the voter's descriptor of the range
+ * @param leader the leader's
  */
 export function voterImpairment(
   store: StoreEvidence,

@@ -31,7 +31,10 @@ export const listStores = (stores: Iterable<readonly [id: string, node: string]>
     .sort()
     .join(', ')
 
-/** Resolves a node name or store ID prefix. @throws KvError NotFound, or BadRequest if it is ambiguous */
+/**
+ * Resolves a node name or store ID prefix.
+ * @throws KvError NotFound, or BadRequest if it is ambiguous
+ */
 export function findStore({ nodes }: Answers, target: string): string {
   const known = storeNames({ nodes })
   const found = matchStore(known, target)

@@ -42,7 +42,10 @@ export class Persistence {
     return this.newestId
   }
 
-  /** Completes write `id` and all earlier ones. @returns false if they had already completed */
+  /**
+   * Completes write `id` and all earlier ones.
+   * @returns false if they had already completed
+   */
   done(id: number): boolean {
     assert(id <= this.newestId, () => `write ${id} was never started`)
     let hasCompleted = false

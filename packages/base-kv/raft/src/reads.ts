@@ -24,7 +24,10 @@ export const needsRounds = ({ nowMs, options }: Core, leading: LeaderState): boo
   leading.readsWaiting.length + leading.readsInRound.length > 0 ||
   (options.lease && nowMs - leading.leaseReadMs < LEASE_IDLE_TIMEOUTS * options.electionTimeoutMs)
 
-/** Starts a heartbeat round if reads are waiting and no read round is in flight. @returns whether it did */
+/**
+ * Starts a heartbeat round if reads are waiting and no read round is in flight.
+ * @returns whether it did
+ */
 export function startReadRound(core: Core, leading: LeaderState): boolean {
   if (leading.readsWaiting.length === 0 || leading.readsInRound.length > 0) return false
   if (!termCommitted(core, leading)) return false

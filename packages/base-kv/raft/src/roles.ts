@@ -133,7 +133,10 @@ export function becomeLeader(core: Core): void {
   appendAsLeader(core, leading, EntryType.noop, new Uint8Array(0))
 }
 
-/** Appends an entry in the current term. The next `ready` writes and replicates it. @returns its index */
+/**
+ * Appends an entry in the current term. The next `ready` writes and replicates it.
+ * @returns its index
+ */
 export function appendAsLeader(core: Core, leading: LeaderState, type: EntryType, data: Uint8Array): LogIndex {
   const index = (core.log.last + 1) as LogIndex
   const configChanged = core.log.append({ index, term: core.term as Term, type, data })

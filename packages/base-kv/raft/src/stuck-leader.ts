@@ -26,7 +26,10 @@ const CATCH_UP_WITHIN = 2
 /** In election timeouts: the longest wait for a part of a snapshot, or for its installation, that still counts as progress. */
 const SNAPSHOT_PART_WITHIN = 30
 
-/** Call it on each tick. @param hasWork whether commands are waiting to be proposed */
+/**
+ * Call it on each tick.
+ * @param hasWork whether commands are waiting to be proposed
+ */
 export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolean): void {
   const { nowMs, log, options } = core
   // Entries wait to be applied for many reasons that another leader would share. A hung disk is not one of them.

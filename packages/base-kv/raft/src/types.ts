@@ -128,7 +128,10 @@ export interface SharedHeartbeat {
  * at least one entry if any exists, then stops before `bytesMax`.
  */
 export interface LogReader {
-  /** Contiguous entries with index in [from, to]. @throws KvError Corrupt */
+  /**
+   * Contiguous entries with index in [from, to].
+   * @throws KvError Corrupt
+   */
   entries(from: LogIndex, to: LogIndex, bytesMax: number): readonly Entry[]
   /** Term of an entry after the snapshot index. For other readers; the core tracks terms itself. */
   term(index: LogIndex): Term
@@ -158,7 +161,10 @@ export interface RaftOptions {
    * keep to the plain election timeout, so it affects only liveness.
    */
   readonly silenceFactor?: () => number
-  /** Whether a member's store refuses entries and snapshots for lack of disk space. It affects only liveness. @internal */
+  /**
+   * Whether a member's store refuses entries and snapshots for lack of disk space. It affects only liveness.
+   * @internal
+   */
   readonly isLowOnSpace?: (member: Member) => boolean
   /** Default 100 ms. Invariant: 2 x heartbeat < election timeout. */
   readonly heartbeatIntervalMs: number
@@ -293,7 +299,10 @@ export interface RaftMachine {
    * this once per heartbeat interval replaces the periodic heartbeat messages to them.
    */
   takeSharedHeartbeats(nowMs: number, canShare: (store: StoreId) => boolean): readonly SharedHeartbeat[]
-  /** On a follower. @returns whether it accepted the heartbeat */
+  /**
+   * On a follower.
+   * @returns whether it accepted the heartbeat
+   */
   stepSharedHeartbeat(nowMs: number, heartbeat: SharedHeartbeat): boolean
   /** On a leader: the answer to a shared heartbeat of `term`, with the follower's sync time, or null if it refused. */
   sharedHeartbeatAnswered(nowMs: number, follower: Member, term: Term, syncMs: number | null): void
@@ -313,7 +322,8 @@ export interface RaftMachine {
   readIndex(nowMs: number): ReadResult
   /**
    * ReadIndex with a quorum check that the driver has made: each of `followers` followed this leader in `term` at some
-   * time after the read began. @returns the index to wait for, or null if that does not confirm the read
+   * time after the read began.
+   * @returns the index to wait for, or null if that does not confirm the read
    */
   confirmedReadIndex(term: Term, followers: readonly Member[]): LogIndex | null
   /** Commit index that a lease read may use right now (wait for applied >= it), or null when there is no valid lease. */
@@ -332,28 +342,36 @@ export interface RaftMachine {
   diskBusySince(sinceMs: number | null, lastSyncMs?: number, flushSinceMs?: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
-  /** Discards the log up to `index`, which must be durably applied. @returns the new compaction point */
+  /**
+   * Discards the log up to `index`, which must be durably applied.
+   * @returns the new compaction point
+   */
   compact(index: LogIndex): SnapshotMeta
   /**
    * Reports that a snapshot is durable and the log was reset to its index, keeping term and vote. Discarding the log is
    * safe: a snapshot is requested only if the log lacks its index, and the log is frozen during the pull.
    */
   snapshotInstalled(nowMs: number, snapshot: SnapshotMeta): void
-  /** Reports that data of the snapshot has arrived, or that a new sender has been asked for it. @internal */
+  /**
+   * Reports that data of the snapshot has arrived, or that a new sender has been asked for it.
+   * @internal
+   */
   snapshotProgressed(nowMs: number): void
   snapshotFailed(nowMs: number): void
   /** Reports that messages in flight to the store were lost. */
   peerUnreachable(store: StoreId): void
   /**
    * Reports that the connections to and from the store have closed. If it is the leader, this replica grants pre-votes, and its
-   * election is due. Never call it for a store that may serve lease reads. @internal
+   * election is due. Never call it for a store that may serve lease reads.
+   * @internal
    */
   forgetLeader(nowMs: number, store: StoreId): void
   /** Reports that the store's process has restarted. */
   peerRestarted(store: StoreId): void
   /**
    * Advances the commit index on external proof that (`index`, `term`) is committed. Has no effect during a snapshot
-   * pull. @returns whether the log contains the entry
+   * pull.
+   * @returns whether the log contains the entry
    */
   learnCommit(nowMs: number, index: LogIndex, term: Term): boolean
   /** Ends hibernation. Call it when a peer's node fails or returns. */

@@ -24,7 +24,10 @@ export class RangeAdmin {
     this.#parts = parts
   }
 
-  /** Starts a leadership transfer. @throws KvError if it cannot start */
+  /**
+   * Starts a leadership transfer.
+   * @throws KvError if it cannot start
+   */
   transferLeader(target: StoreId): void {
     if (this.#context.isLeader && this.#parts.merge.underWay) throw refuse.changeInProgress()
     crashOnBug(() => this.#context.transferLeader(target))
@@ -40,12 +43,18 @@ export class RangeAdmin {
     return this.#context.isLeader && crashOnBug(() => this.#parts.membership.handOver())
   }
 
-  /** Resolves when the target configuration is committed. @throws KvError */
+  /**
+   * Resolves when the target configuration is committed.
+   * @throws KvError
+   */
   changeReplicas(target: ReplicaTarget): Promise<void> {
     return crashOnBug(() => this.#parts.membership.change(target))
   }
 
-  /** Cancels a membership change that has yet to make `store` a voter. @internal */
+  /**
+   * Cancels a membership change that has yet to make `store` a voter.
+   * @internal
+   */
   cancelMoveTo(store: StoreId): void {
     this.#parts.membership.cancelMoveTo(store)
   }
@@ -53,7 +62,8 @@ export class RangeAdmin {
   /**
    * Splits the range at `key`, or at the nearby key that the coprocessor chooses.
    * @param ver the version that the range must have; by default its current one
-   * @returns the ID of the right half, once the split is applied locally @throws KvError
+   * @returns the ID of the right half, once the split is applied locally
+   * @throws KvError
    */
   async split(key: Uint8Array, ver?: RangeVersion): Promise<RangeId> {
     const { id, machine } = this.#context
@@ -67,14 +77,18 @@ export class RangeAdmin {
   /**
    * Absorbs the right neighbour, whose replicas must be on the same stores.
    * @param ver the version that this range must have; by default its current one
-   * @returns the version of the merged range, once the merge is applied locally @throws KvError
+   * @returns the version of the merged range, once the merge is applied locally
+   * @throws KvError
    */
   async merge(target: MergeTarget, ver?: RangeVersion): Promise<RangeVersion> {
     const state = this.#changeableState()
     return crashOnBug(() => this.#parts.merge.begin(target, ver ?? state.ver))
   }
 
-  /** Raises the feature level. The caller must know that every member has enabled that level. @throws KvError */
+  /**
+   * Raises the feature level. The caller must know that every member has enabled that level.
+   * @throws KvError
+   */
   async upgrade(target: UpgradeTarget): Promise<void> {
     const { id, state, isLeader } = this.#context
     if (!isLeader || !state) throw refuse.notLeader(this.#context)
@@ -92,7 +106,10 @@ export class RangeAdmin {
     return crashOnBug(() => new BackupHold(this.#context, this.#parts))
   }
 
-  /** Verifies the tables of this replica at full speed. @throws KvError Corrupt, StorageFailed, TryLater */
+  /**
+   * Verifies the tables of this replica at full speed.
+   * @throws KvError Corrupt, StorageFailed, TryLater
+   */
   async verifyFiles(): Promise<void> {
     await this.#context.machine.data?.checkFiles(async () => {
       if (this.#context.closed) throw this.#context.closed
@@ -115,7 +132,10 @@ export class RangeAdmin {
     return commitReshapes(this.#context)
   }
 
-  /** Resolves after the next Ready cycle or tick; wakes a hibernating range. @throws KvError TryLater once closed */
+  /**
+   * Resolves after the next Ready cycle or tick; wakes a hibernating range.
+   * @throws KvError TryLater once closed
+   */
   nextCycle(): Promise<void> {
     return this.#parts.waiters.next()
   }

@@ -196,7 +196,10 @@ export class RangeDriver {
     return this.#context.proposals
   }
 
-  /** Whether the store is a voter, or has been removed only by an entry that may not commit. @internal */
+  /**
+   * Whether the store is a voter, or has been removed only by an entry that may not commit.
+   * @internal
+   */
   mayBeVoter(store: StoreId): boolean {
     const configs = [this.config, this.#context.state?.config ?? this.config]
     return configs.some(({ voters, nextVoters }) => [...voters, ...nextVoters].some((one) => one.store === store))
@@ -222,12 +225,18 @@ export class RangeDriver {
     return !closed && raft.term === term && raft.leader !== null && sameMember(raft.leader, leader)
   }
 
-  /** On the leader: transfers leadership to an eligible voter, unless that was tried a moment ago. @internal */
+  /**
+   * On the leader: transfers leadership to an eligible voter, unless that was tried a moment ago.
+   * @internal
+   */
   moveLeadershipAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean): void {
     if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause, isEligible)
   }
 
-  /** Call it for a replica that was found on disk. It does not know what it has missed, or whether it has a leader. @internal */
+  /**
+   * Call it for a replica that was found on disk. It does not know what it has missed, or whether it has a leader.
+   * @internal
+   */
   restarted(): void {
     this.#parts.lag.restarted()
     this.#parts.stall.lostLeader(this.#context.nowMs())
@@ -268,7 +277,10 @@ export class RangeDriver {
     this.#context.raft.peerUnreachable(store)
   }
 
-  /** See `RaftMachine.forgetLeader`. @internal */
+  /**
+   * See `RaftMachine.forgetLeader`.
+   * @internal
+   */
   forgetLeader(store: StoreId): void {
     this.#context.raft.forgetLeader(this.#context.nowMs(), store)
     this.#context.schedule()

@@ -101,12 +101,18 @@ export class Range extends RangeAliases {
     return this.#context.host.coprocessor.isFollowerQuery?.(kind) ?? false
   }
 
-  /** Whether the command is exempt from write pacing. @internal */
+  /**
+   * Whether the command is exempt from write pacing.
+   * @internal
+   */
   isRenewal(kind: number, body: Uint8Array): boolean {
     return this.#context.host.coprocessor.isRenewal?.(kind, body) ?? false
   }
 
-  /** Answers from the applied state. Call it synchronously from the callback of `read`. @throws KvError */
+  /**
+   * Answers from the applied state. Call it synchronously from the callback of `read`.
+   * @throws KvError
+   */
   query(kind: number, body: Uint8Array): Uint8Array | Promise<Uint8Array> {
     return this.#parts.reads.query(kind, body)
   }

@@ -57,7 +57,10 @@ interface ReplicaLifecycle<R> {
 }
 
 interface SplitMergeHost<R> {
-  /** A voter that cannot store a new range because its disk is stalled, and that a quorum needs; or null. @internal */
+  /**
+   * A voter that cannot store a new range because its disk is stalled, and that a quorum needs; or null.
+   * @internal
+   */
   stalledVoter?(voters: readonly Member[]): StoreId | null
   /** Whether `left` can apply its split now. If the local replica of `right` is busy, `left` is scheduled later. */
   roomForHalf(left: R, right: RangeId): boolean

@@ -22,7 +22,10 @@ import type { v1 } from '@base-kv/protocol/internal'
 const storesRead = new WeakMap<v1.StoreDescriptor.$Properties, StoreDescriptor | null>()
 const rangesRead = new WeakMap<v1.RangeDescriptor.$Properties, RangeDescriptor | null>()
 
-/** @param wire must not be modified afterwards @returns undefined if it is not a valid store descriptor */
+/**
+ * @param wire must not be modified afterwards
+ * @returns undefined if it is not a valid store descriptor
+ */
 export const storeFromWire = (wire: v1.StoreDescriptor.$Properties): StoreDescriptor | undefined =>
   once(storesRead, wire, readStore)
 

@@ -12,7 +12,10 @@ const NEW_LEADER_CYCLES_MAX = 200
 /** Timeout for one merge step, such as moving replicas. */
 const MERGE_STEP_MS = 60_000
 
-/** Executes a balancer command and resolves when it completes. @throws KvError */
+/**
+ * Executes a balancer command and resolves when it completes.
+ * @throws KvError
+ */
 export async function executeCommand(
   command: Command,
   at: { readonly store: Store; readonly peers: NodePeers },
@@ -44,7 +47,10 @@ export function refuseOtherVersion(range: Range, expected: RangeVersion): void {
   throw new KvError('BadVersion', `range ${shortRangeId(range.id)} is now at version ${formatVersion(ver)}`)
 }
 
-/** Resolves when `target` leads. @throws KvError */
+/**
+ * Resolves when `target` leads.
+ * @throws KvError
+ */
 export async function transferLeader(range: Range, target: StoreId): Promise<void> {
   range.admin.transferLeader(target)
   // Raft aborts a transfer after one election timeout, so this loop ends.
@@ -58,7 +64,10 @@ export async function transferLeader(range: Range, target: StoreId): Promise<voi
   })
 }
 
-/** Resolves when the range has the target members. @throws KvError */
+/**
+ * Resolves when the range has the target members.
+ * @throws KvError
+ */
 export async function changeReplicas(
   range: Range,
   { voters, learners }: ReplicaTarget,
@@ -76,7 +85,8 @@ export async function changeReplicas(
 
 /**
  * Refuses an operator's change that depends on an unreachable store. A new voter would hold up other changes until it
- * times out, and a joint configuration without a quorum stops the range. @throws KvError TryLater
+ * times out, and a joint configuration without a quorum stops the range.
+ * @throws KvError TryLater
  */
 export function refuseUnreachableVoters(
   range: Range,
@@ -99,7 +109,10 @@ export function refuseUnreachableVoters(
     })
 }
 
-/** Performs the next step of a merge; see merge-ranges.ts. @throws KvError */
+/**
+ * Performs the next step of a merge; see merge-ranges.ts.
+ * @throws KvError
+ */
 export function merge(
   left: Range,
   call: MergeCall,

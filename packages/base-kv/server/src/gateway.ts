@@ -72,7 +72,10 @@ export interface OperationForwarder {
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply, wait?: ForwardedWait): boolean
   /** Stores of that service on other nodes that are reachable now. */
   reachable(service: string): readonly StoreId[]
-  /** Whether the process of `lost` seems to have ended, and `store` has answered since then. @internal */
+  /**
+   * Whether the process of `lost` seems to have ended, and `store` has answered since then.
+   * @internal
+   */
   hasOutlived?(store: StoreId, lost: StoreId): boolean
 }
 
@@ -115,7 +118,10 @@ const SMALL_WRITE_BYTES = 512
 /** Executes a command whose keys are in several ranges. */
 export type Coordinator = (request: GatewayRequest, reply: GatewayReply) => void
 
-/** Answers a query about a whole store. @throws KvError */
+/**
+ * Answers a query about a whole store.
+ * @throws KvError
+ */
 export type StoreQuery = (body: Uint8Array) => Uint8Array | Promise<Uint8Array>
 
 interface Parked extends Parkable {

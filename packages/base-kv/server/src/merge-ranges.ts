@@ -36,7 +36,10 @@ export interface MergeCall {
   readonly timeoutMs: number
 }
 
-/** Must run on the leader of `left`. @throws KvError */
+/**
+ * Must run on the leader of `left`.
+ * @throws KvError
+ */
 export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, timeoutMs }: MergeCall): Promise<void> {
   const { store } = deps
   const found = await findLeader(deps, right, timeoutMs)
@@ -102,7 +105,10 @@ async function findLeader(
   throw new KvError('TryLater', `range ${shortRangeId(right)} has no leader now`, { hint: 'see `base-kv status`' })
 }
 
-/** Rejects a merge that aligning the replicas cannot make possible. @throws KvError */
+/**
+ * Rejects a merge that aligning the replicas cannot make possible.
+ * @throws KvError
+ */
 function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Properties): void {
   if (left.id === rightId) throw new KvError('BadRequest', 'a range cannot be merged with itself')
   if (parseRangeId(left.id)?.epoch !== parseRangeId(rightId)?.epoch) {
@@ -121,7 +127,10 @@ function refuse(left: Range, rightId: RangeId, right: v1.RangeDescriptor.$Proper
   if (right.state !== 'Normal' || left.describe().state !== 'Normal') throw moving()
 }
 
-/** A merge needs every replica. Otherwise each attempt would start, time out and roll back. @throws KvError */
+/**
+ * A merge needs every replica. Otherwise each attempt would start, time out and roll back.
+ * @throws KvError
+ */
 function refuseUnreachableMembers(
   { store, reachable, nodeOf }: MergeDeps,
   { voters, learners }: { readonly voters: readonly StoreId[]; readonly learners: readonly StoreId[] },

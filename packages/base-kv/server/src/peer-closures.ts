@@ -29,7 +29,10 @@ export class PeerClosures {
     this.#deps = deps
   }
 
-  /** A Raft stream has opened with this handshake. @returns the function to call when it has closed */
+  /**
+   * A Raft stream has opened with this handshake.
+   * @returns the function to call when it has closed
+   */
   opened({ stores }: v1.HelloRequest): () => void {
     const streams = (stores ?? []).flatMap(({ id, name, holdsNoLeases }): IncomingStream[] => {
       const store = parseStoreId(id ?? '')

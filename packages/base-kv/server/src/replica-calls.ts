@@ -135,7 +135,10 @@ function refuseRecover({ peers }: StoreServiceDeps, store: Store, range: Range, 
   }
 }
 
-/** Refuses while gossip reports a live newer half that no connected store has listed. @throws KvError */
+/**
+ * Refuses while gossip reports a live newer half that no connected store has listed.
+ * @throws KvError
+ */
 function refuseTakingBack(
   { directory }: StoreServiceDeps,
   store: Store,
@@ -158,7 +161,10 @@ function refuseTakingBack(
   )
 }
 
-/** Resolves when the replica leads and has applied its recovery. @throws KvError OutcomeUnknown */
+/**
+ * Resolves when the replica leads and has applied its recovery.
+ * @throws KvError OutcomeUnknown
+ */
 async function serves(range: Range, highBefore: number): Promise<void> {
   for (let cycle = 0; cycle < RECOVERED_CYCLES_MAX; cycle++) {
     if (range.isLeader && range.ver.high > highBefore) return

@@ -17,7 +17,10 @@ export class ReplicasElsewhere {
     this.#peers = peers
   }
 
-  /** The intact replicas with data on all connected stores. @throws KvError TryLater if one of them does not answer */
+  /**
+   * The intact replicas with data on all connected stores.
+   * @throws KvError TryLater if one of them does not answer
+   */
   of(service: string): Promise<ReplicaDescriptor[]> {
     const asking =
       this.#asking.get(service) ??

@@ -45,7 +45,10 @@ const HOPS_MAX = 2
 
 export const path = (method: string): string => `/basekv.v1.BaseKVStore/${method}`
 
-/** Decodes an untrusted request. @throws KvError BadRequest */
+/**
+ * Decodes an untrusted request.
+ * @throws KvError BadRequest
+ */
 export function readRequest<T>(decode: () => T): T {
   try {
     return decode()

@@ -52,7 +52,10 @@ export function lostTail(log: BatchNumber, data: BatchNumber): string | null {
   return null
 }
 
-/** Rejects a format newer than this build's. @returns the format record to write if the database is new */
+/**
+ * Rejects a format newer than this build's.
+ * @returns the format record to write if the database is new
+ */
 export function checkFormat(what: string, key: Uint8Array, newest: number, engine: Readable): Uint8Array | null {
   const record = engine.get(key)
   if (record === undefined) return encodeRecord(newest, key, new Uint8Array(0))

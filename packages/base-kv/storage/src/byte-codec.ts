@@ -95,7 +95,10 @@ export class ByteWriter {
   }
 }
 
-/** Reads what ByteWriter wrote. @throws KvError Corrupt when the bytes end too early */
+/**
+ * Reads what ByteWriter wrote.
+ * @throws KvError Corrupt when the bytes end too early
+ */
 export class ByteReader {
   readonly #what: string
   readonly #buffer: Buffer

@@ -5,7 +5,10 @@
 
 /** Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. */
 export interface Engine {
-  /** The newest written value. @throws KvError Corrupt or StorageFailed */
+  /**
+   * The newest written value.
+   * @throws KvError Corrupt or StorageFailed
+   */
   get(key: Uint8Array): Uint8Array | undefined
   /** A new empty batch. */
   batch(): EngineBatch
@@ -24,7 +27,8 @@ export interface Engine {
   /**
    * Verifies the checksums of the files that may hold keys of `slices`. The engine does not, so a flipped bit can
    * silently hide keys. `pace` is awaited periodically with the bytes read since its last call, and aborts the check if
-   * it throws. @throws KvError Corrupt
+   * it throws.
+   * @throws KvError Corrupt
    */
   checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void>
   /** The bytes per second that keep writes from being blocked by compaction. Infinity, or absent, if any rate will do. */

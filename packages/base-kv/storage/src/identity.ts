@@ -24,7 +24,10 @@ export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineN
   return logEngine === 'journal' ? identity : withoutLevel({ ...identity, logEngine })
 }
 
-/** @returns undefined for a new folder. @throws KvError BadConfig (another cluster, newer format), Corrupt */
+/**
+ * @returns undefined for a new folder.
+ * @throws KvError BadConfig (another cluster, newer format), Corrupt
+ */
 export async function readIdentity(directory: string, cluster: string): Promise<StoreIdentity | undefined> {
   const text = await readIfThere(join(directory, FILE))
   if (text === undefined) return undefined
@@ -44,7 +47,10 @@ export async function readIdentity(directory: string, cluster: string): Promise<
   return identity
 }
 
-/** @returns undefined for a new folder. @throws KvError Corrupt */
+/**
+ * @returns undefined for a new folder.
+ * @throws KvError Corrupt
+ */
 export async function readStoreId(directory: string): Promise<StoreId | undefined> {
   const text = await readIfThere(join(directory, FILE))
   return text === undefined ? undefined : parseIdentity(join(directory, FILE), text).store

@@ -144,9 +144,15 @@ export interface Storage {
   readonly identity: StoreIdentity
   /** The highest feature level that is durably enabled. */
   readonly level: number
-  /** Durably raises `level`, after which releases without that level refuse the store. @throws KvError StorageFailed */
+  /**
+   * Durably raises `level`, after which releases without that level refuse the store.
+   * @throws KvError StorageFailed
+   */
   enableLevel(level: number): Promise<void>
-  /** Durably returns to level 1. The store must never have held a replica. @throws KvError StorageFailed */
+  /**
+   * Durably returns to level 1. The store must never have held a replica.
+   * @throws KvError StorageFailed
+   */
   resetLevel?(): Promise<void>
   readonly log: LogStore
   readonly data: DataStore

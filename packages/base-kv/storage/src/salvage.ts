@@ -33,7 +33,10 @@ export type Salvaged =
   | { readonly kind: 'lost'; readonly first: Uint8Array | null; readonly last: Uint8Array | null }
   | { readonly kind: 'warning'; readonly message: string }
 
-/** Yields user pairs in key order. `directory` is not modified. @throws KvError NotFound, Corrupt, StorageFailed */
+/**
+ * Yields user pairs in key order. `directory` is not modified.
+ * @throws KvError NotFound, Corrupt, StorageFailed
+ */
 export async function* salvageData(directory: string): AsyncGenerator<Salvaged> {
   if (!(await namesIn(directory)).includes('CURRENT')) {
     throw new KvError('NotFound', `${directory} is not a LevelDB database`, {
@@ -111,7 +114,10 @@ function salvagePair(slotKey: Uint8Array, stored: Uint8Array): Salvaged {
   }
 }
 
-/** Links intact tables and copies the other files. @returns the key spans of the corrupt blocks and tables */
+/**
+ * Links intact tables and copies the other files.
+ * @returns the key spans of the corrupt blocks and tables
+ */
 async function copyDatabase(directory: string, copy: string): Promise<Table[]> {
   const names = new Set(await namesIn(directory))
   for (const name of names)

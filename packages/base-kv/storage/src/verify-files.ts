@@ -40,7 +40,10 @@ export interface StoreFiles {
   readonly isDiskLow?: boolean
 }
 
-/** @returns the reasons why all replicas of the store are corrupt, if any. @throws KvError Corrupt, StorageFailed */
+/**
+ * @returns the reasons why all replicas of the store are corrupt, if any.
+ * @throws KvError Corrupt, StorageFailed
+ */
 export async function verifyFiles(files: StoreFiles): Promise<readonly string[]> {
   const { directory, isNew, logEngine, data, isDiskLow = false } = files
   const earlier = await readRecord(directory)
@@ -72,7 +75,10 @@ export async function verifyFiles(files: StoreFiles): Promise<readonly string[]>
   return reasons
 }
 
-/** Verifies one database and links its tables. @returns the faults */
+/**
+ * Verifies one database and links its tables.
+ * @returns the faults
+ */
 async function verifyDatabase(path: string, isDiskLow: boolean, options?: CheckOptions): Promise<string[]> {
   const { faults, manifest, hasSkippedTables } = await inspectDatabase(path, options)
   if (manifest === null || faults.length > 0) return faults

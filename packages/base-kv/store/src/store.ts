@@ -113,7 +113,10 @@ export class Store {
     return this.#context.scheduler.cycles
   }
 
-  /** Holds writes back while compaction is behind, here or on a follower. @internal */
+  /**
+   * Holds writes back while compaction is behind, here or on a follower.
+   * @internal
+   */
   get pacer(): Pick<WritePacer, 'mayDelay' | 'delay' | 'delayed' | 'limit'> {
     return this.#parts.pacer
   }
@@ -132,7 +135,10 @@ export class Store {
     return this.#parts.levels.supportedLevel
   }
 
-  /** Irreversibly enables a feature level. Each range follows once all its members have done so. @throws KvError */
+  /**
+   * Irreversibly enables a feature level. Each range follows once all its members have done so.
+   * @throws KvError
+   */
   enableLevel(level: number): Promise<void> {
     return this.#parts.levels.enable(level)
   }
@@ -237,7 +243,8 @@ export class Store {
 
   /**
    * Merges `right` into `left`, which this store must lead. `ver` is the version that `left` must have; by default its
-   * current one. Resolves with the merged range's version. @throws KvError
+   * current one. Resolves with the merged range's version.
+   * @throws KvError
    */
   async merge(left: Range, right: RangeId, ver?: RangeVersion): Promise<RangeVersion> {
     const target = mergeTarget(left, right, this.#context.ranges.get(right))
@@ -274,12 +281,18 @@ export class Store {
     this.#context.scheduler.guard(() => this.#parts.fence.learn(from, renewed))
   }
 
-  /** Creates empty ranges, with this store as their only voter, for keys that no store holds. @throws KvError */
+  /**
+   * Creates empty ranges, with this store as their only voter, for keys that no store holds.
+   * @throws KvError
+   */
   recreate(keys: LostKeys, steps: RecreateSteps): Promise<RangeId[]> {
     return crashOnBug(() => this.#parts.recreator.recreate(keys, steps))
   }
 
-  /** Confirms to another store that it may re-create the keys. @throws KvError */
+  /**
+   * Confirms to another store that it may re-create the keys.
+   * @throws KvError
+   */
   confirmVacant(keys: LostKeys): Vacancy {
     return this.#parts.recreator.confirmVacant(keys)
   }
@@ -293,7 +306,10 @@ export class Store {
     if (!this.#context.closed) this.#context.scheduler.guard(() => this.#parts.recreated.learn(record))
   }
 
-  /** Deletes a corrupt or empty replica of a range that no longer exists. @returns false if the replica was kept */
+  /**
+   * Deletes a corrupt or empty replica of a range that no longer exists.
+   * @returns false if the replica was kept
+   */
   discardAbandoned(id: RangeId): boolean {
     return crashOnBug(() => this.#parts.gc.discardAbandoned(id))
   }
@@ -305,7 +321,10 @@ export class Store {
     this.handleFrame(messages)
   }
 
-  /** Like `receive`, but also takes the decoded messages of a packed frame. @internal */
+  /**
+   * Like `receive`, but also takes the decoded messages of a packed frame.
+   * @internal
+   */
   handleFrame(messages: readonly Incoming[]): void {
     if (!this.#context.closed) this.#context.scheduler.guard(() => this.#receive(messages))
   }
@@ -351,7 +370,10 @@ export class Store {
     if (message.type !== MessageType.appendResponse || range.driver.needsCycle) this.#context.scheduler.add(range)
   }
 
-  /** Streams a snapshot of a local replica. @throws KvError */
+  /**
+   * Streams a snapshot of a local replica.
+   * @throws KvError
+   */
   sendSnapshot(request: v1.PullSnapshotRequest, id: RangeId): AsyncIterable<v1.SnapshotChunk.$Properties> {
     const range = this.#context.ranges.get(id)
     if (!range || range.self.replica !== request.replica) {
@@ -386,7 +408,8 @@ export class Store {
 
   /**
    * The connections to and from `store` have both closed, so its process has probably ended. The ranges that it leads elect
-   * another leader at once, if a majority sees the same. Never call it for a store that may serve lease reads. @internal
+   * another leader at once, if a majority sees the same. Never call it for a store that may serve lease reads.
+   * @internal
    */
   peerClosed(store: StoreId): void {
     const { closed, scheduler, ranges, hibernation, deps } = this.#context

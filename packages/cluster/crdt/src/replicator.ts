@@ -111,7 +111,8 @@ export class Replicator {
   // ---- local writes ----------------------------------------------------------------------------------------------------
 
   /**
-   * Writes one of this host's entries; null deletes it. An unchanged value is a no-op. @returns false if the owner's
+   * Writes one of this host's entries; null deletes it. An unchanged value is a no-op.
+   * @returns false if the owner's
    * quota would be exceeded
    */
   write(key: string, value: Uint8Array | null): boolean {
@@ -131,7 +132,10 @@ export class Replicator {
     return true
   }
 
-  /** Writes a register; an empty value clears it. @returns the register, or false if there are too many keys */
+  /**
+   * Writes a register; an empty value clears it.
+   * @returns the register, or false if there are too many keys
+   */
   writeRegister(key: string, value: Uint8Array): Register | false {
     const edit = (this.#registers.get(key)?.edit ?? 0) + 1
     const register = { edit, stamp: hlcToBigint(this.#clock.now()), host: this.#options.host, value }

@@ -52,7 +52,10 @@ export const emptyState = (): MembersState => ({
 
 export const formatState = (state: MembersState): string => `${JSON.stringify({ version: VERSION, ...state })}\n`
 
-/** The file of a data directory whose `stores` were just built from a backup. @param epochs theirs, by service */
+/**
+ * The file of a data directory whose `stores` were just built from a backup.
+ * @param epochs theirs, by service
+ */
 export const restoredMembersFile = (stores: readonly string[], epochs: Readonly<Record<string, string>> = {}): string =>
   formatState({ ...emptyState(), epochs, restored: stores })
 

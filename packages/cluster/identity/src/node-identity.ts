@@ -146,7 +146,10 @@ export class NodeIdentity {
     return [...this.#conflicts.values()].flatMap(({ message, atMs }) => (atMs > sinceMs ? message : []))
   }
 
-  /** This node's part of the handshake. @param dialled the peer's address, if this node is the caller */
+  /**
+   * This node's part of the handshake.
+   * @param dialled the peer's address, if this node is the caller
+   */
   introduce(dialled?: string): Pick<Hello, 'lineage' | 'epochs' | 'expectedNode'> {
     const epochs: Record<string, string> = {}
     for (const service of this.#deps.stores.keys()) {
@@ -239,7 +242,10 @@ export class NodeIdentity {
     this.#saveInBackground()
   }
 
-  /** Prevents the data directory from serving again, even while its peers are down. @returns the error to exit with */
+  /**
+   * Prevents the data directory from serving again, even while its peers are down.
+   * @returns the error to exit with
+   */
   async fence(eviction: Eviction): Promise<KvError> {
     const { message, hint } = explain(eviction, this.#options.dataDir)
     this.#state.fence = { stores: [...this.#deps.stores.values()].map(({ id }) => id), message, hint }

@@ -148,7 +148,10 @@ export class FirstRanges {
     for (const { bootstrapper } of this.#services.values()) bootstrapper.stir()
   }
 
-  /** Handles a peer's request. @returns the response, or undefined if the request is ignored */
+  /**
+   * Handles a peer's request.
+   * @returns the response, or undefined if the request is ignored
+   */
   async receive(bytes: Uint8Array): Promise<Uint8Array | undefined> {
     const asked = decodeRequest(bytes)
     if (!asked || asked.host !== this.#options.host || this.#isStateLost) return undefined

@@ -49,7 +49,10 @@ export class LandscapeWriter {
     this.#write = write
   }
 
-  /** Publishes all stores of this node. @returns the number of entries that exceeded the quota */
+  /**
+   * Publishes all stores of this node.
+   * @returns the number of entries that exceeded the quota
+   */
   report(stores: readonly DescribedStore[], nowMs: number, members = 1): number {
     const written = new Map<string, { readonly numbers: unknown; readonly atMs: number }>()
     let refused = 0

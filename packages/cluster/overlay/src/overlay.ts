@@ -147,7 +147,10 @@ export class Overlay {
     })
   }
 
-  /** Listens on UDP at `bind` and contacts the seeds. @throws KvError BadConfig if the port is in use */
+  /**
+   * Listens on UDP at `bind` and contacts the seeds.
+   * @throws KvError BadConfig if the port is in use
+   */
   async start(bind: string): Promise<void> {
     // Load stored overrides first, so that new ones are ordered after them.
     for (const [key, register] of (await this.#overridesFile?.load()) ?? [])
@@ -202,14 +205,18 @@ export class Overlay {
     if (this.#datagrams) this.#flushOutput()
   }
 
-  /** Publishes this host's balancer state; null deletes it. @returns false if the host's quota is exhausted */
+  /**
+   * Publishes this host's balancer state; null deletes it.
+   * @returns false if the host's quota is exhausted
+   */
   reportState(key: string, value: Uint8Array | null): boolean {
     return this.#core.replicator.write(stateEntryKey(key), value)
   }
 
   /**
    * Writes last-writer-wins overrides; an empty value removes one. Resolves once a second live member, if there is one,
-   * has persisted them, or after about four seconds. @throws KvError NoSpace, OutcomeUnknown
+   * has persisted them, or after about four seconds.
+   * @throws KvError NoSpace, OutcomeUnknown
    */
   choose(choices: ReadonlyMap<string, Uint8Array>): Promise<OverrideOutcome> {
     return this.#overrides.choose(choices)

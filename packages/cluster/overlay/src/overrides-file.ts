@@ -84,7 +84,10 @@ export class OverridesFile {
     this.#cancel ??= this.#timers.after(WRITE_AFTER_MS, () => this.#write(registers))
   }
 
-  /** Writes pending changes now, including those of a failed write. @returns whether they are on disk */
+  /**
+   * Writes pending changes now, including those of a failed write.
+   * @returns whether they are on disk
+   */
   async flush(registers: Registers): Promise<boolean> {
     if (this.#cancel || this.#hasFailed) {
       this.#cancel?.()

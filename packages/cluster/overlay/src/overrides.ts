@@ -66,7 +66,10 @@ export class Overrides {
     return !holds ? 'overtaken' : isAlone || disks >= DISKS ? 'accepted' : 'notSpread'
   }
 
-  /** Merges and persists another member's overrides. @returns all local registers; null if the write failed */
+  /**
+   * Merges and persists another member's overrides.
+   * @returns all local registers; null if the write failed
+   */
   async receive(from: HostId, message: Uint8Array): Promise<Uint8Array | null> {
     const { replicator, merge, flushOutput } = this.#deps
     merge(from, message)

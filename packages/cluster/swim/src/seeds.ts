@@ -49,7 +49,10 @@ export class Seeds {
     return Math.min(...this.#seeds.map(({ nextMs }) => nextMs))
   }
 
-  /** Postpones a seed that has a live member by the redial interval. @returns whether it did */
+  /**
+   * Postpones a seed that has a live member by the redial interval.
+   * @returns whether it did
+   */
   #postponeIfLive(seed: Seed, nowMs: number, isLive: (address: string) => boolean): boolean {
     if (!isLive(seed.address)) return false
     seed.nextMs = nowMs + this.#timing.redialIntervalMs

@@ -139,7 +139,10 @@ export class Swim {
     this.#probing.probed(id, host)
   }
 
-  /** Merges the member table that a peer pushed over the reliable channel. @returns the reply */
+  /**
+   * Merges the member table that a peer pushed over the reliable channel.
+   * @returns the reply
+   */
   syncRequested(bytes: Uint8Array): Uint8Array {
     const reason = this.#cluster.rejectionReason(bytes)
     if (reason !== null) {
@@ -205,7 +208,10 @@ export class Swim {
     this.#cluster.epoch = epoch
   }
 
-  /** Sends an application message as a datagram. @param bytes at most USER_BYTES_MAX */
+  /**
+   * Sends an application message as a datagram.
+   * @param bytes at most USER_BYTES_MAX
+   */
   send(to: HostId, bytes: Uint8Array): void {
     const member = this.#membership.get(to)
     if (member && to !== this.#options.host) this.#send(member.address, { kind: 'user', bytes })

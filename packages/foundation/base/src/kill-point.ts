@@ -88,7 +88,10 @@ export function killPoint(point: KillPoint): void {
   if (armed !== null && armed.point === point && --armed.left === 0) armed.die()
 }
 
-/** Arms `name` or `name:hits`, such as `snapshot.load:3`. `die` must not return. @throws KvError BadConfig */
+/**
+ * Arms `name` or `name:hits`, such as `snapshot.load:3`. `die` must not return.
+ * @throws KvError BadConfig
+ */
 export function armKillPoint(text: string, die: () => void): KillPoint {
   assert(armed === null, 'one kill point a process')
   const [name = '', count = '1', ...rest] = text.split(':')

@@ -15,7 +15,10 @@ export interface RetryOptions {
   pause(thrown: unknown): Promise<void>
 }
 
-/** Repeats `attempt` until it succeeds. @throws the first error that `shouldRetry` refuses, or what `pause` throws */
+/**
+ * Repeats `attempt` until it succeeds.
+ * @throws the first error that `shouldRetry` refuses, or what `pause` throws
+ */
 export async function retry<T>(attempt: () => Promise<T>, options: RetryOptions): Promise<T> {
   for (;;) {
     try {

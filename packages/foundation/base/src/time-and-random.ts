@@ -14,6 +14,9 @@ export interface Random {
 }
 
 export interface Timers {
-  /** Calls `run` once after `delayMs`. @returns a function that cancels the call */
+  /**
+   * Calls `run` once after `delayMs`.
+   * @returns a function that cancels the call
+   */
   after(delayMs: number, run: () => void): () => void
 }

@@ -18,7 +18,10 @@ export class WorkThrottle {
     this.#minMs = minMs
   }
 
-  /** Records a run. @returns the pause before the next one */
+  /**
+   * Records a run.
+   * @returns the pause before the next one
+   */
   pauseAfter(workMs: number): number {
     const maxMs = Math.max(FIRST_PAUSE_MAX_MS, 2 * this.#pauseMs)
     this.#pauseMs = Math.max(this.#minMs, Math.min(this.#factor * workMs, maxMs))

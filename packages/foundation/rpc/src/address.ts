@@ -8,7 +8,10 @@ export interface Address {
   readonly port: number
 }
 
-/** Reads `host:port` and `[ipv6]:port`. @throws KvError BadConfig */
+/**
+ * Reads `host:port` and `[ipv6]:port`.
+ * @throws KvError BadConfig
+ */
 export function parseAddress(text: string): Address {
   const match = /^(?:\[([^\]]+)\]|([^:[\]\s/]+)):(\d{1,5})$/.exec(text)
   const host = match?.[1] ?? match?.[2]

@@ -141,7 +141,10 @@ export const isRefusal = ({ code, reason }: KvError): boolean =>
   reason === 'connectionClosed' ||
   reason === 'notGrpc'
 
-/** @param details the status text from grpc-js @param cause the socket's error, if the TCP connection was made */
+/**
+ * @param details the status text from grpc-js
+ * @param cause the socket's error, if the TCP connection was made
+ */
 export function dialError(address: string, tls: ClientTlsOptions | undefined, details: string, cause?: Error): KvError {
   const reason =
     cause?.message ?? /Last error: (?:Error: )?(.*?)(?: \(\d{4}-.*|\. Resolution note.*)?$/s.exec(details)?.[1]

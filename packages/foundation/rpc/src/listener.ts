@@ -66,7 +66,10 @@ export class Listener {
       )
   }
 
-  /** @returns the bound `host:port` @throws KvError BadConfig */
+  /**
+   * @returns the bound `host:port`
+   * @throws KvError BadConfig
+   */
   async listen(bind: string): Promise<string> {
     const { host, port } = parseAddress(bind)
     try {

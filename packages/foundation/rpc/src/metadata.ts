@@ -51,7 +51,10 @@ function intendedName(name: string): string | undefined {
   return bare === 'store' || nearest(bare, ['storename'], 2) ? 'store_name' : undefined
 }
 
-/** Values of `-bin` names are base64. @throws if a name or value is not valid gRPC metadata */
+/**
+ * Values of `-bin` names are base64.
+ * @throws if a name or value is not valid gRPC metadata
+ */
 export function toGrpcMetadata(values: Readonly<Record<string, string>> = {}): grpc.Metadata {
   const metadata = new grpc.Metadata()
   const setText = (name: string, value: string): void => {

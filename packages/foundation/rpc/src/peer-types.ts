@@ -57,9 +57,15 @@ export interface PeerLink {
   send(messages: readonly v1.RaftMessage.$Properties[]): boolean
   /** Whether the link is up and the peer reads packed frames. */
   readonly readsPacked: boolean
-  /** Like `send`, for an encoded `RaftFrame`. @throws KvError if it exceeds `limits.raftFrameBytesMax` */
+  /**
+   * Like `send`, for an encoded `RaftFrame`.
+   * @throws KvError if it exceeds `limits.raftFrameBytesMax`
+   */
   sendFrame(frame: Uint8Array): boolean
-  /** Uses a second connection, so that it never delays Raft. Leaving the loop cancels the call. @throws KvError */
+  /**
+   * Uses a second connection, so that it never delays Raft. Leaving the loop cancels the call.
+   * @throws KvError
+   */
   pullSnapshot(request: v1.PullSnapshotRequest.$Properties): AsyncIterable<v1.SnapshotChunk>
   close(): void
 }

@@ -24,7 +24,10 @@ export interface Permit {
   checkOperation?(op: v1.RawPipelineOp.$Properties): KvError | undefined
   /** Why the stream must end now; see `RpcServer.recheckPermits`. */
   recheck?(): KvError | undefined
-  /** Calls `end` when the caller's token stops being valid. @returns stops watching */
+  /**
+   * Calls `end` when the caller's token stops being valid.
+   * @returns stops watching
+   */
   watch?(end: (reason: KvError) => void): () => void
   /** The caller may not read all keys of the store, so a description must not contain any. */
   hidesKeys?: boolean

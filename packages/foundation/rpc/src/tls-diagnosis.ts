@@ -7,7 +7,10 @@ const UNTRUSTED =
   'is not signed by a trusted CA: the root certificate is missing from tls.ca, or the chain is incomplete'
 const usageOids = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const
 
-/** @param code from OpenSSL or Node.js @returns undefined if the failure is not about the peer's certificate */
+/**
+ * @param code from OpenSSL or Node.js
+ * @returns undefined if the failure is not about the peer's certificate
+ */
 export function describeTlsFailure(code: string, message = ''): string | undefined {
   if (code === 'CERT_HAS_EXPIRED') return 'has expired, or its CA has'
   if (code === 'CERT_NOT_YET_VALID') return 'is not valid yet; check the clocks'

@@ -41,14 +41,20 @@ export interface TlsFiles {
   readonly passphraseFile?: string | undefined
 }
 
-/** Reads the PEM files and checks that they can be used together. @throws KvError BadConfig */
+/**
+ * Reads the PEM files and checks that they can be used together.
+ * @throws KvError BadConfig
+ */
 export function readTls(files: TlsFiles): Promise<TlsOptions>
 export function readTls(files: Pick<TlsFiles, 'ca'> & Partial<TlsFiles>): Promise<ClientTlsOptions>
 export function readTls(files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
   return readTlsSection('tls', files)
 }
 
-/** @param section the prefix of the settings that name the files @throws KvError BadConfig */
+/**
+ * @param section the prefix of the settings that name the files
+ * @throws KvError BadConfig
+ */
 export async function readTlsSection(section: string, files: Partial<TlsFiles>): Promise<Partial<TlsOptions>> {
   const hint = 'name a readable PEM file'
   const read = (name: keyof TlsFiles, path: string): Promise<Buffer> =>

@@ -146,7 +146,10 @@ export class Inboxes {
     return this.#page(InboxQuery.listWills, request, codecs, passOver)
   }
 
-  /** Returns one page. Pass its `next` as `from` to continue. @param passOver as for `listWills` */
+  /**
+   * Returns one page. Pass its `next` as `from` to continue.
+   * @param passOver as for `listWills`
+   */
   listSessions(
     request: v1.ListSessionsRequest.$Properties,
     passOver?: (thrown: unknown) => void,

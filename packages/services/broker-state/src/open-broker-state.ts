@@ -15,7 +15,10 @@ export interface BrokerState {
   close(): void
 }
 
-/** Creates a client, which connects on first use. @throws KvError BadConfig if an option is invalid */
+/**
+ * Creates a client, which connects on first use.
+ * @throws KvError BadConfig if an option is invalid
+ */
 export function openBrokerState(options: Omit<AnyClientOptions, 'storeName'>, deps?: ClientDeps): BrokerState {
   const wallMs = deps ? () => deps.clock.wallMs() : Date.now
   const clients: KvClient[] = []

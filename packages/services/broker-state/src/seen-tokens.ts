@@ -16,7 +16,10 @@ export interface SeenTokens {
 /** Reached only if a publisher abandons a message, which stops its floor from rising. */
 const TOKENS_MAX = 1_024
 
-/** Records a message. @returns false if it is a duplicate */
+/**
+ * Records a message.
+ * @returns false if it is a duplicate
+ */
 export function recordToken(seen: SeenTokens, { token, floor }: PublishId): boolean {
   if (floor > seen.floor) {
     seen.floor = floor

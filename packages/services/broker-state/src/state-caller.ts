@@ -3,7 +3,10 @@ import type { Boundary } from '@base-kv/base/internal'
 import type { ServiceCall } from '@base-kv/client/internal'
 
 export interface StateCaller {
-  /** @returns the encoded reply @throws KvError */
+  /**
+   * @returns the encoded reply
+   * @throws KvError
+   */
   call(call: ServiceCall): Promise<Uint8Array>
   /** The cached boundary of the key's range, or null if unknown. */
   boundaryOf(key: Uint8Array): Boundary | null

@@ -68,7 +68,10 @@ export class MatchCache {
     return [...topic.records.values()].flat()
   }
 
-  /** Caches records that were read in this event-loop tick. @returns their routes */
+  /**
+   * Caches records that were read in this event-loop tick.
+   * @returns their routes
+   */
   keep(tenant: string, path: PathText, records: readonly RecordRoutes[]): readonly Route[] {
     const topic = this.#begin(tenant, path)
     topic.late = null
@@ -78,7 +81,8 @@ export class MatchCache {
   }
 
   /**
-   * Caches what `read` yields. Its view must have been opened in this event-loop tick. @returns null if there are too many
+   * Caches what `read` yields. Its view must have been opened in this event-loop tick.
+   * @returns null if there are too many
    * routes
    */
   async fill(

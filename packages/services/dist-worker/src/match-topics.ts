@@ -118,7 +118,8 @@ interface Asked {
 
 /**
  * If a topic has few candidate filters, reads each by key, which is faster than any scan. A filter with overflow or group
- * records is then scanned; those records follow its own. @returns null if the topic has too many routes to cache
+ * records is then scanned; those records follow its own.
+ * @returns null if the topic has too many routes to cache
  */
 function read(state: RangeReader, memory: Memory, asked: Asked): readonly Route[] | Promise<readonly Route[] | null> {
   const { tenant, path } = asked

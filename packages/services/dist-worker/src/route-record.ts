@@ -42,7 +42,10 @@ export function writeFilter(state: RangeWriter, key: Uint8Array, filter: FilterR
   return value
 }
 
-/** The live routes of a record. @param text the key without the tenant prefix, as Latin-1 */
+/**
+ * The live routes of a record.
+ * @param text the key without the tenant prefix, as Latin-1
+ */
 export function routesIn(text: string, value: Uint8Array): Route[] {
   const path = pathIn(text)
   const filter = topicOf(path)

@@ -41,7 +41,10 @@ export const numberAtEnd = (key: Uint8Array): number => {
   return view.getUint32(0) * 0x1_0000_0000 + view.getUint32(4)
 }
 
-/** Identifies a message by its publishing broker and that broker's counter. @param broker in Latin-1 */
+/**
+ * Identifies a message by its publishing broker and that broker's counter.
+ * @param broker in Latin-1
+ */
 export const originText = (broker: string, counter: number): string => `${broker}\0${numberText(counter)}`
 
 export class ClientKeys {

@@ -101,7 +101,10 @@ export class MessageQueue {
     if (!this.#isQos0) this.#origins.trimBefore(queue.start)
   }
 
-  /** Removes messages through `upTo`, examining at most `stepMax` sequence numbers. @returns whether it finished */
+  /**
+   * Removes messages through `upTo`, examining at most `stepMax` sequence numbers.
+   * @returns whether it finished
+   */
   removeUpTo(upTo: number, stepMax: number): boolean {
     const queue = this.#queue
     const last = Math.min(upTo, queue.next - 1)

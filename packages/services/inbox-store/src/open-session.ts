@@ -24,7 +24,10 @@ export class OpenSession implements LateValue {
   }
 }
 
-/** A caller that changes the session must call `putLate`. @returns null if there is no live session */
+/**
+ * A caller that changes the session must call `putLate`.
+ * @returns null if there is no live session
+ */
 export function openSession(keys: ClientKeys, state: RangeWriter, at: RequestTime): OpenSession | null {
   const known = state.late(keys.session)
   if (known instanceof OpenSession) return isLive(known.session, at) ? known : null

@@ -57,7 +57,10 @@ const earliestMs = ({ nowMs, callerMs }: RequestTime): number => Math.min(nowMs,
 /** Never 0, which in `detachedMs` means that the client is connected. */
 export const latestMs = ({ nowMs, callerMs }: RequestTime): number => Math.max(nowMs, callerMs || 1)
 
-/** Null if the session is absent, ended or expired. @param at omit it to skip the expiry check */
+/**
+ * Null if the session is absent, ended or expired.
+ * @param at omit it to skip the expiry check
+ */
 export function liveSession(keys: ClientKeys, state: State, at?: RequestTime): Session | null {
   const session = readSession(keys, state)
   return session !== null && isLive(session, at) ? session : null

@@ -19,12 +19,18 @@ export class Caller {
     this.#sinceMs = sinceMs
   }
 
-  /** Applied at most once. `maxWaitMs` is as in `GatewayRequest`. @throws KvError */
+  /**
+   * Applied at most once. `maxWaitMs` is as in `GatewayRequest`.
+   * @throws KvError
+   */
   write(key: Key, kind: number, body: Uint8Array, maxWaitMs = 0): Promise<Uint8Array> {
     return this.#execute(key, true, kind, body, maxWaitMs)
   }
 
-  /** Linearizable. @throws KvError */
+  /**
+   * Linearizable.
+   * @throws KvError
+   */
   read(key: Key, kind: number, body: Uint8Array, maxWaitMs = 0): Promise<Uint8Array> {
     return this.#execute(key, false, kind, body, maxWaitMs)
   }

@@ -20,7 +20,10 @@ interface Query {
   readonly isBackground: boolean
   /** Its cost beyond that of a request, for the balancers. */
   readonly extraCost?: number
-  /** @param replica null at level 1 @throws KvError */
+  /**
+   * @param replica null at level 1
+   * @throws KvError
+   */
   answer(
     body: Uint8Array,
     state: RangeReader,

@@ -17,7 +17,10 @@ import { successor, toKey, toSpan } from './spans.ts'
 import { FIRST_META, readEntry } from './state/entry.ts'
 import type { Answer } from './waiters.ts'
 
-/** `replica` is null at level 1. @throws KvError */
+/**
+ * `replica` is null at level 1.
+ * @throws KvError
+ */
 export function get(request: v1.GetRequest, state: RangeReader, replica: KvReplica | null): Answer {
   const { key, consistency } = request
   const bad = checkKey(key)
@@ -40,7 +43,11 @@ function readKey({ key, metadata, consistency }: v1.GetRequest, state: RangeRead
   return value === undefined ? EMPTY : v1.GetReply.encode({ value }).finish()
 }
 
-/** `replica` is null at level 1. @param whole the span of all pages, if known @throws KvError */
+/**
+ * `replica` is null at level 1.
+ * @param whole the span of all pages, if known
+ * @throws KvError
+ */
 export function scan(
   request: v1.ScanRequest,
   state: RangeReader,

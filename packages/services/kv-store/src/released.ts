@@ -51,7 +51,10 @@ export class KvCoprocessor extends WorkingCoprocessor {
 export const kvService = (gateway: Gateway, time = STAND_ALONE, watches?: WatchStats): ServiceTable =>
   workingService(gateway, time, watches)
 
-/** The routing key of a command; for a batch, its first key. @returns KvError if the request is malformed or empty */
+/**
+ * The routing key of a command; for a batch, its first key.
+ * @returns KvError if the request is malformed or empty
+ */
 export function keyOfCommand(kind: number, body: Uint8Array): Uint8Array | KvError {
   const request = commands.get(kind)?.request
   return request?.operation === 'batch' ? tryDecode(() => request.routingKey(body)) : firstKey(body)

@@ -14,7 +14,10 @@ const FIRST_TAG = 0x0a
 /** Field 2, length-delimited: the value of a put. */
 const VALUE_TAG = 0x12
 
-/** Field 1 of a put, get, delete or compare-and-set. @throws if the bytes are not a protobuf message */
+/**
+ * Field 1 of a put, get, delete or compare-and-set.
+ * @throws if the bytes are not a protobuf message
+ */
 export function readKey(body: Uint8Array): Uint8Array {
   if (body[0] === FIRST_TAG) {
     const keyEnd = fieldEnd(body, 0)
@@ -28,7 +31,10 @@ export function readKey(body: Uint8Array): Uint8Array {
 /** True if the request has no field but its key, so all others have their defaults. */
 export const hasOnlyKey = (body: Uint8Array): boolean => body[0] === FIRST_TAG && fieldEnd(body, 0) === body.length
 
-/** Returns views of `body`. Every replica calls this for every put. @throws if the bytes are not a PutRequest */
+/**
+ * Returns views of `body`. Every replica calls this for every put.
+ * @throws if the bytes are not a PutRequest
+ */
 export function readPut(body: Uint8Array): { readonly key: Uint8Array; readonly value: Uint8Array } {
   const keyEnd = plainPutKeyEnd(body)
   if (keyEnd === 0) return v1.PutRequest.decode(body)
@@ -49,7 +55,10 @@ function plainPutKeyEnd(body: Uint8Array): number {
   return body[keyEnd] === VALUE_TAG && fieldEnd(body, keyEnd) === body.length ? keyEnd : 0
 }
 
-/** Decodes a pipeline frame, leaving each operation's request encoded. @throws if the bytes are not a protobuf message */
+/**
+ * Decodes a pipeline frame, leaving each operation's request encoded.
+ * @throws if the bytes are not a protobuf message
+ */
 export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {
   // Read as `bytes`, a request that comes in several parts would lose all but the last.
   const merged = hasWholeRequests(frame) ? frame : v1.PipelineRequest.encode(v1.PipelineRequest.decode(frame)).finish()

@@ -7,7 +7,10 @@ import { KvQuery } from './kv-commands.ts'
 import { firstOfScan } from './kv-reads.ts'
 import { encodeScanPage } from './scan-page.ts'
 
-/** @returns an encoded ScanPage @throws KvError */
+/**
+ * @returns an encoded ScanPage
+ * @throws KvError
+ */
 export type ReadPage = (page: v1.ScanRequest.$Properties) => Promise<Uint8Array>
 
 /** A scan whose client reads nothing for this long may be aborted to admit another. */

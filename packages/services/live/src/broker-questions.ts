@@ -19,7 +19,10 @@ export class BrokerQuestions {
     this.#send = send
   }
 
-  /** @returns null if the client is not connected there @throws KvError Unimplemented or DeadlineExceeded */
+  /**
+   * @returns null if the client is not connected there
+   * @throws KvError Unimplemented or DeadlineExceeded
+   */
   async ask(question: Question, timers: Timers): Promise<v1.ClientConnection.$Properties | null> {
     const { id, answersQuestions } = this.heartbeat ?? {}
     if (!answersQuestions) {

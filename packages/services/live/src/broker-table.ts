@@ -69,7 +69,10 @@ export class BrokerTable {
     return isLate || this.#put(entry)
   }
 
-  /** Adopts another node's records where they are newer. @returns the records of those brokers that are newer here */
+  /**
+   * Adopts another node's records where they are newer.
+   * @returns the records of those brokers that are newer here
+   */
   merge(records: readonly WireRecord[]): WireRecord[] {
     return records.slice(0, BROKERS_MAX).flatMap((record) => {
       const entry = this.#entryOf(record)
@@ -80,7 +83,10 @@ export class BrokerTable {
     })
   }
 
-  /** Marks a broker as down if it is overdue in three calls in a row. @returns the records of all overdue brokers */
+  /**
+   * Marks a broker as down if it is overdue in three calls in a row.
+   * @returns the records of all overdue brokers
+   */
   check(): WireRecord[] {
     const overdue = [...this.#entries.values()].filter((entry) => this.#isOverdue(entry))
     for (const entry of overdue) if (++entry.overdueChecks >= OVERDUE_CHECKS_MAX) entry.state = BROKER_DOWN
@@ -92,7 +98,10 @@ export class BrokerTable {
     return [...this.#entries.values()].flatMap((entry) => (this.#isListed(entry) ? this.#recordOf(entry) : []))
   }
 
-  /** Unlists a broker until its next heartbeat. @returns its tombstone, if the broker is known */
+  /**
+   * Unlists a broker until its next heartbeat.
+   * @returns its tombstone, if the broker is known
+   */
   forget(tenant: string, id: string): WireRecord[] {
     const entry = this.#entries.get(keyOf({ tenant, heartbeat: { id } }))
     if (entry) entry.state = BROKER_FORGOTTEN

@@ -31,7 +31,10 @@ export interface AccessRules {
   rulesVersion(): number
   /** Equal on brokers that have the same subscribe rules. Undefined if there are none. */
   rulesDigest(): string | undefined
-  /** Returns the same object until the rules change, as memory permits. @param principal from a stored subscription */
+  /**
+   * Returns the same object until the rules change, as memory permits.
+   * @param principal from a stored subscription
+   */
   rightsOf(clientId: string, principal: string): Rights | null
   /** The name of the client's login for `rightsOf`. Undefined if there are no rules. */
   principalOf(client: Client): string | undefined
@@ -105,7 +108,10 @@ export interface Link {
   /** Whether a message is within the client's Maximum Packet Size. */
   fits(packet: LinkPacket): boolean
   intercept(handlers: LinkHandlers): void
-  /** Does nothing on a closed connection. @param done called when the socket can take more */
+  /**
+   * Does nothing on a closed connection.
+   * @param done called when the socket can take more
+   */
   write(packet: LinkPacket, done?: () => void): void
   /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It must store the change and call back on a closed connection too. */
   changeSubscriptions(packet: Packet, done: Done): void
@@ -117,7 +123,10 @@ export interface Link {
   pause(): void
   /** Reads on. Must not be called while a packet is being parsed. */
   resume(): void
-  /** Closes the connection after pending writes have been handed to the socket. @param reason for an MQTT 5 client */
+  /**
+   * Closes the connection after pending writes have been handed to the socket.
+   * @param reason for an MQTT 5 client
+   */
   close(reason?: Error): void
   /** Like `close`, and reports the error. */
   fail(error: unknown): void

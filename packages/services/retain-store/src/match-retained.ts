@@ -82,7 +82,10 @@ export class MatchRetained {
     yield* this.#follow(filters)
   }
 
-  /** Expands all wildcards but a trailing one, in key order. @param passed the levels already expanded */
+  /**
+   * Expands all wildcards but a trailing one, in key order.
+   * @param passed the levels already expanded
+   */
   async *#filters(passed: Levels): AsyncGenerator<readonly Levels[], void, undefined> {
     const rest = this.#filter.slice(passed.length)
     const wild = rest.findIndex(isWild)

@@ -9,7 +9,10 @@ const CLOCKS_AGREE_MS = 1_000
 /** The tolerated clock error: a clock that is wrong by at most this much expires nothing early. */
 export const CLOCKS_DIFFER_MS = 3_600_000
 
-/** How far the caller's clock lags this node's; negative if it is ahead. @param callerMs 0 if the request has no time */
+/**
+ * How far the caller's clock lags this node's; negative if it is ahead.
+ * @param callerMs 0 if the request has no time
+ */
 export function callerBehindMs(callerMs: number, clock: Clock): number {
   const behindMs = callerMs > 0 ? clock.wallMs() - callerMs : 0
   return Math.abs(behindMs) < CLOCKS_AGREE_MS ? 0 : behindMs
@@ -22,7 +25,10 @@ export interface TwoClocks {
   readonly callerMs: number
 }
 
-/** The current time on both clocks. @param callerMs 0 if the request has no time */
+/**
+ * The current time on both clocks.
+ * @param callerMs 0 if the request has no time
+ */
 export function twoClocks(callerMs: number, clock: Clock): TwoClocks {
   const nowMs = clock.wallMs()
   const behindMs = callerBehindMs(callerMs, clock)
@@ -31,7 +37,10 @@ export function twoClocks(callerMs: number, clock: Clock): TwoClocks {
   return { nowMs, callerMs: Math.max(1, nowMs - clampedMs) }
 }
 
-/** Shifts the messages' expiry times by `behindMs`. @returns whether any message expires */
+/**
+ * Shifts the messages' expiry times by `behindMs`.
+ * @returns whether any message expires
+ */
 export function moveExpiry(messages: readonly { expiresMs?: number | null }[], behindMs: number): boolean {
   const expiring = messages.filter(({ expiresMs }) => expiresMs)
   for (const message of expiring) message.expiresMs = Math.max(1, (message.expiresMs ?? 0) + behindMs)

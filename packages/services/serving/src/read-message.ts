@@ -1,7 +1,10 @@
 import { KvError } from '@base-kv/base/internal'
 import type { Decoder } from '@base-kv/broker-state/internal'
 
-/** Decodes untrusted bytes. @returns BadRequest if they are malformed */
+/**
+ * Decodes untrusted bytes.
+ * @returns BadRequest if they are malformed
+ */
 export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Array): Message | KvError {
   try {
     return decoder.decode(bytes)
@@ -10,7 +13,10 @@ export function readMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Arra
   }
 }
 
-/** As `readMessage`, for queries, which report errors by throwing. @throws KvError BadRequest */
+/**
+ * As `readMessage`, for queries, which report errors by throwing.
+ * @throws KvError BadRequest
+ */
 export function queryMessage<Message>(decoder: Decoder<Message>, bytes: Uint8Array): Message {
   const message = readMessage(decoder, bytes)
   if (message instanceof KvError) throw message

@@ -12,7 +12,10 @@ export interface SeenKey {
   readonly path: PathText
 }
 
-/** Adds the keys that a step read. @param next the start of the next step, or null at the end of the pass */
+/**
+ * Adds the keys that a step read.
+ * @param next the start of the next step, or null at the end of the pass
+ */
 export type EndStep = (keys: Iterable<SeenKey>, next: Uint8Array | null) => void
 
 export interface KeyIndex {

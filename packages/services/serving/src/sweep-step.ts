@@ -13,7 +13,10 @@ export interface Garbage {
   command(keys: Uint8Array[]): { readonly kind: number; readonly body: Uint8Array }
 }
 
-/** One step of a `Sweeper` pass: scans a page from `from` and reports its keys to `endStep`. @returns an encoded SweepReply */
+/**
+ * One step of a `Sweeper` pass: scans a page from `from` and reports its keys to `endStep`.
+ * @returns an encoded SweepReply
+ */
 export async function findGarbage(
   state: RangeReader,
   from: Uint8Array,

@@ -26,7 +26,10 @@ export async function loadMirror(load: Workload, signal: AbortSignal): Promise<v
   load.check((copy.getEntry(account)?.revision ?? 0) >= (before?.revision ?? 0), 'a new mirror missed a write')
 }
 
-/** Compares the accounts with a read. @returns a difference, or null */
+/**
+ * Compares the accounts with a read.
+ * @returns a difference, or null
+ */
 export async function mirrorDifference({ client, letters, key }: Workload, copy: Mirror): Promise<string | null> {
   if (!copy.connected) return 'the mirror is not connected'
   const keys = Array.from(letters, (letter) => key(ACCOUNT, letter))

@@ -43,7 +43,10 @@ export class Mirror {
     }
   }
 
-  /** Compares with a scan. @returns a difference, or null */
+  /**
+   * Compares with a scan.
+   * @returns a difference, or null
+   */
   async difference(): Promise<string | null> {
     const { client } = this.#load
     const rest = new Map([...this.#latest].filter(([, { type }]) => type === 'put'))

@@ -24,7 +24,10 @@ export function runCores(options: SimOptions, mutant?: Mutant): number {
   return printCatch(mutant.id, sweep)
 }
 
-/** Runs seeds and prints progress. @returns the exit code */
+/**
+ * Runs seeds and prints progress.
+ * @returns the exit code
+ */
 function runSweep({ from, seeds }: SimOptions, profile: Profile): number {
   const begun = performance.now()
   let printed = begun

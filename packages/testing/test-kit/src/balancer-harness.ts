@@ -42,7 +42,10 @@ export class BalancerHarness<State> {
     return outcome
   }
 
-  /** Executes the balancer's moves until it converges. @returns their number */
+  /**
+   * Executes the balancer's moves until it converges.
+   * @returns their number
+   */
   settle(model: ModelCluster, stepMs = 1_000): number {
     let moves = 0
     for (let rounds = 0; rounds < 500; rounds++) {

@@ -37,7 +37,10 @@ export class EventHeap {
     event.run = null
   }
 
-  /** Runs the next event. @returns false when there is none, or none up to `untilMs`. */
+  /**
+   * Runs the next event.
+   * @returns false when there is none, or none up to `untilMs`.
+   */
   runNext(untilMs: number): boolean {
     for (;;) {
       const first = this.heap[0]

@@ -247,7 +247,10 @@ export class ModelCluster {
     )
   }
 
-  /** Executes a command as the store layer would. @returns whether it was accepted */
+  /**
+   * Executes a command as the store layer would.
+   * @returns whether it was accepted
+   */
   carryOut(command: Command): boolean {
     const range = this.addressed(command)
     if (range === undefined) return false

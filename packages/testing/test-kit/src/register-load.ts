@@ -140,7 +140,10 @@ function draw(
   return { ...open, kind: 'compareAndSet', expect: believed.get(begun.key) ?? null, value, succeeded: null }
 }
 
-/** @returns the operation with its result @throws KvError */
+/**
+ * @returns the operation with its result
+ * @throws KvError
+ */
 async function execute(
   client: RegisterClient,
   operation: RegisterOperation,

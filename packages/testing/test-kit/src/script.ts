@@ -74,7 +74,10 @@ function parseCommand(line: string, number: number): ScriptCommand | undefined {
   return { name, words, options, line: number }
 }
 
-/** Runs every command in order. @returns the script's text with what the commands printed. */
+/**
+ * Runs every command in order.
+ * @returns the script's text with what the commands printed.
+ */
 export function runScript(script: Script, run: (command: ScriptCommand) => readonly string[]): string {
   const out: string[] = []
   for (const { source, commands } of script.blocks) {

@@ -164,7 +164,10 @@ function removeLeftovers(): void {
   for (const name of leftovers(ip('netns', 'list'), (pid) => existsSync(`/proc/${pid}`))) removeNetwork(name)
 }
 
-/** Our namespaces whose process has ended. @param list from `ip netns list`: a name per line, perhaps with ` (id: 0)` */
+/**
+ * Our namespaces whose process has ended.
+ * @param list from `ip netns list`: a name per line, perhaps with ` (id: 0)`
+ */
 export const leftovers = (list: string, isThere: (pid: string) => boolean): readonly string[] =>
   list.split('\n').flatMap((line) => {
     const [name, pid] = new RegExp(`^${OWN}(\\d+)-(?:\\d+|switch)(?= |$)`).exec(line) ?? []

@@ -93,7 +93,10 @@ function conditionOn(expected: Entry | null): Record<string, string> {
   throw new ApiError(0, { detail: 'this key has no revision to check', hint: 'run `base-kv cluster upgrade`' })
 }
 
-/** @param expected null if the key must be absent @throws ApiError 412 if it is not as expected */
+/**
+ * @param expected null if the key must be absent
+ * @throws ApiError 412 if it is not as expected
+ */
 export async function writeEntry(
   key: string,
   value: Uint8Array<ArrayBuffer>,

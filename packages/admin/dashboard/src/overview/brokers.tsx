@@ -11,7 +11,10 @@ type Tenant = AdminResponses['GET /mqtt/tenants'][number]
 
 const tones = { up: 'good', down: 'bad', stopped: 'muted' } as const
 
-/** Absent from a cluster without brokers. @param refreshOn changes with the health panel's broker warnings */
+/**
+ * Absent from a cluster without brokers.
+ * @param refreshOn changes with the health panel's broker warnings
+ */
 export function Brokers({ refreshOn }: { refreshOn: string }) {
   const { data: brokers = [], error } = usePoll<Broker[]>('mqtt/brokers', 2_000, { refreshOn })
   const [forgetting, setForgetting] = useState<Broker>()

@@ -16,12 +16,18 @@ export class ByteBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** Counts `bytes` until the response has ended. @param isRequired true if refusing is no longer possible */
+  /**
+   * Counts `bytes` until the response has ended.
+   * @param isRequired true if refusing is no longer possible
+   */
   reserve(bytes: number, response: ServerResponse, isRequired = false): KvError | undefined {
     return this.open(response)(bytes, isRequired)
   }
 
-  /** Like `reserve`, for a body that grows. @returns a function that takes its size so far */
+  /**
+   * Like `reserve`, for a body that grows.
+   * @returns a function that takes its size so far
+   */
   open(response: ServerResponse): (bytes: number, isRequired?: boolean) => KvError | undefined {
     let held = 0
     return (bytes, isRequired = false) => {

@@ -4,7 +4,10 @@ import { intervalOf } from './interval.ts'
 import type { KeyRequest } from './key-route.ts'
 import { badRequest } from './parameters.ts'
 
-/** Not atomic. It ignores an `Idempotency-Key`, which a proxy may add to every request. @throws KvError */
+/**
+ * Not atomic. It ignores an `Idempotency-Key`, which a proxy may add to every request.
+ * @throws KvError
+ */
 export async function deletePrefix({
   parameters,
   headers,

@@ -11,7 +11,10 @@ import { badRequest } from './parameters.ts'
 export interface CursorBases {
   /** @returns the cursor's hash, or null if some node could not resume from it once this one has died */
   keep(cursor: Uint8Array, replaces?: Uint8Array): Promise<Uint8Array | null>
-  /** @returns null if no live node has it @throws KvError TryLater if a node that may have it does not answer */
+  /**
+   * @returns null if no live node has it
+   * @throws KvError TryLater if a node that may have it does not answer
+   */
   find(hash: Uint8Array): Promise<Uint8Array | null>
 }
 
@@ -43,7 +46,10 @@ export class EventIds {
     this.#deps = deps
   }
 
-  /** Call it for one page at a time. @returns what gives the ID for the cursor of the page or of one of its events */
+  /**
+   * Call it for one page at a time.
+   * @returns what gives the ID for the cursor of the page or of one of its events
+   */
   async forPage(pageCursor: string): Promise<(cursor: string) => string> {
     if (pageCursor.length <= CURSOR_CHARS_MAX) return (cursor) => cursor
     const page = Buffer.from(pageCursor, 'base64url')
@@ -81,7 +87,10 @@ export class EventIds {
   }
 }
 
-/** @param id an event ID or a cursor @throws KvError BadRequest, HistoryLost or TryLater */
+/**
+ * @param id an event ID or a cursor
+ * @throws KvError BadRequest, HistoryLost or TryLater
+ */
 export async function cursorOf(id: string, bases: CursorBases): Promise<string> {
   if (!id.startsWith(MARK)) return id
   const [, encoded, prefix = ''] = /^([\w-]+)(?:\.([\w-]+))?$/.exec(id.slice(MARK.length)) ?? []

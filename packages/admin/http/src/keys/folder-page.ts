@@ -39,7 +39,10 @@ function spanAfter(span: Boundary, key: Uint8Array, grouping: Grouping, reverse:
   return start && (intersect(span, { start, end: null }) ?? null)
 }
 
-/** @param after the `last` of the previous page @throws KvError */
+/**
+ * @param after the `last` of the previous page
+ * @throws KvError
+ */
 export async function readFolderPage(
   scan: Scanner,
   { span, limit, keysOnly, reverse }: PageRequest,

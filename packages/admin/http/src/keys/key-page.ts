@@ -39,7 +39,10 @@ const rangeOf = ({ span: { start, end }, limit, keysOnly, reverse }: PageRequest
 export const pageOfSnapshot = (client: CurrentClient, id: string, request: PageRequest): Promise<KeyPage> =>
   collect(snapshotCalls(client).pages(id, checkScan(rangeOf(request))), request.limit)
 
-/** The page shows one instant, unless it is stale or a node has no snapshots. @throws KvError */
+/**
+ * The page shows one instant, unless it is stale or a node has no snapshots.
+ * @throws KvError
+ */
 export async function readPage(
   client: CurrentClient,
   request: PageRequest,

@@ -44,7 +44,10 @@ export interface KeyRoute<Body = unknown> {
   readonly mayBeEmpty?: boolean
   /** Its content type, if it is not JSON. */
   readonly type?: string
-  /** @returns the response body, or undefined if there is none or it has been streamed @throws KvError */
+  /**
+   * @returns the response body, or undefined if there is none or it has been streamed
+   * @throws KvError
+   */
   handle(request: KeyRequest<Body>): Promise<unknown>
 }
 

@@ -30,7 +30,10 @@ export interface PageSizes {
   readonly folders: readonly Totals[]
 }
 
-/** @param span only its keys count, because the caller may read no others @throws KvError */
+/**
+ * @param span only its keys count, because the caller may read no others
+ * @throws KvError
+ */
 export async function measurePage(scan: Scanner, page: FolderPage, span: Boundary): Promise<PageSizes> {
   const keysMax = Math.min(FOLDER_KEYS_MAX, Math.floor(ALL_FOLDERS_KEYS / page.folders.length))
   const bytesMax = Math.min(FOLDER_BYTES, ALL_FOLDERS_BYTES / page.folders.length)

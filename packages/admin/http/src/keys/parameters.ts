@@ -45,7 +45,10 @@ export class Parameters {
   readonly #path: string
   readonly #values = new Map<string, Buffer>()
 
-  /** @param url as the client sent it @throws KvError BadRequest */
+  /**
+   * @param url as the client sent it
+   * @throws KvError BadRequest
+   */
   constructor(url: string, accepted: readonly ParameterName[]) {
     const at = url.indexOf('?')
     this.#path = at < 0 ? url : url.slice(0, at)

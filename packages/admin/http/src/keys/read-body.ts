@@ -7,7 +7,10 @@ import type { ByteBudget } from './byte-budget.ts'
 /** The limit of a route without a body. Fastify accepts none below it. */
 export const NO_BODY_BYTES = 1
 
-/** After a refusal, the rest of the body is discarded. @throws KvError */
+/**
+ * After a refusal, the rest of the body is discarded.
+ * @throws KvError
+ */
 export function readBody(response: ServerResponse, bytesMax: number, budget: ByteBudget): Promise<Buffer> {
   const { req: request } = response
   const tooLarge = (): KvError =>

@@ -41,7 +41,10 @@ export const snapshotRoutes = [
   }),
 ]
 
-/** The ID of the snapshot that a request names, if any. @throws KvError BadRequest */
+/**
+ * The ID of the snapshot that a request names, if any.
+ * @throws KvError BadRequest
+ */
 export function snapshotOf(parameters: Parameters): string | undefined {
   const id = parameters.text('snapshot')
   if (id === undefined) return undefined

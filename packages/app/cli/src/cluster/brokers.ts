@@ -24,7 +24,10 @@ const POLL_MS = 50
 /** Without a quorum a broker would wait longer, and the nodes must have their turn within 10 seconds. */
 const STOP_BEFORE_NODES_MS = 3_000
 
-/** Starts those that are not running, and adds new ones to the cluster's file. @throws KvError BadConfig if a port is taken */
+/**
+ * Starts those that are not running, and adds new ones to the cluster's file.
+ * @throws KvError BadConfig if a port is taken
+ */
 export function spawnBrokers(folder: string, ports: readonly BrokerPorts[]): Promise<Map<string, SpawnedNode>> {
   return withFolderLock(folder, async () => {
     const cluster = needCluster(folder)
@@ -50,7 +53,10 @@ export function spawnBrokers(folder: string, ports: readonly BrokerPorts[]): Pro
   })
 }
 
-/** @param check throws if waiting has become pointless @throws KvError if a broker exits or does not become ready */
+/**
+ * @param check throws if waiting has become pointless
+ * @throws KvError if a broker exits or does not become ready
+ */
 export async function untilBrokersReady(
   folder: string,
   spawned: ReadonlyMap<string, SpawnedNode>,
@@ -73,7 +79,10 @@ export async function untilBrokersReady(
   }
 }
 
-/** Brokers first, because they need the nodes to publish wills. @returns the names that had to be killed */
+/**
+ * Brokers first, because they need the nodes to publish wills.
+ * @returns the names that had to be killed
+ */
 export async function stopBrokersAndNodes({
   brokers = [],
   nodes,
@@ -81,7 +90,10 @@ export async function stopBrokersAndNodes({
   return [...(await stopNodes(brokers, STOP_BEFORE_NODES_MS)), ...(await stopNodes(nodes))]
 }
 
-/** Stops the broker, and deletes its directory. @throws KvError BadRequest if there is none of that name */
+/**
+ * Stops the broker, and deletes its directory.
+ * @throws KvError BadRequest if there is none of that name
+ */
 export async function removeBroker(folder: string, name: string, say: (text: string) => void): Promise<void> {
   await withFolderLock(folder, async () => {
     const cluster = needCluster(folder)

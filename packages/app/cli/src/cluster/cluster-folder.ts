@@ -61,7 +61,10 @@ export const logPath = (folder: string, name: string): string => join(folder, na
 export const dataPath = (folder: string, name: string): string => join(folder, name, 'data')
 export const exitPath = (folder: string, name: string): string => join(folder, name, 'exit.json')
 
-/** Undefined when there is none. @throws KvError BadConfig */
+/**
+ * Undefined when there is none.
+ * @throws KvError BadConfig
+ */
 export function readCluster(folder: string): ClusterFile | undefined {
   const path = join(folder, 'cluster.json')
   if (!existsSync(path)) return undefined

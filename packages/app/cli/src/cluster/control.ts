@@ -243,7 +243,10 @@ export async function wipe(
 `)
 }
 
-/** Cannot check if no node is running. @throws KvError TryLater if a range would lose its quorum */
+/**
+ * Cannot check if no node is running.
+ * @throws KvError TryLater if a range would lose its quorum
+ */
 async function requireQuorumWithout(running: readonly ClusterNode[], name: string): Promise<void> {
   if (running.length === 0) return
   const flags = { endpoints: running.map(({ rpc }) => rpc).join() }
@@ -269,7 +272,10 @@ async function requireQuorumWithout(running: readonly ClusterNode[], name: strin
   }
 }
 
-/** A node or broker by its name, or the `leader`. @throws KvError BadRequest, TryLater when it does not run */
+/**
+ * A node or broker by its name, or the `leader`.
+ * @throws KvError BadRequest, TryLater when it does not run
+ */
 async function runningNode(folder: string, target: string): Promise<ClusterProcess> {
   const cluster = needCluster(folder)
   const node = await namedNode(cluster, target)

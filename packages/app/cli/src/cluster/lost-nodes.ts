@@ -27,7 +27,10 @@ export async function lostNodes(folder: string, nodes: readonly ClusterNode[]): 
   )
 }
 
-/** A lost node may run only beside the survivors, each of which fences the ranges that it recovered. @throws KvError BadConfig */
+/**
+ * A lost node may run only beside the survivors, each of which fences the ranges that it recovered.
+ * @throws KvError BadConfig
+ */
 export async function requireSurvivors(folder: string, nodes: readonly ClusterNode[], name: string): Promise<void> {
   const down = nodes.flatMap((node) => (isRunning(node) ? [] : node.name))
   if (down.length < 2) return

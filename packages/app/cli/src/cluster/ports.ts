@@ -10,11 +10,17 @@ export interface NodePorts {
   readonly admin: string
 }
 
-/** The ports of nodes 1 to `count`. @throws KvError BadRequest */
+/**
+ * The ports of nodes 1 to `count`.
+ * @throws KvError BadRequest
+ */
 export const portsOf = (basePort: number, count: number): NodePorts[] =>
   Array.from({ length: count }, (_, index) => portsOfNode(basePort, index + 1))
 
-/** Node i, from 1: gRPC on P+i, admin on P+390+i. @throws KvError BadRequest */
+/**
+ * Node i, from 1: gRPC on P+i, admin on P+390+i.
+ * @throws KvError BadRequest
+ */
 export function portsOfNode(basePort: number, number: number): NodePorts {
   if (basePort < 1 || basePort + ADMIN_PORT_OFFSET + number > 65_535) {
     throw new KvError('BadRequest', `--base-port ${basePort} leaves no room for n${number}`, {

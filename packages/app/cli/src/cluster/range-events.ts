@@ -28,7 +28,10 @@ export class RangeEvents {
   #isUnavailable = false
   #rejectsWrites = false
 
-  /** @param endpoints of the running nodes @returns one line for each event since the last call */
+  /**
+   * @param endpoints of the running nodes
+   * @returns one line for each event since the last call
+   */
   async poll(endpoints: readonly string[]): Promise<string[]> {
     if (endpoints.length === 0) return this.#availability(true, 'unavailable: no node is running')
     const report = await bestReport(endpoints)

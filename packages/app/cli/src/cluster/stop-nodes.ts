@@ -4,7 +4,10 @@ import { isAlive, type ProcessIdentity, signal } from './process-identity.ts'
 const GRACE_PERIOD_MS = 6_000
 const POLL_MS = 25
 
-/** Sends SIGTERM, and SIGKILL after `withinMs`. @returns the names of the processes that had to be killed */
+/**
+ * Sends SIGTERM, and SIGKILL after `withinMs`.
+ * @returns the names of the processes that had to be killed
+ */
 export async function stopNodes(
   nodes: readonly (ProcessIdentity & { readonly name: string })[],
   withinMs = GRACE_PERIOD_MS,

@@ -20,7 +20,8 @@ const STOP_WITHIN_MS = 10_000
 
 /**
  * @param nodes in the order of their numbers
- * @returns the exit code, after a signal or when no node can run @throws KvError BadConfig if none may start
+ * @returns the exit code, after a signal or when no node can run
+ * @throws KvError BadConfig if none may start
  */
 export async function superviseMachine(
   nodes: readonly [NodeConfig, ...NodeConfig[]],

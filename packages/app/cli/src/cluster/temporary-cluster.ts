@@ -43,7 +43,10 @@ export interface NodeSurroundings {
   stopped(areKept: boolean): void
 }
 
-/** The nodes exit with this process, however it ends. @throws KvError Cancelled on a signal during start-up */
+/**
+ * The nodes exit with this process, however it ends.
+ * @throws KvError Cancelled on a signal during start-up
+ */
 export async function temporaryCluster(
   count: number,
   interrupted: Interruption,

@@ -47,7 +47,10 @@ export function refuseUnmetFlags(asked: ClusterShape, cluster: ClusterFile): voi
   }
 }
 
-/** Call it when the cluster is available: an outage can hide ranges. @throws KvError BadConfig */
+/**
+ * Call it when the cluster is available: an outage can hide ranges.
+ * @throws KvError BadConfig
+ */
 export async function refuseUnmetRanges({ folder, ranges }: ClusterShape, endpoints: readonly string[]): Promise<void> {
   if (ranges > 1 && !isPreSplit(await fetchView(endpoints, DESCRIBE_TIMEOUT_MS), ranges))
     throw refusal(

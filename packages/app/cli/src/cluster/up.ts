@@ -96,7 +96,8 @@ export async function up(options: UpOptions, say: (text: string) => void): Promi
 
 /**
  * Starts or resumes every process that is stopped or paused; --mqtt also adds the brokers that nodes lack. A failure
- * stops nothing, because the cluster belongs to an earlier command. @returns the exit code
+ * stops nothing, because the cluster belongs to an earlier command.
+ * @returns the exit code
  */
 async function alreadyRunning(
   options: UpOptions,
@@ -145,7 +146,10 @@ async function alreadyRunning(
   return 0
 }
 
-/** Tries every node, because the others may restore the quorum. @throws the error of the first one that could not start */
+/**
+ * Tries every node, because the others may restore the quorum.
+ * @throws the error of the first one that could not start
+ */
 async function spawnEach(folder: string, nodes: readonly ClusterNode[]): Promise<Map<string, SpawnedNode>> {
   const spawned = new Map<string, SpawnedNode>()
   const failures: unknown[] = []
@@ -219,7 +223,10 @@ export interface StartNodesOptions {
   readonly basePort: number
   /** Recorded as stopped, and not started. */
   readonly brokers?: readonly BrokerPorts[]
-  /** The names of nodes to which the same applies. @internal */
+  /**
+   * The names of nodes to which the same applies.
+   * @internal
+   */
   readonly except?: readonly string[]
   readonly mqttPort?: number | undefined
   readonly supervisor: ProcessIdentity | null
@@ -232,7 +239,10 @@ export interface StartedNodes {
   readonly spawned: ReadonlyMap<string, SpawnedNode>
 }
 
-/** Writes the nodes' configuration files and starts them. @throws KvError BadConfig if a port is taken */
+/**
+ * Writes the nodes' configuration files and starts them.
+ * @throws KvError BadConfig if a port is taken
+ */
 export async function startNodes(options: StartNodesOptions): Promise<StartedNodes> {
   const { folder, ports, basePort, supervisor, brokers = [], mqttPort, through = () => [] } = options
   await requireFreePorts([...ports, ...brokers])

@@ -6,7 +6,10 @@ import { KvError } from '@base-kv/base/internal'
 /** The nodes abort a backup after a minute without progress anyway. */
 const STALLED_MS = 60_000
 
-/** @returns a function that writes to it. @throws KvError BadRequest if it is a terminal */
+/**
+ * @returns a function that writes to it.
+ * @throws KvError BadRequest if it is a terminal
+ */
 export function takeStandardOutput(signal: AbortSignal): (bytes: Uint8Array) => Promise<void> {
   if (process.stdout.isTTY) {
     throw new KvError('BadRequest', 'a backup is not written to a terminal', {

@@ -168,7 +168,10 @@ async function writeChunk(
   return kept
 }
 
-/** Repeats the writes that a busy cluster has refused, for as long as it accepts some. @returns the results in any order */
+/**
+ * Repeats the writes that a busy cluster has refused, for as long as it accepts some.
+ * @returns the results in any order
+ */
 async function writeAll(
   records: readonly ImportRecord[],
   write: (record: ImportRecord) => Promise<boolean>,

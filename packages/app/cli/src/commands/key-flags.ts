@@ -9,7 +9,10 @@ export interface LiteralFlag {
   readonly literal?: boolean
 }
 
-/** Decodes a `hex:` or `base64:` prefix, unless --literal is given. @throws KvError BadRequest */
+/**
+ * Decodes a `hex:` or `base64:` prefix, unless --literal is given.
+ * @throws KvError BadRequest
+ */
 export function bytesOf(text: string, { literal }: LiteralFlag): Uint8Array {
   if (literal) return Buffer.from(text)
   try {
@@ -43,7 +46,10 @@ export function spanOf({ prefix, start, end, ...flags }: SpanFlags): KeySpan {
 
 export const hasSpan = ({ prefix, start, end }: SpanFlags): boolean => (prefix ?? start ?? end) !== undefined
 
-/** A plain number means seconds. @throws KvError BadRequest */
+/**
+ * A plain number means seconds.
+ * @throws KvError BadRequest
+ */
 export function parseTtl(text: string, flag = '--ttl'): number {
   const ttlMs = parseDurationMs(text, 's') ?? Number.NaN
   if (ttlMs >= limits.ttlMinMs && ttlMs <= limits.ttlMaxMs) return ttlMs
@@ -74,7 +80,10 @@ export const writeOut = (output: string | Uint8Array): Promise<void> =>
     process.stdout.write(output, (error) => (error ? reject(outputFailure(error)) : resolve())),
   )
 
-/** Like `bytesOf`, for a JSON field, which may have any type. @throws KvError BadRequest */
+/**
+ * Like `bytesOf`, for a JSON field, which may have any type.
+ * @throws KvError BadRequest
+ */
 export function bytesField(value: unknown, name: string, flags: LiteralFlag): Uint8Array {
   if (typeof value === 'string' && value.isWellFormed()) return bytesOf(value, flags)
   if (value === undefined) throw new KvError('BadRequest', `"${name}" is missing`, { hint: 'add it, as a string' })
@@ -90,7 +99,11 @@ export function bytesField(value: unknown, name: string, flags: LiteralFlag): Ui
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })
 
-/** Skips a byte order mark. @returns undefined for blank input @throws KvError BadRequest */
+/**
+ * Skips a byte order mark.
+ * @returns undefined for blank input
+ * @throws KvError BadRequest
+ */
 export function parseJson(
   bytes: Uint8Array,
   example: string,

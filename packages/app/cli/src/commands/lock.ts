@@ -24,7 +24,10 @@ const onStatus = ({ connected, reason }: WatchStatus): void =>
 
 const ownName = (): string => `${hostname()}:${process.pid}`
 
-/** @returns the command's exit code, or 3 if the lock was not acquired in time @throws KvError LeaseEnded if it was lost */
+/**
+ * @returns the command's exit code, or 3 if the lock was not acquired in time
+ * @throws KvError LeaseEnded if it was lost
+ */
 export const lock = (name: string, command: readonly string[], flags: LockFlags): Promise<number> =>
   holding(name, ownName(), flags, (held, ttlMs) => runHolding(held, ttlMs, command))
 

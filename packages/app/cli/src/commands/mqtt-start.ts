@@ -3,7 +3,10 @@ import { joinLocalCluster } from '../cluster/local-process.ts'
 import { parseEndpoints } from '../endpoints.ts'
 import { printWarning } from '../output/print-warning.ts'
 
-/** @param overrides the flags, by the settings that they stand for @throws KvError if the broker cannot start */
+/**
+ * @param overrides the flags, by the settings that they stand for
+ * @throws KvError if the broker cannot start
+ */
 export async function startBrokerCommand(
   file: string | undefined,
   overrides: Readonly<Record<string, string | undefined>>,

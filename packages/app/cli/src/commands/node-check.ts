@@ -16,7 +16,10 @@ interface CheckFlags {
 const SUMMARY =
   /^(node\.(name|processes)|cluster\.(name|seeds)|bootstrap\.expect|stores|dataDir|\w+\.(bind|advertise)|tls\.cert)$/
 
-/** Validates the file and the environment without starting a node. @throws KvError BadConfig */
+/**
+ * Validates the file and the environment without starting a node.
+ * @throws KvError BadConfig
+ */
 export async function checkNodeCommand({ config: file, processes, strict, output }: CheckFlags): Promise<void> {
   const format = parseFormat(output)
   const warnings: string[] = []

@@ -5,7 +5,11 @@ import { NODE_NUMBER_VARIABLE, superviseMachine } from '../cluster/supervise-mac
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 
-/** Runs until a signal stops the node, or the machine's nodes. @returns the exit code @throws KvError if it cannot start */
+/**
+ * Runs until a signal stops the node, or the machine's nodes.
+ * @returns the exit code
+ * @throws KvError if it cannot start
+ */
 export async function startNodeCommand({
   config: file,
   processes,

@@ -16,7 +16,10 @@ function toolArguments(name: string): string[] {
   })
 }
 
-/** Runs `bench`, `chaos` or `sim` in a child process. @returns its exit code */
+/**
+ * Runs `bench`, `chaos` or `sim` in a child process.
+ * @returns its exit code
+ */
 export function runScript(name: string, args: readonly string[]): Promise<number> {
   const child = spawn(process.execPath, [...toolArguments(name), ...args], { stdio: 'inherit' })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))

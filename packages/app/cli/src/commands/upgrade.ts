@@ -51,7 +51,10 @@ export async function upgradeCluster(flags: UpgradeFlags): Promise<number> {
   return status.blockers.length > 0 ? 1 : 0
 }
 
-/** Waits for all services but those that were unavailable at the start. @throws KvError DeadlineExceeded */
+/**
+ * Waits for all services but those that were unavailable at the start.
+ * @throws KvError DeadlineExceeded
+ */
 async function follow(api: UpgradeApi, first: UpgradeStatus, deadlineMs: number): Promise<UpgradeStatus> {
   const skipped = first.services.flatMap(({ name, unavailable }) => (unavailable ? name : []))
   const isFinished = ({ done, services }: UpgradeStatus): boolean =>
@@ -107,7 +110,10 @@ class UpgradeApi {
     return best?.status ?? this.#call('GET', undefined, CALL_TIMEOUT_MS)
   }
 
-  /** Starts the upgrade that `status` describes. @throws KvError */
+  /**
+   * Starts the upgrade that `status` describes.
+   * @throws KvError
+   */
   async start(status: UpgradeStatus): Promise<UpgradeStatus> {
     // Release 0.1.1 rejects the parameter in a PUT. Its target is always 2.
     this.#level = isCurrent(status) ? String(status.targetLevel) : undefined

@@ -28,7 +28,10 @@ interface Sample extends Dialect {
   readonly fault: DialectError | undefined
 }
 
-/** @returns undefined if the input has no rows @throws KvError BadRequest */
+/**
+ * @returns undefined if the input has no rows
+ * @throws KvError BadRequest
+ */
 export async function findLayout(input: Input, flags: ReadFlags, warn: Warn): Promise<Layout | undefined> {
   if (!/^(?:none|[1-9]\d*)$/.test(flags.header ?? 'none')) {
     throw new KvError('BadRequest', `--header ${flags.header} is invalid`, {
@@ -162,7 +165,10 @@ function namesColumn(row: Row): boolean {
   return (names[0] === 'key' || names.includes('value', 1)) && !/[\d/]/.test(row.cells.join())
 }
 
-/** @param row the header, or else the first row @param names empty if there is no header */
+/**
+ * @param row the header, or else the first row
+ * @param names empty if there is no header
+ */
 function findColumns(row: Row, names: readonly string[], flags: ReadFlags, warn: Warn) {
   const place = `line ${row.line}`
   const listed =

@@ -30,7 +30,10 @@ const quoteError = (line: number): DialectError =>
     },
   )
 
-/** Yields the rows that are not blank, up to the first fault. @throws KvError BadRequest */
+/**
+ * Yields the rows that are not blank, up to the first fault.
+ * @throws KvError BadRequest
+ */
 export async function* csvRows(input: Input, { delimiter, trim }: Dialect, usualCells = 1): AsyncGenerator<Row> {
   const parsed: { record: string[]; raw: string }[] = []
   const parser = parse({

@@ -31,7 +31,10 @@ export class JsonCursor {
     return `line ${this.#line}`
   }
 
-  /** Skips white space. @returns the next character, or '' at the end */
+  /**
+   * Skips white space.
+   * @returns the next character, or '' at the end
+   */
   async peek(): Promise<string> {
     do {
       for (; this.#at < this.#text.length; this.#at++) {

@@ -73,7 +73,10 @@ export async function spreadPrefix(client: KvClient, prefix: string): Promise<Ui
   return prefixes.sort(compareKeys)
 }
 
-/** Deletes only keys of the generated form, and the marker last. @returns their number */
+/**
+ * Deletes only keys of the generated form, and the marker last.
+ * @returns their number
+ */
 export async function cleanPrefix(client: KvClient, prefix: string): Promise<number> {
   await checkPrefix(client, prefix)
   let deleted = 0

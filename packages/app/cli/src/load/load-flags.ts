@@ -22,7 +22,10 @@ export interface LoadOptions extends WorkloadOptions {
   readonly valueBytes: number
 }
 
-/** @param keys the number of distinct keys or topics @throws KvError BadRequest */
+/**
+ * @param keys the number of distinct keys or topics
+ * @throws KvError BadRequest
+ */
 export function parseLoadFlags(flags: LoadFlags, keys: number, defaultRate: number): LoadOptions {
   if (!Object.hasOwn(keyPatterns, flags.pattern)) {
     throw new KvError('BadRequest', `unknown pattern "${flags.pattern}"`, {

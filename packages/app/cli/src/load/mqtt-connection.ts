@@ -91,7 +91,10 @@ export class MqttConnection {
     })
   }
 
-  /** @returns Session Present @throws KvError, and closes the connection */
+  /**
+   * @returns Session Present
+   * @throws KvError, and closes the connection
+   */
   async connect(identity: Identity): Promise<boolean> {
     const { credentials } = this.#settings
     const reply = await this.#ask(CONNECT_ID, {
@@ -116,7 +119,10 @@ export class MqttConnection {
         })
   }
 
-  /** @returns the acknowledgement @throws KvError if the connection closes first */
+  /**
+   * @returns the acknowledgement
+   * @throws KvError if the connection closes first
+   */
   request(packet: mqtt.IPublishPacket | mqtt.ISubscribePacket): Promise<mqtt.Packet> {
     const messageId = (this.#lastId = (this.#lastId % ID_MAX) + 1)
     return this.#ask(messageId, { ...packet, messageId })

@@ -23,7 +23,10 @@ const WATCHDOG = fileURLToPath(new URL('../../dist/lock/watchdog-main.js', impor
 
 export const say = (line: string): void => void process.stderr.write(`${escapeControls(line)}\n`)
 
-/** @returns the command's exit code @throws KvError LeaseEnded if the lock was lost */
+/**
+ * @returns the command's exit code
+ * @throws KvError LeaseEnded if the lock was lost
+ */
 export async function runHolding(
   lock: Lock,
   ttlMs: number,

@@ -3,7 +3,10 @@ import { asTyped } from '../program-name.ts'
 import { escapeControls } from './escape.ts'
 import { explainUnreachable } from './explain-unreachable.ts'
 
-/** One line on standard error: `error CODE: what happened; what to do`. @returns the exit code */
+/**
+ * One line on standard error: `error CODE: what happened; what to do`.
+ * @returns the exit code
+ */
 export function printError(thrown: unknown): number {
   const error = explainUnreachable(toKvError(thrown))
   const text = asTyped(`${error.message}; ${error.hint}`).replaceAll(/\s*\n\s*/g, ' ')

@@ -39,7 +39,10 @@ export interface Answer {
   raw(): string | Uint8Array
 }
 
-/** `-o`, else BASE_KV_OUTPUT, else the command's default. @throws KvError BadRequest */
+/**
+ * `-o`, else BASE_KV_OUTPUT, else the command's default.
+ * @throws KvError BadRequest
+ */
 export function parseFormat(flag: string | undefined, fallback?: Format): Format {
   const text = flag ?? (process.env.BASE_KV_OUTPUT || undefined)
   if (text === undefined) return fallback ?? (process.stdout.isTTY ? 'table' : 'json')

@@ -27,7 +27,10 @@ export interface CertificateRequest {
   readonly nowMs: number
 }
 
-/** Without an issuer, creates a self-signed CA. @throws KvError BadConfig if the issuer cannot sign */
+/**
+ * Without an issuer, creates a self-signed CA.
+ * @throws KvError BadConfig if the issuer cannot sign
+ */
 export async function issueCertificate(request: CertificateRequest, issuer?: KeyPair): Promise<KeyPair> {
   const { name, hosts = [], days, nowMs } = request
   const ca = issuer && (await openIssuer(issuer, nowMs))

@@ -6,7 +6,10 @@ import { KvError } from '@base-kv/base/internal'
 /** MQTT's limit. */
 const BYTES_MAX = 65_535
 
-/** Prompts twice on a terminal; otherwise takes the input without its final newline. @throws KvError BadRequest, Cancelled */
+/**
+ * Prompts twice on a terminal; otherwise takes the input without its final newline.
+ * @throws KvError BadRequest, Cancelled
+ */
 export async function readPassword(): Promise<Buffer> {
   const password = process.stdin.isTTY ? await prompt() : await readInput()
   if (password.length > 0 && password.length <= BYTES_MAX) return password
@@ -24,7 +27,10 @@ async function readInput(): Promise<Buffer> {
   return passwordOf(bytes, 'standard input')
 }
 
-/** The bytes of a file without what an editor adds: a byte order mark and a final newline. @throws KvError BadRequest */
+/**
+ * The bytes of a file without what an editor adds: a byte order mark and a final newline.
+ * @throws KvError BadRequest
+ */
 export function passwordOf(content: Buffer, source: string): Buffer {
   const bytes = content.toString('latin1')
   if (/^(?:\xff\xfe|\xfe\xff)/.test(bytes) && bytes.includes('\0'))

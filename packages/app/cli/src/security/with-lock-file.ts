@@ -5,7 +5,10 @@ import { poll } from '../poll.ts'
 const WAIT_MS = 10_000
 const POLL_MS = 20
 
-/** Runs an edit of a file while no other command edits it. @throws KvError TryLater if the lock stays taken */
+/**
+ * Runs an edit of a file while no other command edits it.
+ * @throws KvError TryLater if the lock stays taken
+ */
 export async function withLockFile(path: string, edit: () => Promise<void>): Promise<void> {
   const lock = `${path}.lock`
   const tryLock = (): Promise<'locked' | 'unwritable' | undefined> =>

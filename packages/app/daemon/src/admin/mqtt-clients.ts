@@ -87,7 +87,10 @@ export class MqttClients {
     return { sessions, next: last }
   }
 
-  /** @returns null if the client is not connected @throws KvError if its broker cannot tell */
+  /**
+   * @returns null if the client is not connected
+   * @throws KvError if its broker cannot tell
+   */
   async #ask(
     tenant: string,
     { session }: v1.GetSessionReply.$Properties,

@@ -5,7 +5,10 @@ import { retirements } from '../membership/gossip-records.ts'
 /** Balancer overrides and pins. Other registers describe nodes that a restored cluster does not have. */
 const SAVED_REGISTERS = /^[bp]\//
 
-/** The services to back up and the nodes to read them from. @param services from the durable member lists */
+/**
+ * The services to back up and the nodes to read them from.
+ * @param services from the durable member lists
+ */
 export function backupPlan(overlay: Overlay, services: readonly string[]): v1.BackupPlanReply.$Properties {
   const { stores } = overlay.landscape()
   const leading = stores.filter(

@@ -35,7 +35,10 @@ interface SpooledRange {
   readonly timed: SpooledPage[]
 }
 
-/** Calls `write` with the keys in ascending order. @throws KvError, and errors of the file system */
+/**
+ * Calls `write` with the keys in ascending order.
+ * @throws KvError, and errors of the file system
+ */
 export async function exportBackup(
   source: BackupSource,
   span: Boundary,

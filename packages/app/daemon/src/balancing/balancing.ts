@@ -131,7 +131,10 @@ export class Balancing {
     }))
   }
 
-  /** The change itself has been made, so a failure is only reported. @returns the problem; empty if there is none */
+  /**
+   * The change itself has been made, so a failure is only reported.
+   * @returns the problem; empty if there is none
+   */
   async pin(service: string, target: PinTarget, durationMs?: number): Promise<string> {
     try {
       await this.#balancers.pins.set(service, [target], durationMs)

@@ -19,7 +19,10 @@ export interface ChosenBalancers {
   readonly of: ReadonlyMap<string, OfService>
 }
 
-/** Also validates the settings of services that this node does not host. @throws KvError BadConfig */
+/**
+ * Also validates the settings of services that this node does not host.
+ * @throws KvError BadConfig
+ */
 export async function chooseBalancers(config: NodeConfig, log: Log): Promise<ChosenBalancers> {
   const registry = new FactoryRegistry(builtInFactories(coresOf(config)))
   await addCustomBalancers(registry, config)

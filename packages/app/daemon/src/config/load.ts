@@ -21,7 +21,10 @@ import { checkRelations, checkTls } from './relations.ts'
  */
 export const loadNodeConfig = (options: LoadOptions): NodeConfig => loadMachineConfig(options)[0]
 
-/** The configurations of all nodes that `node.processes` asks for. @throws KvError BadConfig */
+/**
+ * The configurations of all nodes that `node.processes` asks for.
+ * @throws KvError BadConfig
+ */
 export function loadMachineConfig(options: LoadOptions): [NodeConfig, ...NodeConfig[]] {
   const machine = loadSettings(schema, options)
   const limitBytes = machine.get<number | null>('limits.memoryBytes') ?? options.memoryLimitBytes ?? null

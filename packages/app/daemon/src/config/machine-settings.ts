@@ -28,7 +28,10 @@ const BYTES_PER_NODE = 1024 ** 3
 const SUPERVISOR_BYTES = 96 * 1024 ** 2
 const PROCESSES_MAX = 64
 
-/** How many nodes the machine runs. @throws KvError BadConfig if that would leave the data of one unused */
+/**
+ * How many nodes the machine runs.
+ * @throws KvError BadConfig if that would leave the data of one unused
+ */
 export function processCount({ get, origin }: Settings, limitBytes: number | null): number {
   const given = get<number | 'auto' | null>('node.processes') ?? 1
   const dataDir = get<string>('dataDir')
@@ -57,7 +60,10 @@ export function storedNodes(dataDir: string): number {
   )
 }
 
-/** Each node's part of the machine's memory limit. @throws KvError BadConfig if that is too little */
+/**
+ * Each node's part of the machine's memory limit.
+ * @throws KvError BadConfig if that is too little
+ */
 export function limitPerNode({ origin }: Settings, limitBytes: number | null, count: number): number | null {
   if (limitBytes === null || count === 1) return limitBytes
   const bytes = Math.floor((limitBytes - SUPERVISOR_BYTES) / count)
@@ -69,7 +75,10 @@ export function limitPerNode({ origin }: Settings, limitBytes: number | null, co
   )
 }
 
-/** @param number of the node, from 1 @throws KvError BadConfig if a derived value is invalid */
+/**
+ * @param number of the node, from 1
+ * @throws KvError BadConfig if a derived value is invalid
+ */
 export function settingsOfNode(machine: Settings, number: number): Settings {
   const { get, origin } = machine
   if (get('node.processes') === null) return machine

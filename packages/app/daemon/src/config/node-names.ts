@@ -15,6 +15,9 @@ export function derivationOf(name: string): { readonly first: string; readonly n
   return first === undefined ? undefined : { first, number: Number(number) }
 }
 
-/** The address of a machine's node, from that of its first node. @param number from 1 */
+/**
+ * The address of a machine's node, from that of its first node.
+ * @param number from 1
+ */
 export const derivedAddress = (first: string, number: number): string =>
   first.replace(/\d+$/, (port) => String(Number(port) + number - 1))

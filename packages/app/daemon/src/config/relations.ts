@@ -86,7 +86,10 @@ function checkBootstrap(config: NodeConfig, origin: (key: string) => Origin, exp
   )
 }
 
-/** Requires the three main paths with any other, and each file to be readable. @throws KvError BadConfig */
+/**
+ * Requires the three main paths with any other, and each file to be readable.
+ * @throws KvError BadConfig
+ */
 export function checkTls(
   paths: { readonly [Name in keyof TlsPaths]: string | null },
   origin: (key: string) => Origin,

@@ -38,7 +38,10 @@ export async function settleEviction(eviction: Eviction, deps: EvictionDeps): Pr
   return { kind: 'exit', error: await deps.identity.fence(eviction) }
 }
 
-/** Moves the closed stores of an unused second cluster out of the way. @returns their new directory */
+/**
+ * Moves the closed stores of an unused second cluster out of the way.
+ * @returns their new directory
+ */
 export async function abandonStores(dataDir: string, services: readonly string[]): Promise<string> {
   const target = join(dataDir, `abandoned-${realClock.wallMs()}`)
   await mkdir(join(target, 'stores'), { recursive: true, mode: 0o700 })

@@ -88,7 +88,10 @@ export class HealthMonitor {
     }
   }
 
-  /** Call it when a connection comes or goes. @returns the connected hosts */
+  /**
+   * Call it when a connection comes or goes.
+   * @returns the connected hosts
+   */
   noteLinks(): Set<string> {
     const { overlay, peers, clock } = this.#deps
     const connected = new Set(peers.known().flatMap((peer) => (peer.connected ? peer.host : [])))

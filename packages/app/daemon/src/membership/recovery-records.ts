@@ -21,7 +21,10 @@ export class RecoveryRecords {
     this.#deps = deps
   }
 
-  /** Resolves when the record is on this node's disk, and on a second one if another node answers. @throws KvError */
+  /**
+   * Resolves when the record is on this node's disk, and on a second one if another node answers.
+   * @throws KvError
+   */
   async publish(service: string, record: Recreation): Promise<void> {
     const key = `${RECREATION_PREFIX}${service}/${record.high}`
     await this.#deps.overlay.choose(new Map([[key, encodeRecreation(record)]]))

@@ -25,7 +25,10 @@ export class PluginThread {
     this.#worker.unref()
   }
 
-  /** One call at a time. @throws Error if the call fails or times out, or the thread has failed since the last call */
+  /**
+   * One call at a time.
+   * @throws Error if the call fails or times out, or the thread has failed since the last call
+   */
   async call<Method extends keyof PluginCalls>(
     method: Method,
     ...args: Parameters<PluginCalls[Method]>

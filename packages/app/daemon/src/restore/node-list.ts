@@ -14,7 +14,8 @@ interface Entry extends NodePlace {
 /**
  * @param texts each is `NAME[@MACHINE][:ZONE]`. A name that `node.processes` derives from another takes that node's place.
  * @param local the nodes of this machine
- * @returns by node name @throws KvError BadRequest
+ * @returns by node name
+ * @throws KvError BadRequest
  */
 export function readNodeList(
   texts: readonly string[],

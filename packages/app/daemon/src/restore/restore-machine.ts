@@ -117,7 +117,11 @@ export async function restoreMachine(
   return manifest
 }
 
-/** Marks all directories as unfinished. @returns whether all were empty @throws KvError BadRequest if one has other data */
+/**
+ * Marks all directories as unfinished.
+ * @returns whether all were empty
+ * @throws KvError BadRequest if one has other data
+ */
 async function claimDirectories(local: readonly NodeConfig[]): Promise<boolean> {
   const areEmpty: boolean[] = []
   for (const { dataDir } of local) {

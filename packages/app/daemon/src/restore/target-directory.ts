@@ -19,7 +19,10 @@ export const OVERRIDES_FILE = 'proposals.json'
 /** What an unfinished restore can leave beside the staging directory. */
 const LEFTOVERS = [OVERRIDES_FILE, MEMBERS_FILE, OWNER_FILE].flatMap((name) => [`${name}.new`, name])
 
-/** A node that started here would bootstrap an empty cluster. @throws KvError BadConfig */
+/**
+ * A node that started here would bootstrap an empty cluster.
+ * @throws KvError BadConfig
+ */
 export async function refuseUnfinishedRestore(
   dataDir: string,
   fileAt: (path: string) => DurableFile = durableFile,

@@ -41,7 +41,10 @@ export interface NodeContext extends NodeDeps {
   readonly stopSteps: StopSteps
 }
 
-/** Loads the certificates, the users and the plugins. @throws KvError BadConfig */
+/**
+ * Loads the certificates, the users and the plugins.
+ * @throws KvError BadConfig
+ */
 export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIoDeps): Promise<NodeContext> {
   const startedMs = realClock.monotonicMs()
   const log = deps.log.child({ node: config.node.name })

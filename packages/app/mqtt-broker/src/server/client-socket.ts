@@ -35,7 +35,10 @@ export class ClientSocket {
     return this.#stream.writableNeedDrain
   }
 
-  /** The writes of one tick share a system call. @param done called when the stream can take more, or is closed */
+  /**
+   * The writes of one tick share a system call.
+   * @param done called when the stream can take more, or is closed
+   */
   write(bytes: Buffer, done?: () => void): void {
     const stream = this.#stream
     if (stream.writableCorked === 0) {

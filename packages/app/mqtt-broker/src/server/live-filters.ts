@@ -15,7 +15,10 @@ export class LiveFilters {
     this.#emitter = emitter
   }
 
-  /** Resolves when messages arrive. @throws KvError BadRequest if the broker has too many filters */
+  /**
+   * Resolves when messages arrive.
+   * @throws KvError BadRequest if the broker has too many filters
+   */
   async add(filter: string, connection: Connection): Promise<void> {
     const entry = this.#entries.get(filter) ?? this.#listen(filter)
     entry.connections.add(connection)

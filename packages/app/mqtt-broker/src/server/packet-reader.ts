@@ -19,7 +19,10 @@ const LENGTH_BYTES_MAX = 4
 export interface PacketReaderDeps {
   /** An oversized PUBLISH has a `refusal`, and no payload. */
   packet(packet: mqtt.Packet): void
-  /** Called once. Nothing is parsed afterwards. @param version that of a CONNECT, if it could be read */
+  /**
+   * Called once. Nothing is parsed afterwards.
+   * @param version that of a CONNECT, if it could be read
+   */
   malformed(error: Error, version: number | undefined): void
   /** Whether to skip an oversized PUBLISH instead of treating it as malformed. */
   skipsOversized(isDuplicate: boolean): boolean

@@ -216,7 +216,10 @@ export class Subscriptions {
     return isAllowed
   }
 
-  /** Sets the error of each request that is refused, and undoes it. @throws if the cluster has failed */
+  /**
+   * Sets the error of each request that is refused, and undoes it.
+   * @throws if the cluster has failed
+   */
   async #establish(requests: readonly Request[]): Promise<void> {
     const [link, { groups, events }] = [this.#link, this.#deps]
     const started = requests.filter(({ error }) => !error)

@@ -99,7 +99,10 @@ export class SplitDefaults {
     return this.#largeLimit > 0 ? mergeLimit(this.#largeLimit, '/ 2') : null
   }
 
-  /** The same for ranges with load. @param isCostly whether their nodes are saturated, and the merge copies nothing */
+  /**
+   * The same for ranges with load.
+   * @param isCostly whether their nodes are saturated, and the merge copies nothing
+   */
   warmMergeLimit(left: RangeDescriptor, isCostly: boolean): MergeLimit {
     const limit = isCostly && this.#isEverywhere(left) ? this.#lastingLimit : this.#spreadLimit(left).limit
     return mergeLimit(limit, isCostly ? '* 3 / 4' : '/ 4')

@@ -87,7 +87,10 @@ export class WarmMerges {
     return estimate && 'mark' in estimate ? estimate.mark : ''
   }
 
-  /** @param lastedMs the age of the mark @returns why the pair merges or not; undefined if it is not warm */
+  /**
+   * @param lastedMs the age of the mark
+   * @returns why the pair merges or not; undefined if it is not warm
+   */
   judge({ left, right }: Pair, lastedMs: number): Evidence | Finding | undefined {
     const estimate = this.#estimates.get(left.range.id)
     if (estimate === undefined || 'status' in estimate) return estimate

@@ -95,7 +95,10 @@ export class NodeLoads {
     return this.#loads.get(store)?.speed ?? 1
   }
 
-  /** The same work counts for more on a slower store. @param rounds per second; 0 for the cost of the requests alone */
+  /**
+   * The same work counts for more on a slower store.
+   * @param rounds per second; 0 for the cost of the requests alone
+   */
   of(store: StoreId, rounds: number): number {
     const load = this.#loads.get(store)
     if (load === undefined) return 0

@@ -134,7 +134,10 @@ const mayReturn = ({ health, landscape }: View, waits: OutageWaits): StoreId[] =
     .filter((id) => !landscape.retired?.includes(id))
     .sort()
 
-/** Whether a store is being decommissioned, or one is gone and none has joined since. @param absent may still return */
+/**
+ * Whether a store is being decommissioned, or one is gone and none has joined since.
+ * @param absent may still return
+ */
 function hasShrunk(view: View, absent: readonly StoreId[]): boolean {
   if (view.landscape.stores.some((store) => isDecommissioning(store, view))) return true
   const changes = [...view.health].filter(([id, { isLive, restarts }]) => (isLive ? !restarts : !absent.includes(id)))

@@ -22,7 +22,10 @@ interface Criterion {
   rank?(placement: PlacementFacts, store: StoreId, vacancy: Vacancy): number
   /** Why the move would harm this criterion; null if it would not. */
   veto?(placement: PlacementFacts, giver: Giver, move: Relocation): string | null
-  /** The move that would help this criterion most, preferably one without a veto. @param free the stores without a voter */
+  /**
+   * The move that would help this criterion most, preferably one without a veto.
+   * @param free the stores without a voter
+   */
   imbalance?(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined
 }
 

@@ -98,7 +98,10 @@ export class Distribution {
     return Math.abs(offset) > this.#trigger ? Math.sign(offset) : 0
   }
 
-  /** Whether `from` has clearly more than `to`. @param isCorrecting as after `beginCorrection` */
+  /**
+   * Whether `from` has clearly more than `to`.
+   * @param isCorrecting as after `beginCorrection`
+   */
   separates(from: StoreId, to: StoreId, isCorrecting: boolean): boolean {
     return this.of(from) - this.of(to) > (isCorrecting ? this.slack : this.#band)
   }

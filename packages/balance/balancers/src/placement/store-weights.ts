@@ -32,7 +32,10 @@ export const coreShareOf = ({ statistics }: StoreDescriptor): number => Math.min
 
 const speedsIn = new WeakMap<Landscape, Weights | undefined>()
 
-/** The speed of each store as a multiple of the slowest one's. @returns undefined if they are about equal */
+/**
+ * The speed of each store as a multiple of the slowest one's.
+ * @returns undefined if they are about equal
+ */
 export function speedWeights(landscape: Landscape): Weights | undefined {
   if (speedsIn.has(landscape)) return speedsIn.get(landscape)
   const stores = supportsHeadroom(landscape.stores) ? landscape.stores : []

@@ -33,7 +33,10 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
 }
 
-/** Completes a move that an election interrupted, unless its stores have had trouble since. @returns whether it does */
+/**
+ * Completes a move that an election interrupted, unless its stores have had trouble since.
+ * @returns whether it does
+ */
 function resumeMove(plan: ReplicaPlan, entry: RouteEntry): boolean {
   const { view, live, placement, findings } = plan
   const { id, config } = entry.range

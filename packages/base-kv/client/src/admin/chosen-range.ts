@@ -14,7 +14,10 @@ export interface RangeSelector {
   readonly key?: string | undefined
 }
 
-/** Selects a range by ID or key. Both are optional if there is only one range. @throws KvError */
+/**
+ * Selects a range by ID or key. Both are optional if there is only one range.
+ * @throws KvError
+ */
 export async function chosenRange(client: DescribingClient, { range, key }: RangeSelector): Promise<string> {
   if (range !== undefined && key !== undefined) {
     throw new KvError('BadRequest', 'both a range ID and a key were given', { hint: 'specify only one' })
@@ -57,7 +60,10 @@ export async function chosenPair(
   })
 }
 
-/** Returns the two ranges adjacent at a key. @throws KvError BadRequest if no range starts there */
+/**
+ * Returns the two ranges adjacent at a key.
+ * @throws KvError BadRequest if no range starts there
+ */
 export async function rangesMeetingAt(
   client: DescribingClient,
   key: string,

@@ -100,7 +100,10 @@ export async function changeReplicas(router: Router, options: Timed<ChangeReplic
   return range ?? {}
 }
 
-/** A leader that is low on space rejects writes until it has handed the leadership back. @throws KvError NoSpace */
+/**
+ * A leader that is low on space rejects writes until it has handed the leadership back.
+ * @throws KvError NoSpace
+ */
 function refuseLowLeader({ nodes }: ClusterDescription, leader: string, target: string): void {
   const [from, to] = [leader, target].map((id) => nodes.find(({ store }) => store?.id === id)?.store)
   if (!to?.lowSpace || !from || from.lowSpace) return
@@ -109,7 +112,10 @@ function refuseLowLeader({ nodes }: ClusterDescription, leader: string, target: 
   })
 }
 
-/** A store that is low on space declines snapshots, so adding it would only wait for the timeout. @throws KvError NoSpace */
+/**
+ * A store that is low on space declines snapshots, so adding it would only wait for the timeout.
+ * @throws KvError NoSpace
+ */
 function refuseLowDisk(
   { nodes }: ClusterDescription,
   rangeId: string,
@@ -141,7 +147,10 @@ export async function splitRange(router: Router, options: Timed<SplitOptions>): 
   return { left: reply.range ?? {}, rightId: reply.rightId }
 }
 
-/** The message of a successful reply says why the pin may not have been stored. @throws KvError OutcomeUnknown */
+/**
+ * The message of a successful reply says why the pin may not have been stored.
+ * @throws KvError OutcomeUnknown
+ */
 function requirePin({ message }: v1.ManagementReply, done: string): void {
   if (!message) return
   throw new KvError('OutcomeUnknown', `${done}, but the requested pin may be missing: ${message}`, {
@@ -235,7 +244,10 @@ export function inNodeNames(error: KvError, description: ClusterDescription): Kv
   return message === error.message ? error : new KvError(error.code, message, { hint: error.hint, cause: error })
 }
 
-/** The route of the first range or key. @throws KvError NotFound for an ID, Unreachable for a key */
+/**
+ * The route of the first range or key.
+ * @throws KvError NotFound for an ID, Unreachable for a key
+ */
 function chosenRoute({ ranges }: ClusterDescription, { rangeIds: [id] = [], keys: [key] = [] }: RangeSelection): Route {
   if (key) return routeAt(ranges, key)
   const route = ranges.find(({ rangeId }) => rangeId === id)

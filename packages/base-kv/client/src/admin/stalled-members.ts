@@ -20,13 +20,19 @@ export class StalledMembers {
     }
   }
 
-  /** @param stores by default the range's voters @throws KvError TryLater if one of them is stalled */
+  /**
+   * @param stores by default the range's voters
+   * @throws KvError TryLater if one of them is stalled
+   */
   refuseAny(stores: readonly string[] = this.#voters): void {
     const [symptom] = stores.flatMap((store) => this.#symptoms.get(store) ?? [])
     if (symptom) throw new KvError('TryLater', symptom, { hint: 'repair it first; see `base-kv status`' })
   }
 
-  /** A new voter would block other changes, and a joint configuration without a quorum stops the range. @throws KvError */
+  /**
+   * A new voter would block other changes, and a joint configuration without a quorum stops the range.
+   * @throws KvError
+   */
   refuseVoters(voters: readonly string[]): void {
     const isQuorumStalled = 2 * voters.filter((store) => this.#symptoms.has(store)).length >= voters.length
     this.refuseAny(isQuorumStalled ? voters : voters.filter((store) => !this.#voters.includes(store)))

@@ -32,7 +32,8 @@ export class Applier {
 
   /**
    * Applies entries until the time budget or the write buffer runs out.
-   * @returns whether any entry was applied @throws KvError Corrupt
+   * @returns whether any entry was applied
+   * @throws KvError Corrupt
    */
   run(): boolean {
     const { machine, storage, host, handle } = this.#context

@@ -36,7 +36,8 @@ export class ApplyQueue {
   }
 
   /**
-   * The entry after `applied`, or undefined if none is committed. Call `took` after applying it. @throws KvError
+   * The entry after `applied`, or undefined if none is committed. Call `took` after applying it.
+   * @throws KvError
    * Corrupt
    */
   next(applied: LogIndex): Entry | undefined {

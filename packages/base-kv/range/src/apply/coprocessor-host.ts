@@ -218,7 +218,10 @@ export class CoprocessorHost {
     this.#spent(this.#queries, usage, false, begun)
   }
 
-  /** @returns the service's records for the right half of a split @throws KvError Corrupt */
+  /**
+   * @returns the service's records for the right half of a split
+   * @throws KvError Corrupt
+   */
   divide(key: Uint8Array): Pair[] {
     const right = new DetachedRecords()
     this.#changeRecords(() => this.#coprocessor.divide?.(key, right))

@@ -141,7 +141,8 @@ export interface Coprocessor {
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError
   /**
    * Answers a query once the range has established the requested consistency. It may be asynchronous: after a split or
-   * merge, `state` throws BadVersion and the query is retried. @throws KvError
+   * merge, `state` throws BadVersion and the query is retried.
+   * @throws KvError
    */
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array>
   /**

@@ -69,7 +69,10 @@ export class RequestPage {
   }
 }
 
-/** Answers are views on `bytes`. @throws KvError Corrupt */
+/**
+ * Answers are views on `bytes`.
+ * @throws KvError Corrupt
+ */
 export function readRequests(bytes: Uint8Array, each: EachRequest): void {
   const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -126,7 +126,8 @@ export class RequestTable {
   }
 
   /**
-   * The response to return instead of applying the command. Null: apply it and call `record`. @throws KvError Corrupt
+   * The response to return instead of applying the command. Null: apply it and call `record`.
+   * @throws KvError Corrupt
    */
   judge(id: RequestId): Uint8Array | KvError | null {
     const { client, sequence, seen, isRetry } = id
@@ -170,7 +171,10 @@ export class RequestTable {
     return seen < (this.#horizon + this.#position) / 2 || seen > this.#position
   }
 
-  /** The stored records. Do not call it while applying an entry. @throws KvError Corrupt */
+  /**
+   * The stored records. Do not call it while applying an entry.
+   * @throws KvError Corrupt
+   */
   *records(): Generator<Pair> {
     const head = this.#data.get('local', HEAD_KEY)
     if (!head) return
@@ -179,7 +183,10 @@ export class RequestTable {
     for (let number = first; number < next; number++) yield [pageKey(number), this.#page(number)]
   }
 
-  /** Adds the records of a mergee's table, within the merge's apply step. @throws KvError Corrupt */
+  /**
+   * Adds the records of a mergee's table, within the merge's apply step.
+   * @throws KvError Corrupt
+   */
   absorb(records: Iterable<Pair>): void {
     const index = this.#ready()
     this.#readBack(index, 0)

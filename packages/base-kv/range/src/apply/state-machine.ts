@@ -36,7 +36,10 @@ export interface Mergee {
   readonly floor?: number
   /** Has the load that it has measured. */
   readonly service?: CoprocessorHost | undefined
-  /** The records of its deduplication table. @throws KvError Corrupt */
+  /**
+   * The records of its deduplication table.
+   * @throws KvError Corrupt
+   */
   records(): Iterable<Pair>
   /** Closes the replica, so that it applies no more entries. */
   end(): void
@@ -110,7 +113,10 @@ export class StateMachine {
     return data.has(this.#id) && data.flushedApplied(this.#id) < this.#reshapedIndex
   }
 
-  /** Applies the next entry. @throws KvError Corrupt if it reads corrupt data; the replica must then be replaced */
+  /**
+   * Applies the next entry.
+   * @throws KvError Corrupt if it reads corrupt data; the replica must then be replaced
+   */
   apply(entry: Entry): AppliedEntry {
     if (entry.index !== this.#applied + 1) fail(`entry ${entry.index} does not follow applied ${this.#applied}`)
     const data = this.#readyData()
@@ -172,7 +178,10 @@ export class StateMachine {
     return { answers, needsPosition, stateChanged, split: half, absorbed: merge?.right ?? null }
   }
 
-  /** Switches to the data of an installed snapshot. @throws KvError Corrupt, or BadConfig for a newer format */
+  /**
+   * Switches to the data of an installed snapshot.
+   * @throws KvError Corrupt, or BadConfig for a newer format
+   */
   replace(data: RangeData, state: ReplicatedState, applied: LogIndex): void {
     this.#data = data
     this.#requests = new RequestTable(data)

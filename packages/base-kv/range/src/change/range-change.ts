@@ -37,7 +37,8 @@ export interface RangeChange {
 const NOTHING = new Uint8Array(0)
 
 /**
- * @returns the change, or the error that rejects the command @throws KvError Corrupt, or BadConfig for an unknown kind
+ * @returns the change, or the error that rejects the command
+ * @throws KvError Corrupt, or BadConfig for an unknown kind
  */
 export function changeRange(
   id: RangeId,

@@ -115,7 +115,10 @@ export class ReplicaCheck {
     this.#digested = null
   }
 
-  /** Called when this replica has just applied a verdict entry. @throws KvError Corrupt if it must be replaced */
+  /**
+   * Called when this replica has just applied a verdict entry.
+   * @throws KvError Corrupt if it must be replaced
+   */
   applyVerdict(entry: Entry): void {
     const { id, self, state, storage } = this.#context
     const { differ, odd } = decodeVerdict(onlyBody(entry.data))

@@ -4,7 +4,8 @@ import { HAS_META, metaBytes, type Pace, type Pair, type RangeView, writeMeta } 
 
 /**
  * SHA-256 in hex of the replicated state, the user keys and the local records. `pace` is awaited with the size of each
- * page. @throws KvError Corrupt, or whatever `pace` throws
+ * page.
+ * @throws KvError Corrupt, or whatever `pace` throws
  */
 export async function digestOf(view: RangeView, pace: Pace): Promise<string> {
   const hash = createHash('sha256')

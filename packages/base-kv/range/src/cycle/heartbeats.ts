@@ -18,7 +18,10 @@ export class Heartbeats {
     return this.#context.raft.takeSharedHeartbeats(nowMs, canShare)
   }
 
-  /** On a follower. @returns whether it follows that leader */
+  /**
+   * On a follower.
+   * @returns whether it follows that leader
+   */
   receive(nowMs: number, heartbeat: SharedHeartbeat): boolean {
     if (this.#context.closed || !this.#context.raft.stepSharedHeartbeat(nowMs, heartbeat)) return false
     this.#leadership.received(MessageType.heartbeat, nowMs)
@@ -26,7 +29,10 @@ export class Heartbeats {
     return true
   }
 
-  /** On the leader. @param syncMs the follower's sync time, or null if it refused the heartbeat */
+  /**
+   * On the leader.
+   * @param syncMs the follower's sync time, or null if it refused the heartbeat
+   */
   answered(nowMs: number, follower: Member, term: Term, syncMs: number | null): void {
     if (this.#context.closed) return
     this.#context.raft.sharedHeartbeatAnswered(nowMs, follower, term, syncMs)

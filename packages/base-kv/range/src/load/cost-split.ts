@@ -99,7 +99,10 @@ export class CostSplit {
     this.#window = window
   }
 
-  /** Adds the keys of a window to the pool. @returns all its keys, sorted */
+  /**
+   * Adds the keys of a window to the pool.
+   * @returns all its keys, sorted
+   */
   #pooled(latest: Uint8Array[]): Uint8Array[] {
     const pool = this.#pool
     const isSteady = pool && Math.abs(countBefore(latest, pool.median) / latest.length - pool.share) < MOVED_SHARE

@@ -82,7 +82,10 @@ export class LoadWindow {
     this.#cost += cost
   }
 
-  /** Before one pair is read. @returns whether it is sampled; if so, call `accessed` after the access */
+  /**
+   * Before one pair is read.
+   * @returns whether it is sampled; if so, call `accessed` after the access
+   */
   reads(): boolean {
     this.#reads++
     return ++this.#accesses === this.#nextDrawn && this.#drawn()
@@ -93,7 +96,10 @@ export class LoadWindow {
     this.#bytes += bytes
   }
 
-  /** Call before writing a pair. @returns whether it is sampled; if so, call `accessed` after the write */
+  /**
+   * Call before writing a pair.
+   * @returns whether it is sampled; if so, call `accessed` after the write
+   */
   writes(bytes: number): boolean {
     this.#writes++
     this.#bytes += bytes

@@ -85,7 +85,10 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
   return at === out.length ? out : out.subarray(0, at)
 }
 
-/** Calls `each` per command, in order; bodies are views on `data`. @throws KvError Corrupt, BadConfig for another version */
+/**
+ * Calls `each` per command, in order; bodies are views on `data`.
+ * @throws KvError Corrupt, BadConfig for another version
+ */
 export function decodeCommands(
   data: Uint8Array,
   each: (kind: number, body: Uint8Array, requestId: RequestId | null) => void,

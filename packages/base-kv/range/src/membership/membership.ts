@@ -55,7 +55,10 @@ export class Membership {
     this.#parts = parts
   }
 
-  /** Resolves when the target configuration is committed. @throws KvError */
+  /**
+   * Resolves when the target configuration is committed.
+   * @throws KvError
+   */
   async change(target: ReplicaTarget): Promise<void> {
     // A leader that removes itself can log nothing afterwards.
     const isLeaving = this.#context.isLeader && !target.voters.includes(this.#context.status().self.store)
@@ -87,7 +90,10 @@ export class Membership {
     )
   }
 
-  /** Runs a change while no other can start. @throws KvError TryLater if one is running */
+  /**
+   * Runs a change while no other can start.
+   * @throws KvError TryLater if one is running
+   */
   async exclusively<T>(change: () => Promise<T>): Promise<T> {
     if (this.#context.isChanging) throw refuse.changeInProgress()
     this.#context.isChanging = true
@@ -235,7 +241,10 @@ export class Membership {
     return { [Symbol.dispose]: () => set(undefined) }
   }
 
-  /** Whether every store that `target` adds has enabled this store's feature level. @throws KvError after the deadline */
+  /**
+   * Whether every store that `target` adds has enabled this store's feature level.
+   * @throws KvError after the deadline
+   */
   #admitsAll({ voters, learners }: ReplicaTarget, deadlineMs: number): boolean {
     const added = [...voters, ...learners].filter((store) => !this.members.some((member) => member.store === store))
     const [waiting] = added.filter((store) => !this.#context.host.levels.admits(store))

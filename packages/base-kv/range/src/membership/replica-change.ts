@@ -32,7 +32,10 @@ export interface ReplicaChangeHost {
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
   lags?(store: StoreId): boolean
-  /** Why the change must end before it promotes its new voters, or null. @internal */
+  /**
+   * Why the change must end before it promotes its new voters, or null.
+   * @internal
+   */
   cancellation?(): KvError | null
   /** The name of the store's node, for error messages. */
   nodeOf?(store: StoreId): string | null
@@ -72,7 +75,10 @@ export function checkReplicaTarget(target: ReplicaTarget): KvError | null {
   return null
 }
 
-/** Resolves when the target is the committed configuration. @throws KvError, NewReplicaFailed */
+/**
+ * Resolves when the target is the committed configuration.
+ * @throws KvError, NewReplicaFailed
+ */
 export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTarget): Promise<void> {
   const bad = checkReplicaTarget(target)
   if (bad) throw bad

@@ -88,7 +88,10 @@ export class MergeCoordinator {
     return nowMs - this.#drive.sinceMs >= FREEZE_TIMEOUT_MS + SYNCS_PER_OUTCOME * usualSyncMs(storage)
   }
 
-  /** Resolves with the version of the merged range. @throws KvError */
+  /**
+   * Resolves with the version of the merged range.
+   * @throws KvError
+   */
   begin({ right, ver: rightVer, end }: MergeTarget, ver: RangeVersion): Promise<RangeVersion> {
     const now = this.#context.state
     const refusal = now && (this.underWay ? refuse.changeInProgress() : refusePrepare(this.#context.id, now, ver))

@@ -39,7 +39,10 @@ export class MergeParticipant {
     return machine.applied >= task || (isLeader && hasAppliedOwnTerm)
   }
 
-  /** Commits the mergee's log up to `place`, which the merger's log proves. @returns false if the entry is missing */
+  /**
+   * Commits the mergee's log up to `place`, which the merger's log proves.
+   * @returns false if the entry is missing
+   */
   learnCommit(place: Place): boolean {
     const { raft } = this.#context
     const before = raft.commit
@@ -53,7 +56,10 @@ export class MergeParticipant {
     return this.#context.machine.service
   }
 
-  /** The records of the mergee's deduplication table. @throws KvError Corrupt */
+  /**
+   * The records of the mergee's deduplication table.
+   * @throws KvError Corrupt
+   */
   requestRecords(): Iterable<Pair> {
     return this.#context.machine.requests?.records() ?? []
   }

@@ -150,7 +150,8 @@ export class ReadPath {
   }
 
   /**
-   * Takes this corrupt replica out of service if the other members have a quorum without it. @returns whether it did
+   * Takes this corrupt replica out of service if the other members have a quorum without it.
+   * @returns whether it did
    */
   givesWay({ message }: KvError): boolean {
     const { raft, logger } = this.#context

@@ -37,7 +37,10 @@ export class Reads {
     if (this.#hasRoom(callback)) this.#collected.push(callback)
   }
 
-  /** Queues a read for the store's next leadership check. @returns false if it was rejected */
+  /**
+   * Queues a read for the store's next leadership check.
+   * @returns false if it was rejected
+   */
   collectForBatch(callback: ReadCallback): boolean {
     if (!this.#hasRoom(callback)) return false
     this.#unbatched.push(callback)

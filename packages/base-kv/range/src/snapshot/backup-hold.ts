@@ -16,7 +16,10 @@ export interface PinnedRange {
   readonly state: ReplicatedState
   /** Its state matches the view only while the hold lasts. */
   readonly coprocessor: Coprocessor
-  /** Verifies the checksums of the replica's table files. @throws KvError Corrupt */
+  /**
+   * Verifies the checksums of the replica's table files.
+   * @throws KvError Corrupt
+   */
   checkFiles(pace: Pace): Promise<void>
 }
 
@@ -32,7 +35,10 @@ export class BackupHold {
     context.proposalHolds++
   }
 
-  /** Waits until the entries in flight are applied, then pins a view. @throws KvError TryLater */
+  /**
+   * Waits until the entries in flight are applied, then pins a view.
+   * @throws KvError TryLater
+   */
   async pin(): Promise<PinnedRange> {
     const context = this.#context
     const { id, raft, machine } = context
@@ -52,7 +58,8 @@ export class BackupHold {
 
   /**
    * Resolves if the range committed nothing between `pin` and this call: the log has not grown, and a quorum read shows
-   * that no later leader existed. A frozen range fails that read. Releases the hold at once. @throws KvError TryLater
+   * that no later leader existed. A frozen range fails that read. Releases the hold at once.
+   * @throws KvError TryLater
    */
   confirm(): Promise<void> {
     const { id, raft } = this.#context

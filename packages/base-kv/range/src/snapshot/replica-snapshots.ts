@@ -35,7 +35,10 @@ export class ReplicaSnapshots {
     })
   }
 
-  /** Streams the state applied when the stream is first read, or resumes an earlier stream. @throws KvError */
+  /**
+   * Streams the state applied when the stream is first read, or resumes an earlier stream.
+   * @throws KvError
+   */
   send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
     const context = this.#context
     return this.outgoing.send(request, () => {
@@ -66,7 +69,10 @@ export class ReplicaSnapshots {
     })
   }
 
-  /** Whether the outgoing snapshots get the rate of repair: the range lacks a working voter, or its writes outrun the copy. @internal */
+  /**
+   * Whether the outgoing snapshots get the rate of repair: the range lacks a working voter, or its writes outrun the copy.
+   * @internal
+   */
   get isUrgent(): boolean {
     const { id, closed, isLeader, storage, dataBytes } = this.#context
     if (closed) return false

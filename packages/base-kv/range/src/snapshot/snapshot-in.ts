@@ -107,7 +107,10 @@ export class SnapshotIn {
     return this.#pull !== null
   }
 
-  /** Empty unless a snapshot has been arriving for a while. @internal */
+  /**
+   * Empty unless a snapshot has been arriving for a while.
+   * @internal
+   */
   statistics(): RangeStatistics {
     return (this.#pull && this.#progress?.statistics(this.#host.nowMs())) ?? {}
   }

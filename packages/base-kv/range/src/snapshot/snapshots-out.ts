@@ -27,7 +27,10 @@ export interface SnapshotSource {
   readonly provenance?: Provenance | undefined
   /** The size of the range, which sets how long the view may make no progress. */
   readonly bytes?: number
-  /** Verifies the files under the view. @throws KvError Corrupt, StorageFailed, or whatever `pace` throws */
+  /**
+   * Verifies the files under the view.
+   * @throws KvError Corrupt, StorageFailed, or whatever `pace` throws
+   */
   checkFiles(pace: Pace): Promise<void>
   /** @deprecated Is never called: a snapshot of corrupt files always fails. */
   givesWay?(corruption: KvError): boolean
@@ -237,7 +240,10 @@ export class SnapshotsOut {
   }
 }
 
-/** Records how far the part reaches. @returns whether it has keys that were not sent before */
+/**
+ * Records how far the part reaches.
+ * @returns whether it has keys that were not sent before
+ */
 function advances({ sent }: Open, { space, pairs }: SnapshotPairs): boolean {
   const [last, before] = [pairs.at(-1)?.[0], sent.get(space)]
   if (!last || (before && compareKeys(last, before) <= 0)) return false

@@ -103,7 +103,10 @@ export interface ScanOptions {
 }
 
 export interface RangeIterator extends AsyncDisposable {
-  /** Empty at the end. @throws KvError Corrupt */
+  /**
+   * Empty at the end.
+   * @throws KvError Corrupt
+   */
   next(step?: Step): Promise<readonly Pair[]>
   close(): Promise<void>
 }

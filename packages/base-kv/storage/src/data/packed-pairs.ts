@@ -20,7 +20,10 @@ export function packPairs(pairs: readonly Pair[]): Buffer {
   return packed
 }
 
-/** The pairs are views on `bytes`. @throws KvError Corrupt */
+/**
+ * The pairs are views on `bytes`.
+ * @throws KvError Corrupt
+ */
 export function unpackPairs(bytes: Uint8Array): Pair[] {
   const packed = asBuffer(bytes)
   const pairs: Pair[] = []

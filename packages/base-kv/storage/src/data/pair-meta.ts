@@ -36,7 +36,10 @@ export function writeMeta(out: Buffer, at: number, { revision, attributes }: Pai
   return out.writeDoubleLE(revision, out.writeUInt16LE(length, at + length))
 }
 
-/** Splits the first `length` bytes into value and trailer. @throws KvError Corrupt */
+/**
+ * Splits the first `length` bytes into value and trailer.
+ * @throws KvError Corrupt
+ */
 export function readVersioned(bytes: Uint8Array, length = bytes.length): VersionedValue {
   const data = asBuffer(bytes)
   const fixedAt = length - FIXED_BYTES

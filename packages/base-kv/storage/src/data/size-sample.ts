@@ -28,7 +28,10 @@ export class SizeSample {
   /** One bit for each bucket that has changed since `takeChangedBuckets`. */
   #changed = ALL_BUCKETS
 
-  /** A complete sample from its stored buckets. @internal */
+  /**
+   * A complete sample from its stored buckets.
+   * @internal
+   */
   static restore(thresholdBytes: number, sizes: Iterable<readonly [string, number]>): SizeSample {
     const sample = new SizeSample()
     sample.isComplete = true
@@ -100,7 +103,10 @@ export class SizeSample {
     return merged
   }
 
-  /** The pairs of each bucket that has changed since the last call. @internal */
+  /**
+   * The pairs of each bucket that has changed since the last call.
+   * @internal
+   */
   takeChangedBuckets(): Map<number, [key: string, size: number][]> {
     const buckets = new Map<number, [string, number][]>()
     for (let bucket = 0; bucket < SAMPLE_BUCKETS; bucket++) if (this.#changed & (1 << bucket)) buckets.set(bucket, [])

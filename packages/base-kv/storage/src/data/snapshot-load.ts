@@ -52,7 +52,10 @@ export class SnapshotLoads {
     return load.slots
   }
 
-  /** Called when a range has taken over the slots. @returns the sample of their keys, if a load has filled them */
+  /**
+   * Called when a range has taken over the slots.
+   * @returns the sample of their keys, if a load has filled them
+   */
   installed(slots: FreshSlots): SizeSample | undefined {
     const load = [...this.#loads].find((one) => one.slots === slots)
     if (load) this.#loads.delete(load)

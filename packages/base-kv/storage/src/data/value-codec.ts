@@ -78,7 +78,10 @@ export class PairEncoder {
   }
 }
 
-/** The value of a stored pair. @throws KvError Corrupt */
+/**
+ * The value of a stored pair.
+ * @throws KvError Corrupt
+ */
 export function decodeValue(slotKey: Uint8Array, stored: Uint8Array): StoredValue {
   const length = stored.length - TRAILER
   if (length < 0) throw corruptValue(slotKey, 'are too short')

@@ -61,7 +61,10 @@ export class Contents implements RecordVisitor {
     if (records !== null) readRecordList(records, this)
   }
 
-  /** A copy. @throws KvError Corrupt when the file is shorter than it was */
+  /**
+   * A copy.
+   * @throws KvError Corrupt when the file is shorter than it was
+   */
   get(key: Uint8Array): Uint8Array | undefined {
     if (!isEntryKey(key)) {
       const record = this.records.get(asBuffer(key).toString('latin1'))

@@ -58,7 +58,10 @@ export class DeletedSpans {
     return JSON.stringify(spans.map(({ first, last, bytes }) => [first, last, bytes]))
   }
 
-  /** Adds what `serialize` wrote. @throws SyntaxError or TypeError for other text */
+  /**
+   * Adds what `serialize` wrote.
+   * @throws SyntaxError or TypeError for other text
+   */
   restore(text: string): void {
     for (const [first, last, bytes] of JSON.parse(text) as unknown[][]) {
       const isSpan = typeof first === 'string' && typeof last === 'string' && first <= last

@@ -15,7 +15,10 @@ export class LevelLog implements LogEngine {
   /** LevelDB has no range delete: each entry costs a tombstone. */
   readonly discardEntriesMax = 1024
 
-  /** Opens the database in `directory` and its mirror beside it. @throws KvError BadConfig, Corrupt, StorageFailed */
+  /**
+   * Opens the database in `directory` and its mirror beside it.
+   * @throws KvError BadConfig, Corrupt, StorageFailed
+   */
   static async open(directory: string, memtableBytes = WRITE_BUFFER_BYTES_MAX): Promise<LevelLog> {
     const writeBufferBytes = Math.max(WRITE_BUFFER_BYTES_MIN, Math.min(memtableBytes, WRITE_BUFFER_BYTES_MAX))
     const options = { directory, writeBufferBytes, cacheBytes: 0, compression: false }

@@ -46,7 +46,10 @@ export class LogMirror {
     this.engine = engine
   }
 
-  /** Notes a put to the log. @returns whether the caller must also write it to the mirror */
+  /**
+   * Notes a put to the log.
+   * @returns whether the caller must also write it to the mirror
+   */
   track(key: Uint8Array, value: Uint8Array): boolean {
     const isReplica = key[0] === logKeys.replicas.start[0]
     if (!isReplica && key[0] !== logKeys.tombstones.start[0]) return false
@@ -57,7 +60,10 @@ export class LogMirror {
     return true
   }
 
-  /** Notes a delete from the log. @returns whether the caller must also delete the key from the mirror */
+  /**
+   * Notes a delete from the log.
+   * @returns whether the caller must also delete the key from the mirror
+   */
   untrack(key: Uint8Array): boolean {
     return this.#versions.delete(keyText(key))
   }

@@ -88,7 +88,10 @@ export class SpaceReclaimer {
     this.#running = this.#run()
   }
 
-  /** Compacts these slices at full speed, after earlier requests. @throws KvError NoSpace, Corrupt, TryLater */
+  /**
+   * Compacts these slices at full speed, after earlier requests.
+   * @throws KvError NoSpace, Corrupt, TryLater
+   */
   compact(slices: readonly EngineSlice[]): Promise<Compacted> {
     if (this.#requestCount >= REQUESTS_MAX)
       return Promise.reject(new KvError('TryLater', 'too many pending compactions'))

@@ -49,7 +49,10 @@ export class TableLinks {
     return numbers
   }
 
-  /** Links these tables of the open database, unless they are gone. @throws the error of the file system */
+  /**
+   * Links these tables of the open database, unless they are gone.
+   * @throws the error of the file system
+   */
   async add(numbers: Iterable<number>): Promise<void> {
     const unlinked = [...numbers].filter((number) => !this.#numbers.has(number))
     if (unlinked.length === 0) return
@@ -67,7 +70,8 @@ export class TableLinks {
 
   /**
    * Links all tables of the closed database, since LevelDB begins to compact as soon as it opens. The calls are synchronous,
-   * because a round trip to the thread pool costs several times as much as each. @throws the error of the file system
+   * because a round trip to the thread pool costs several times as much as each.
+   * @throws the error of the file system
    */
   async addBeforeOpening({ tables, nextFileNumber }: Manifest): Promise<void> {
     for (const number of this.#numbers) {
@@ -88,7 +92,11 @@ export class TableLinks {
     await syncDirectory(this.#directory)
   }
 
-  /** Verifies a linked table. @returns its fault, or null if it is intact or its link is gone @throws KvError StorageFailed */
+  /**
+   * Verifies a linked table.
+   * @returns its fault, or null if it is intact or its link is gone
+   * @throws KvError StorageFailed
+   */
   async check(number: number, pace?: Pace): Promise<string | null> {
     const fault = await checkTable(this.#directory, number, null, pace)
     return fault === null || fault.isMissing ? null : fault.reason

@@ -40,7 +40,10 @@ export class TableVerifier {
     this.#database = database
   }
 
-  /** Verifies every table, oldest first, or the rest of an interrupted pass. @throws KvError Corrupt */
+  /**
+   * Verifies every table, oldest first, or the rest of an interrupted pass.
+   * @throws KvError Corrupt
+   */
   async checkAll(pace: Pace): Promise<void> {
     const tables = [...this.#liveSizes()].sort(([a], [b]) => a - b)
     await this.checkConsumed()
@@ -52,7 +55,10 @@ export class TableVerifier {
     this.position.nextTable = 0
   }
 
-  /** Verifies the tables that may hold keys of these slices, and those that they were compacted from. @throws KvError Corrupt */
+  /**
+   * Verifies the tables that may hold keys of these slices, and those that they were compacted from.
+   * @throws KvError Corrupt
+   */
   async checkSlices(slices: readonly EngineSlice[], pace: Pace): Promise<void> {
     const nowMs = performance.now()
     for (const [number, atMs] of this.#verifiedMs) if (nowMs - atMs > TRUSTED_MS) this.#verifiedMs.delete(number)
@@ -67,7 +73,8 @@ export class TableVerifier {
   /**
    * Verifies the linked tables that compactions have consumed so far, and frees their space. It takes no `Pace`: it has to
    * keep up with compaction, which has just brought those tables into the page cache.
-   * @returns their number @throws KvError Corrupt, StorageFailed, TryLater (stopped)
+   * @returns their number
+   * @throws KvError Corrupt, StorageFailed, TryLater (stopped)
    */
   checkConsumed(): Promise<number> {
     const done = this.#checkingConsumed.then(() => this.#releaseConsumed())

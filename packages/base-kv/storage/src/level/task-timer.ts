@@ -10,7 +10,10 @@ export class TaskTimer {
     this.#timers = timers
   }
 
-  /** One call at a time. @throws KvError TryLater once stopped, which unwinds the task */
+  /**
+   * One call at a time.
+   * @throws KvError TryLater once stopped, which unwinds the task
+   */
   async sleep(ms: number): Promise<void> {
     this.throwIfStopped()
     await new Promise<void>((resolve) => {

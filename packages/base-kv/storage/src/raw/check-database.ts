@@ -81,7 +81,10 @@ async function suspectTables(directory: string, tables: Tables): Promise<Tables>
 export const manifestName = async (directory: string): Promise<string> =>
   (await readFile(join(directory, 'CURRENT'), 'utf8')).trim()
 
-/** The tables that the MANIFEST lists, by file number. @throws KvError Corrupt */
+/**
+ * The tables that the MANIFEST lists, by file number.
+ * @throws KvError Corrupt
+ */
 export async function liveTables(directory: string): Promise<ReadonlyMap<number, LiveTable>> {
   const manifest = await readManifest(directory, await namesIn(directory))
   if (typeof manifest === 'string') throw new KvError('Corrupt', manifest)
@@ -90,7 +93,8 @@ export async function liveTables(directory: string): Promise<ReadonlyMap<number,
 
 /**
  * The keys whose versions lie in two tables of one level other than 0, which LevelDB may compact wrongly
- * (level/snapshot-gate.ts). The database may be open. @throws KvError Corrupt
+ * (level/snapshot-gate.ts). The database may be open.
+ * @throws KvError Corrupt
  */
 export async function dividedKeys(directory: string): Promise<Uint8Array[]> {
   const tables = [...(await liveTables(directory)).values()].filter(({ level }) => level > 0)

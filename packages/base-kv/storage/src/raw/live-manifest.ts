@@ -17,12 +17,18 @@ export class LiveManifest {
     this.#directory = directory
   }
 
-  /** The tables at this moment, by file number. @throws KvError Corrupt */
+  /**
+   * The tables at this moment, by file number.
+   * @throws KvError Corrupt
+   */
   tables(): Promise<ReadonlyMap<number, LiveTable>> {
     return this.withTables((tables) => new Map(tables))
   }
 
-  /** Passes the tables at this moment to `read`, without copying them. @throws KvError Corrupt */
+  /**
+   * Passes the tables at this moment to `read`, without copying them.
+   * @throws KvError Corrupt
+   */
   async withTables<T>(read: (tables: ReadonlyMap<number, LiveTable>) => T): Promise<T> {
     await this.#update()
     return read(this.#edits.tables)

@@ -69,7 +69,10 @@ export class ManifestEdits implements Manifest {
   previousLogNumber = 0
   corruption: string | null = null
 
-  /** Takes the arguments of `parseLogFile`. @returns the offset after the last complete edit */
+  /**
+   * Takes the arguments of `parseLogFile`.
+   * @returns the offset after the last complete edit
+   */
   read(bytes: Uint8Array, from: number): number {
     let readTo = from
     const visit = (edit: Buffer, end: number): void => {

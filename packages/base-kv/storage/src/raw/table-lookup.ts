@@ -11,7 +11,10 @@ export interface KeyVersion {
   readonly value: Uint8Array | null
 }
 
-/** @returns the table's newest version of the key, if any. @throws KvError Corrupt, or the error of a failed read */
+/**
+ * @returns the table's newest version of the key, if any.
+ * @throws KvError Corrupt, or the error of a failed read
+ */
 export async function lookUp(path: string, size: number, key: Uint8Array): Promise<KeyVersion | undefined> {
   const corrupt = new KvError('Corrupt', `${path} has an invalid block`)
   const isAtOrAfter = (stored: Uint8Array): boolean => Buffer.compare(stored.subarray(0, -KEY_SUFFIX), key) >= 0

@@ -33,7 +33,10 @@ export class TableReader implements AsyncDisposable {
     this.#isTruncated = fileSize < size
   }
 
-  /** Verifies the footer, the indexes and the filter. @returns the data blocks in key order, or the fault */
+  /**
+   * Verifies the footer, the indexes and the filter.
+   * @returns the data blocks in key order, or the fault
+   */
   async dataBlocks(): Promise<Block[] | string> {
     if (this.#isTruncated) return 'the file is truncated'
     const roots = readRoots(await this.#read(Math.max(0, this.#size - FOOTER), FOOTER))
@@ -50,7 +53,10 @@ export class TableReader implements AsyncDisposable {
     return passesChecksum(bytes) ? bytes : `block at ${offset} fails its checksum`
   }
 
-  /** Verifies the whole file. `pace` is awaited periodically with the bytes verified since. @returns the fault, or null */
+  /**
+   * Verifies the whole file. `pace` is awaited periodically with the bytes verified since.
+   * @returns the fault, or null
+   */
   async check(pace?: Pace): Promise<string | null> {
     const blocks = await this.dataBlocks()
     return typeof blocks === 'string' ? blocks : this.#firstFault(blocks, pace)

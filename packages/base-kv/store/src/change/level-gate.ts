@@ -42,7 +42,10 @@ export class LevelGate {
     return this.#context.options.supportedLevel ?? LATEST_LEVEL
   }
 
-  /** Durable when resolved; the ranges follow in the background. @throws KvError */
+  /**
+   * Durable when resolved; the ranges follow in the background.
+   * @throws KvError
+   */
   async enable(level: number): Promise<void> {
     const { storage, logger, ranges, ticker } = this.#context
     if (level <= storage.level) return

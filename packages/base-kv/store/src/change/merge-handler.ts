@@ -59,7 +59,8 @@ export class MergeHandler {
   // ---- applying the commit-merge entry ------------------------------------------------------------------------------
 
   /**
-   * Whether the local mergee has applied its freeze; if not, blocks `left` on it. @throws KvError Corrupt if it never
+   * Whether the local mergee has applied its freeze; if not, blocks `left` on it.
+   * @throws KvError Corrupt if it never
    * can
    */
   ready(left: Range, { right, frozenAt }: MergePlan): boolean {

@@ -3,7 +3,8 @@ import type { ClusterConfig } from '@base-kv/landscape/internal'
 import type { MergeTarget, Range } from '@base-kv/range/internal'
 
 /**
- * Checks the preconditions of a merge. `right` is the local replica of `rightId`, if any. @returns the target or an
+ * Checks the preconditions of a merge. `right` is the local replica of `rightId`, if any.
+ * @returns the target or an
  * error
  */
 export function mergeTarget(left: Range, rightId: RangeId, right: Range | undefined): MergeTarget | KvError {

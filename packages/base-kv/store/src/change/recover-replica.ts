@@ -17,7 +17,9 @@ const SILENCE_ELECTION_TIMEOUTS = 4
 
 /**
  * Durable when resolved.
- * @param elsewhere the intact replicas on the other stores @returns the reopened replica @throws KvError
+ * @param elsewhere the intact replicas on the other stores
+ * @returns the reopened replica
+ * @throws KvError
  */
 export async function recoverAlone(
   context: StoreContext,

@@ -139,7 +139,10 @@ export class WritePacer {
     return this.#add(voterSetOf(config), config, { ...write, range, queueBytesMax })
   }
 
-  /** Resolves when this much of an incoming snapshot may be written. @throws KvError TryLater */
+  /**
+   * Resolves when this much of an incoming snapshot may be written.
+   * @throws KvError TryLater
+   */
   async admitSnapshot(bytes: number): Promise<void> {
     const { promise, resolve } = withResolvers<KvError | null>()
     const refusal = this.#add(SNAPSHOTS, null, { bytes, timeoutMs: Infinity, proceed: resolve }) ? await promise : null

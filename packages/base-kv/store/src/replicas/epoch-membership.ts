@@ -27,7 +27,10 @@ export class EpochMembership {
     this.#confirmed = true
   }
 
-  /** Whether the store may host `range`. @param known the cluster's epoch, used until the store has its own */
+  /**
+   * Whether the store may host `range`.
+   * @param known the cluster's epoch, used until the store has its own
+   */
   admits(range: RangeId, known: string | null = null): boolean {
     const epoch = this.#epoch ?? known
     return epoch === null || epoch === epochOf(range)

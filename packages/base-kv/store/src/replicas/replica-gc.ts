@@ -86,7 +86,10 @@ export class ReplicaGc {
     }
   }
 
-  /** Asks the group now whether the local replica was removed. @returns whether it was destroyed within `timeoutMs` */
+  /**
+   * Asks the group now whether the local replica was removed.
+   * @returns whether it was destroyed within `timeoutMs`
+   */
   async quitIfRemoved(id: RangeId, timeoutMs: number): Promise<boolean> {
     const { clock, timers } = this.#context.deps
     const { ranges, corrupt } = this.#replicas

@@ -102,7 +102,10 @@ export class ReplicaRegistry {
     )
   }
 
-  /** Creates a new range's only replica, with data. A crash midway leaves an empty replica. @throws KvError */
+  /**
+   * Creates a new range's only replica, with data. A crash midway leaves an empty replica.
+   * @throws KvError
+   */
   async createFilled(
     id: RangeId,
     { local, ...installation }: Pick<Installation, 'snapshot' | 'record'> & { readonly local: readonly Pair[] },
@@ -199,7 +202,10 @@ export class ReplicaRegistry {
     })
   }
 
-  /** Deletes a corrupt replica of a range that is gone, and quarantines its keys. @returns whether deletion began */
+  /**
+   * Deletes a corrupt replica of a range that is gone, and quarantines its keys.
+   * @returns whether deletion began
+   */
   abandon(id: RangeId): boolean {
     const corrupt = this.#corrupt.get(id)
     if (!corrupt || this.#inTransition.has(id) || this.#context.closed) return false

@@ -2,7 +2,10 @@
 import { KvError, limits } from '@base-kv/base/internal'
 import type { Range } from '@base-kv/range/internal'
 
-/** Makes room for one more view, evicting the longest idle one if needed. An urgent snapshot competes only with other urgent ones. @throws KvError TryLater */
+/**
+ * Makes room for one more view, evicting the longest idle one if needed. An urgent snapshot competes only with other urgent ones.
+ * @throws KvError TryLater
+ */
 export function makeRoomForView(ranges: Iterable<Range>, isUrgent = false): void {
   const outs = [...ranges].flatMap(({ driver: { snapshots } }) =>
     snapshots.outgoing.count > 0 && (!isUrgent || snapshots.isUrgent) ? snapshots.outgoing : [],

@@ -14,7 +14,10 @@ export function requestToWire({ indexMin, resume }: SnapshotRequest) {
   return { indexMin, resumeView: view, resumeSpace: SPACES.indexOf(position.space), resumeKey: position.key }
 }
 
-/** An invalid resume position restarts the stream from the beginning. @throws KvError BadRequest */
+/**
+ * An invalid resume position restarts the stream from the beginning.
+ * @throws KvError BadRequest
+ */
 export function requestFromWire(request: v1.PullSnapshotRequest): SnapshotRequest {
   if (!Number.isSafeInteger(request.indexMin)) throw new KvError('BadRequest', 'the snapshot index exceeds 2^53')
   const indexMin = logIndex(request.indexMin)
@@ -69,7 +72,10 @@ export class ChunkDecoder {
   hasEnded = false
   #total = 0
 
-  /** @returns null for the last chunk. @throws KvError Corrupt on a checksum or count mismatch */
+  /**
+   * @returns null for the last chunk.
+   * @throws KvError Corrupt on a checksum or count mismatch
+   */
   decode(chunk: v1.SnapshotChunk): SnapshotPart | null {
     if (chunk.snapshot) return headFromChunk(chunk)
     if (chunk.last) {

@@ -30,7 +30,10 @@ export class StoreBackup {
     return this.#context.storage.space.low
   }
 
-  /** Pauses the leaders for at most `holdMs` and pins a view of each. Call it once. @throws KvError TryLater */
+  /**
+   * Pauses the leaders for at most `holdMs` and pins a view of each. Call it once.
+   * @throws KvError TryLater
+   */
   hold(holdMs: number): Promise<{ readonly id: RangeId; readonly boundary: Boundary; readonly dataBytes: number }[]> {
     const { ranges, deps, storage } = this.#context
     for (const range of ranges.values()) if (range.isLeader) this.#holds.set(range.id, range.admin.holdForBackup())
@@ -45,13 +48,19 @@ export class StoreBackup {
     return Promise.all(pins)
   }
 
-  /** Resumes writes. @throws KvError TryLater unless every view was still current at the time of this call */
+  /**
+   * Resumes writes.
+   * @throws KvError TryLater unless every view was still current at the time of this call
+   */
   async confirm(): Promise<void> {
     await Promise.all([...this.#holds.values()].map((hold) => hold.confirm()))
     if (this.#phase === 'holding') this.#phase = 'confirmed'
   }
 
-  /** Streams a confirmed view, paced together with the store's snapshots, and closes it. @throws KvError */
+  /**
+   * Streams a confirmed view, paced together with the store's snapshots, and closes it.
+   * @throws KvError
+   */
   async *read(id: RangeId, onProgress: () => void = () => {}): Chunks {
     const pinned = this.#phase === 'confirmed' ? this.#unread.get(id) : undefined
     if (!pinned) throw new KvError('NotFound', `this backup has no confirmed, unread view of range ${shortRangeId(id)}`)

@@ -96,7 +96,10 @@ export class MemoryServerCall implements CallContext, BidiStream {
     this.#done = true
   }
 
-  /** The client has consumed that many bytes. @returns whether a waiting writer may be resumed */
+  /**
+   * The client has consumed that many bytes.
+   * @returns whether a waiting writer may be resumed
+   */
   took(bytes: number): boolean {
     this.#inFlightBytes -= bytes
     return this.#inFlightBytes < ROOM_BYTES && this.#roomRuns.length > 0

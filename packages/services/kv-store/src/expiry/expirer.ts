@@ -45,12 +45,18 @@ export class Expirer {
     return Math.min(sinceMs + ttlMs, clock.monotonicMs() + deadlineMs - Math.max(clock.wallMs(), clusterClock.wallMs()))
   }
 
-  /** Queues a timer. A distant `checkMs` is computed again every minute, because clocks change. @returns false if there is no room */
+  /**
+   * Queues a timer. A distant `checkMs` is computed again every minute, because clocks change.
+   * @returns false if there is no room
+   */
   schedule(timer: Timer, checkMs: number): boolean {
     return this.queue.set(timer, Math.min(checkMs, this.#deps.clock.monotonicMs() + MONOTONIC_TTL_MAX_MS))
   }
 
-  /** The time until a TTL ends, by the clocks that will end it. @param voters the clock of the key's range */
+  /**
+   * The time until a TTL ends, by the clocks that will end it.
+   * @param voters the clock of the key's range
+   */
   remainingMs({ sinceMs, ttlMs, deadlineMs }: Timer, voters: QuorumClock | undefined): number {
     const { clock, clusterClock } = this.#deps
     const leftMs = sinceMs + ttlMs - clock.monotonicMs()

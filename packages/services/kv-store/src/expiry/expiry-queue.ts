@@ -44,7 +44,10 @@ export class ExpiryQueue {
     return this.#timers.get(key)?.timer
   }
 
-  /** Replaces the key's timer. @returns false if there is no room */
+  /**
+   * Replaces the key's timer.
+   * @returns false if there is no room
+   */
   set(timer: Timer, dueMs: number): boolean {
     this.delete(timer.key)
     if (this.#weights[classOf(timer)] + weightOf(timer) > this.#weightMax) return false

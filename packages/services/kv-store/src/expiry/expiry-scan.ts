@@ -119,7 +119,10 @@ export class ExpiryScan {
     return Math.max(this.#dueMs, this.#endedMs + SCAN_INTERVAL_MIN_MS)
   }
 
-  /** Queues a timer, or else schedules a scan for it. @returns whether it was queued */
+  /**
+   * Queues a timer, or else schedules a scan for it.
+   * @returns whether it was queued
+   */
   track(timer: Timer): boolean {
     const { expirer } = this.#deps
     const checkMs = expirer.firstCheckMs(timer)

@@ -71,7 +71,10 @@ export class PinnedPart {
     this.#changes = changes.sort(([a], [b]) => compareText(a, b))
   }
 
-  /** Like one page of a plain scan. If the view is closed meanwhile, the result is wrong. @throws KvError */
+  /**
+   * Like one page of a plain scan. If the view is closed meanwhile, the result is wrong.
+   * @throws KvError
+   */
   page(request: v1.ScanRequest): Answer {
     const asked = toSpan(request)
     const isOneKey = asked.end === successor(asked.start) && holds(this.span, asked.start)

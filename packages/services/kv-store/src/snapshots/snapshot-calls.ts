@@ -41,7 +41,10 @@ export function snapshotCalls(snapshots: Snapshots, scans: Scans): Pick<ServiceT
   }
 }
 
-/** The pipeline operation, which returns one page. @throws KvError */
+/**
+ * The pipeline operation, which returns one page.
+ * @throws KvError
+ */
 export async function readSnapshotPage(
   snapshots: Snapshots,
   body: Uint8Array,

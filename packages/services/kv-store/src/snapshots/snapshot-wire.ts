@@ -44,7 +44,10 @@ export const noRoom = (why: string): KvError =>
     hint: 'close the snapshots that are no longer needed',
   })
 
-/** Sends a query to one store, which may be this node's. It is never sent twice. @throws KvError */
+/**
+ * Sends a query to one store, which may be this node's. It is never sent twice.
+ * @throws KvError
+ */
 export function askStore(
   gateway: Gateway,
   store: StoreId,

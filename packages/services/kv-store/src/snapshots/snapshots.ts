@@ -68,7 +68,10 @@ export class Snapshots {
     this.#open.sweep()
   }
 
-  /** Answers `locateSnapshot` and `decision` at a range. @throws KvError */
+  /**
+   * Answers `locateSnapshot` and `decision` at a range.
+   * @throws KvError
+   */
   query(kind: number, body: Uint8Array, reader: RangeReader, replica: KvReplica | null): Uint8Array {
     if (kind === KvQuery.locateSnapshot) {
       const request = decodeRequest(() => v1.SnapshotLocate.decode(body))
@@ -79,7 +82,10 @@ export class Snapshots {
     return v1.TxnDecision.encode(decisionToWire(replica?.state.txns.decision(id) ?? uncommitted(id))).finish()
   }
 
-  /** @returns the snapshot's name @throws KvError */
+  /**
+   * @returns the snapshot's name
+   * @throws KvError
+   */
   async open({ span, maxAgeMs }: v1.OpenSnapshotRequest, deadline: Deadline): Promise<string> {
     const { start, end } = toSpan(span)
     if (start >= end) throw new KvError('BadRequest', 'the span of the snapshot is empty')
@@ -95,7 +101,10 @@ export class Snapshots {
     return takeSnapshot(open, deadline, { gateway: this.#running.gateway, clock, timers })
   }
 
-  /** One page, as for a plain scan. @throws KvError */
+  /**
+   * One page, as for a plain scan.
+   * @throws KvError
+   */
   async page(name: string, scan: v1.ScanRequest.$Properties, consumer?: Consumer): Promise<Uint8Array> {
     return this.#send(name, KvQuery.readSnapshot, scan, consumer)
   }
@@ -105,7 +114,10 @@ export class Snapshots {
     return this.#send(name, KvQuery.renewSnapshot)
   }
 
-  /** Succeeds also if the snapshot has ended. @throws KvError */
+  /**
+   * Succeeds also if the snapshot has ended.
+   * @throws KvError
+   */
   async close(name: string): Promise<Uint8Array> {
     return this.#send(name, KvQuery.closeSnapshot)
   }

@@ -29,7 +29,10 @@ const TIMEOUT_MS_MAX = 10_000
 /** No attempt begins this close to the deadline, so that the caller learns why the last one failed. */
 const ANSWER_EARLY_MS = 250
 
-/** @returns the snapshot's name @throws KvError */
+/**
+ * @returns the snapshot's name
+ * @throws KvError
+ */
 export async function takeSnapshot(
   open: v1.OpenSnapshotRequest.$Properties,
   deadline: Deadline,

@@ -66,7 +66,10 @@ export function startLifetime(
 /** Rises whenever the key's lifetime starts again: with each renewal, and each write but an increment. An expire command names it. */
 export const expiryVersion = (revision: number, lifetime: Lifetime | null): number => lifetime?.renewedAt || revision
 
-/** The metadata fields of a GetReply or KeyValue. @param leftMs the time until a TTL ends */
+/**
+ * The metadata fields of a GetReply or KeyValue.
+ * @param leftMs the time until a TTL ends
+ */
 export function describeMeta(
   meta: PairMeta,
   leftMs: (lifetime: Lifetime) => number,

@@ -12,7 +12,10 @@ export const RecordName = {
   page: 'p',
 } as const
 
-/** Reads a record that an index lists. @throws KvError Corrupt */
+/**
+ * Reads a record that an index lists.
+ * @throws KvError Corrupt
+ */
 export function listedRecord(records: ServiceRecords, name: string): Uint8Array {
   const bytes = records.get(name)
   if (!bytes) throw new KvError('Corrupt', `service record ${name} is missing`)

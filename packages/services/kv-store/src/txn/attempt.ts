@@ -74,7 +74,10 @@ export class Attempt {
     this.#deps = deps
   }
 
-  /** Locks all keys, and evaluates the checks. Fails with the first prepare that does, while others may be in flight. @throws KvError */
+  /**
+   * Locks all keys, and evaluates the checks. Fails with the first prepare that does, while others may be in flight.
+   * @throws KvError
+   */
   async prepare(): Promise<Prepared> {
     const parts = await this.#prepareHome(this.#divide(this.#options.txn))
     while (parts.length > 0) {
@@ -105,7 +108,10 @@ export class Attempt {
     if (this.id.attempt > 0) this.#deps.release(this.id, this.#spans)
   }
 
-  /** Creates the pending decision, which must exist before any intent does. @returns the parts that remain */
+  /**
+   * Creates the pending decision, which must exist before any intent does.
+   * @returns the parts that remain
+   */
   async #prepareHome(parts: Part[]): Promise<Part[]> {
     const { home } = this.id
     const at = partIndex(parts, home)

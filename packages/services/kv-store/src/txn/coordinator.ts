@@ -99,19 +99,28 @@ export class TxnCoordinator {
     })
   }
 
-  /** Aborts the attempt unless it has committed, and finishes its intents in `spans` accordingly. @throws KvError */
+  /**
+   * Aborts the attempt unless it has committed, and finishes its intents in `spans` accordingly.
+   * @throws KvError
+   */
   async resolve(id: TxnId, spans: readonly Span[]): Promise<void> {
     const outcome = await this.#caller.write(id.home, KvCommand.abort, encodeDecision(uncommitted(id)))
     await this.#finish(decodeDecision(outcome), spans)
   }
 
-  /** Applies a committed transaction everywhere, then deletes its decision. @throws KvError */
+  /**
+   * Applies a committed transaction everywhere, then deletes its decision.
+   * @throws KvError
+   */
   async complete(decision: Decision): Promise<void> {
     await this.#finish(decision, decision.spans)
     await this.#caller.write(decision.id.home, KvCommand.forget, encodeDecision({ ...decision, spans: [] }))
   }
 
-  /** Runs attempts until one holds all its locks. @throws KvError */
+  /**
+   * Runs attempts until one holds all its locks.
+   * @throws KvError
+   */
   async #prepare({ store, deadline, sinceMs }: GatewayRequest, routed: RoutedTxn): Promise<Prepared> {
     const { gateway, clock } = this.#deps
     const unavailable = this.#unavailable

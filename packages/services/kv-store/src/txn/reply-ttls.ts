@@ -18,7 +18,10 @@ interface Reading {
   readonly end: Deadline
 }
 
-/** Call it just before `request`, a valid Txn, is executed. @returns the callback to execute it with */
+/**
+ * Call it just before `request`, a valid Txn, is executed.
+ * @returns the callback to execute it with
+ */
 export function correctingTtls(
   gateway: Gateway,
   timers: Timers,

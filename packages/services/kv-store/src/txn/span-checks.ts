@@ -19,7 +19,8 @@ export type ReadSpanKeys = (key: string, body: Uint8Array) => Promise<Uint8Array
 
 /**
  * @param locked the spans that the prepares returned, which are read in parallel
- * @returns the first check that fails @throws KvError
+ * @returns the first check that fails
+ * @throws KvError
  */
 export async function failedSpanCheck(
   checks: readonly SpanCheck[],
@@ -52,7 +53,10 @@ const tooLarge = (): KvError =>
     reason: 'transactionTooLarge',
   })
 
-/** Answers `KvQuery.spanKeys`. It waits for no lock, because those in the span belong to the caller. @throws KvError */
+/**
+ * Answers `KvQuery.spanKeys`. It waits for no lock, because those in the span belong to the caller.
+ * @throws KvError
+ */
 export async function spanKeys(request: v1.ScanRequest, state: RangeReader): Promise<Uint8Array> {
   const asked = toSpan(request)
   const [span] = clip([asked], toSpan(state.boundary))

@@ -41,7 +41,10 @@ export class UnavailableRanges {
     this.#deps = deps
   }
 
-  /** Waits for the suspected ranges of `txn`, with the deadline of `caller`. @throws KvError */
+  /**
+   * Waits for the suspected ranges of `txn`, with the deadline of `caller`.
+   * @throws KvError
+   */
   async awaitSuspects(caller: Caller, txn: Txn): Promise<void> {
     const keys = this.#suspectedKeys(txn, this.#deps.clock.monotonicMs() - SUSPECTED_MS)
     await Promise.all(

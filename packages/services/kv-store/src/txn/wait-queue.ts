@@ -128,7 +128,10 @@ export class WaitQueue {
     return this.#stalled.blocksScan(span) ? this.#stalled : span.start
   }
 
-  /** Holds back later prepares that write in `span`, which could otherwise starve a scan. @returns ends that */
+  /**
+   * Holds back later prepares that write in `span`, which could otherwise starve a scan.
+   * @returns ends that
+   */
   holdSpan(span: Span): () => void {
     const scan = { span, sinceMs: this.#deps.clock.monotonicMs() }
     this.#scans.add(scan)

@@ -112,7 +112,10 @@ export class BoundaryRounds {
     return clip(this.#deps.progress.marks, target).every(({ counter }) => counter >= target.counter)
   }
 
-  /** Retries until the watch closes. `part` is one range, unless that has split. @returns the marks to reach */
+  /**
+   * Retries until the watch closes. `part` is one range, unless that has split.
+   * @returns the marks to reach
+   */
   async #fence(part: Span): Promise<Mark[]> {
     const { ranges, progress, timers } = this.#deps
     const targets: Mark[] = []

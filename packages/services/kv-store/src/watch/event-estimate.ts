@@ -12,7 +12,10 @@ export interface Estimate {
   readonly bytes: number
 }
 
-/** @param body must be valid @returns null if the command writes no recorded key */
+/**
+ * @param body must be valid
+ * @returns null if the command writes no recorded key
+ */
 export const estimateCommand = (
   kind: number,
   body: Uint8Array,

@@ -122,7 +122,8 @@ export class History {
 
   /**
    * Reads about `bytesMax` of the events after `from`. The part starts where `from` does, but may be narrower, or end
-   * before `counter`. @throws KvError Corrupt
+   * before `counter`.
+   * @throws KvError Corrupt
    */
   read(from: Mark, counter: number, bytesMax: number): HistoryPart {
     const newer = this.#pages.filter((page) => page.last > from.counter && overlaps(page, from))
@@ -145,7 +146,10 @@ export class History {
     return fit({ ...span, counter }, events, bytesMax)
   }
 
-  /** The position of the last event after `from`, or else its counter. @throws KvError Corrupt */
+  /**
+   * The position of the last event after `from`, or else its counter.
+   * @throws KvError Corrupt
+   */
   lastPosition(from: Mark): number {
     let last = from.counter
     for (const page of this.#pages.toReversed()) {

@@ -90,7 +90,10 @@ export class Poll {
     return { parts, complete: false }
   }
 
-  /** The answer to a fence. @throws KvError HistoryLost, Corrupt */
+  /**
+   * The answer to a fence.
+   * @throws KvError HistoryLost, Corrupt
+   */
   undelivered(): Uint8Array {
     this.#checkHistory(this.#marks)
     const undelivered = this.#marks.flatMap((mark) => {

@@ -30,7 +30,11 @@ export const RETRY_TIMEOUT_MS = 8_000
 export const interrupted = (why: string): KvError =>
   new KvError('TryLater', `the watch was interrupted: ${why}`, { hint: 'watch again with the last cursor' })
 
-/** For an idempotent request, which another replica can answer if one is corrupt. @returns the error @throws it, if a retry cannot help */
+/**
+ * For an idempotent request, which another replica can answer if one is corrupt.
+ * @returns the error
+ * @throws it, if a retry cannot help
+ */
 export function retryable(thrown: unknown): KvError {
   const error = toKvError(thrown)
   if (!isRetryableIfIdempotent(error) && error.code !== 'Corrupt') throw error
@@ -81,7 +85,10 @@ export class RangeCalls {
     return toMark(v1.SpanCounter.decode(await this.#caller.write(key, KvCommand.registerFeed, body)))
   }
 
-  /** Equal long polls are sent once. @param onShared called if this request is not sent for that reason */
+  /**
+   * Equal long polls are sent once.
+   * @param onShared called if this request is not sent for that reason
+   */
   poll(key: string, request: v1.WatchPoll.$Properties, onShared: () => void): Promise<v1.WatchPolled> {
     const body = v1.WatchPoll.encode(request).finish()
     // A watcher that is catching up needs a read that starts after its own call.

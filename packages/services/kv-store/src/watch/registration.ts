@@ -37,7 +37,11 @@ export class Registration {
     this.#deps = deps
   }
 
-  /** For a new watch. @returns the ranges' counters @throws KvError */
+  /**
+   * For a new watch.
+   * @returns the ranges' counters
+   * @throws KvError
+   */
   async register(): Promise<Mark[]> {
     const parts = this.#deps.ranges.divide(this.#watched)
     const marks = await Promise.all(parts.map((part) => this.#registerPart(part, true)))

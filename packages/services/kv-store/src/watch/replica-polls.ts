@@ -62,7 +62,10 @@ export class ReplicaPolls {
     this.#events.push(event)
   }
 
-  /** Runs on the leader for every valid command. @returns why the command should not be logged now */
+  /**
+   * Runs on the leader for every valid command.
+   * @returns why the command should not be logged now
+   */
   admit(kind: number, body: Uint8Array): KvError | null {
     const { state, span } = this.#replica
     const isRegistration = kind === KvCommand.registerFeed

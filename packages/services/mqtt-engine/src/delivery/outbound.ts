@@ -189,7 +189,10 @@ export class Outbound {
     if (done) this.#buffer.afterDrain(done)
   }
 
-  /** Handles PUBACK, PUBREC or PUBCOMP. @returns the PUBREL to send at once, if any */
+  /**
+   * Handles PUBACK, PUBREC or PUBCOMP.
+   * @returns the PUBREL to send at once, if any
+   */
   acknowledge(packet: LinkPacket): Packet | null {
     const { cmd, messageId = 0, reasonCode = 0 } = packet
     // A PUBREC that refuses the message ends its delivery [MQTT-4.4.0-2].

@@ -32,7 +32,10 @@ export interface QueueSenderDeps {
   readonly record: ExchangeRecord
   /** The highest QoS of the subscriptions that match the message now, if any does. */
   grantedQos(packet: Packet): number | undefined
-  /** @param isResent it may have been sent before @returns the packet to send, or null to discard the message */
+  /**
+   * @param isResent it may have been sent before
+   * @returns the packet to send, or null to discard the message
+   */
   prepare(packet: Packet, isResent: boolean): Packet | null
   send(packet: Packet): void
   sendUnqueued(packet: Packet): void
@@ -137,7 +140,10 @@ export class QueueSender {
     this.wake()
   }
 
-  /** Call it for each live message above QoS 0. @param unqueued the message, if it was not added to the queue */
+  /**
+   * Call it for each live message above QoS 0.
+   * @param unqueued the message, if it was not added to the queue
+   */
   published(unqueued: Packet | null): void {
     if (unqueued) this.#overflow.add(unqueued)
     else this.#end++

@@ -58,14 +58,20 @@ export class ReadAhead {
     this.#bytes -= this.#held.shift()?.bytes ?? 0
   }
 
-  /** Notes the messages that a write has returned. @param next the sequence number after them */
+  /**
+   * Notes the messages that a write has returned.
+   * @param next the sequence number after them
+   */
   delivered(messages: readonly Fetched[], next: number): void {
     while ((this.#held.at(0)?.sequence ?? next) < next) this.removeFirst()
     this.#next = Math.max(this.#next, next)
     if (messages.length > 0) this.#isUseful = messages.every(needsNoWrite)
   }
 
-  /** Reads a page if one write could not deliver the rest. @param end the estimated end of the queue */
+  /**
+   * Reads a page if one write could not deliver the rest.
+   * @param end the estimated end of the queue
+   */
   fill(end: number, window: number): void {
     const { length } = this.#held
     if (!this.#isUseful || this.#isReading || length >= HELD_MESSAGES || this.#bytes >= HELD_BYTES) return

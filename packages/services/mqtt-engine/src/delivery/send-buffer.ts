@@ -164,7 +164,10 @@ export class SendBuffer {
     if (!this.#hasRoom) await new Promise<void>((resolve) => this.#whenRoom.push(resolve))
   }
 
-  /** Call it when the connection has closed. @returns the jobs that another member can take, oldest first */
+  /**
+   * Call it when the connection has closed.
+   * @returns the jobs that another member can take, oldest first
+   */
   close(): LivePacket[] {
     const waiting = this.#waiting.clear()
     for (const packet of waiting) if (this.#isRecordedAhead(packet)) this.#deps.record?.set(packet, true)

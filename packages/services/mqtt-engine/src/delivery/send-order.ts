@@ -9,7 +9,10 @@ import { isRetained } from './unreleased-topics.ts'
 
 export interface SendOrderDeps {
   isSocketFull(): boolean
-  /** Writes or discards the packet. @returns false if it must wait */
+  /**
+   * Writes or discards the packet.
+   * @returns false if it must wait
+   */
   trySend(packet: LinkPacket): boolean
 }
 

@@ -59,7 +59,10 @@ export class StoredQueue {
     this.#throttle = throttle
   }
 
-  /** Safe to repeat after a failure. @throws SessionLost */
+  /**
+   * Safe to repeat after a failure.
+   * @throws SessionLost
+   */
   advance(round: Round): Promise<v1.DeliverReply.$Properties> {
     return this.#throttle.run(() => this.#advance(round))
   }
@@ -78,7 +81,10 @@ export class StoredQueue {
     return this.#advanceAtLevel1(round)
   }
 
-  /** Reads a page without changing the queue. @throws SessionLost */
+  /**
+   * Reads a page without changing the queue.
+   * @throws SessionLost
+   */
   async peek(from: number): Promise<Fetched[]> {
     const request = { ...this.#owned, limit: stateLimits.itemsMax, after: from > 0 ? from - 1 : null }
     const { messages } = this.#check(await this.#throttle.run(() => this.#inboxes.fetch(request)))
@@ -89,14 +95,20 @@ export class StoredQueue {
     })
   }
 
-  /** Stores the packet identifiers with which messages from `peek` were sent. Safe to repeat. @throws SessionLost */
+  /**
+   * Stores the packet identifiers with which messages from `peek` were sent. Safe to repeat.
+   * @throws SessionLost
+   */
   async markSent(entries: readonly QueueEntry[]): Promise<void> {
     const mark = ({ messageId, origin }: QueueEntry): Promise<v1.MessageReply.$Properties> =>
       this.#throttle.run(() => this.#inboxes.update({ ...this.#owned, ...origin, messageId, ownId: true }))
     for (const reply of await Promise.all(entries.map(mark))) this.#check(reply)
   }
 
-  /** Replaces the packet of a message that has its identifier. @throws SessionLost */
+  /**
+   * Replaces the packet of a message that has its identifier.
+   * @throws SessionLost
+   */
   async replace(messageId: number, packet: Packet): Promise<void> {
     this.#check(await this.#inboxes.update({ ...this.#owned, messageId, packet: toBytes(packet) }))
   }

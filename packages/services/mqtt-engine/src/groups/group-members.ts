@@ -56,7 +56,10 @@ export interface GroupMembersDeps {
   departures(): GroupUpkeep | undefined
   isClosed(): boolean
   failed(error: unknown): void
-  /** Removes filters from the client's stored session. @throws SessionLost, also without filters */
+  /**
+   * Removes filters from the client's stored session.
+   * @throws SessionLost, also without filters
+   */
   unsubscribe(client: Client, filters: readonly string[]): Promise<void>
 }
 

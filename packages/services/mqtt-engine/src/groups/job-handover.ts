@@ -73,7 +73,10 @@ export class JobHandover {
     this.#deps = deps
   }
 
-  /** For a clean member. Never rejects. @param jobs on the member's private topics */
+  /**
+   * For a clean member. Never rejects.
+   * @param jobs on the member's private topics
+   */
   async reassign(client: string, jobs: readonly LivePacket[]): Promise<void> {
     const untilMs = performance.now() + RETRY_MS
     const shouldRetry = (thrown: unknown): boolean => {
@@ -87,7 +90,10 @@ export class JobHandover {
     }
   }
 
-  /** For a persistent session that is about to be deleted. @throws SessionLost if another connection has taken it */
+  /**
+   * For a persistent session that is about to be deleted.
+   * @throws SessionLost if another connection has taken it
+   */
   async beforeDelete(client: string, { session, subscriptions }: Found): Promise<void> {
     const { tenant, state } = this.#deps
     const filters = (subscriptions ?? []).flatMap(({ filter }) =>
@@ -116,7 +122,10 @@ export class JobHandover {
     return this.#passOn(client, [job], () => {})
   }
 
-  /** Moves the denied jobs of a queue to the members that can take them. @returns the last sequence number examined */
+  /**
+   * Moves the denied jobs of a queue to the members that can take them.
+   * @returns the last sequence number examined
+   */
   async clearDenied(owned: OwnedSession, { isDenied, discardsRest, after = null }: Denial): Promise<number | null> {
     let last = after
     const isOwned = await this.#forPages(owned, after, async (messages) => {

@@ -43,7 +43,10 @@ export class MemberChoice {
     return this.#read(jobs.flatMap((job) => (this.#needsStates(job) ? job.candidates.slice(0, 1) : [])))
   }
 
-  /** Removes the chosen member from the job's candidates. @returns undefined if there is none */
+  /**
+   * Removes the chosen member from the job's candidates.
+   * @returns undefined if there is none
+   */
   async take(job: Job): Promise<Route | undefined> {
     const { candidates } = job
     let best = 0
@@ -61,7 +64,10 @@ export class MemberChoice {
     return chosen
   }
 
-  /** Notes that a member's queue has refused the job. @returns whether another candidate is more likely to get it */
+  /**
+   * Notes that a member's queue has refused the job.
+   * @returns whether another candidate is more likely to get it
+   */
   refused(member: Route, job: Job): boolean {
     const state = this.#known.get(keyOf(member))
     if (state) state.room = 0

@@ -2,7 +2,10 @@
 import type { Packet } from './packet.ts'
 import { violation } from './reasons.ts'
 
-/** @param sent the last packet that the broker has sent in the exchange @returns the reason to close the connection, or null */
+/**
+ * @param sent the last packet that the broker has sent in the exchange
+ * @returns the reason to close the connection, or null
+ */
 export function checkAcknowledgement(sent: Pick<Packet, 'cmd' | 'qos'>, { cmd }: Packet): Error | null {
   // A client may repeat PUBREC.
   const due = sent.cmd === 'pubrel' ? 'pubcomp' : sent.qos === 2 ? 'pubrec' : 'puback'

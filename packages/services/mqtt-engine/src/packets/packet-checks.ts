@@ -42,7 +42,10 @@ const malformed = (problem: string): Error => violation(problem, Reason.malforme
 const badClientId = (message: string): Error =>
   withReason(Reason.clientIdInvalid, new ConnectRefused(IDENTIFIER_REJECTED, message))
 
-/** Needs only the fixed header, so the packet is refused before it is buffered. @param level undefined before CONNECT */
+/**
+ * Needs only the fixed header, so the packet is refused before it is buffered.
+ * @param level undefined before CONNECT
+ */
 export function checkHeader(cmd: string, length: number, level: number | undefined): Error | null {
   if (level === undefined) {
     if (cmd !== 'connect') return violation(`the first packet is ${cmd}, not connect`)

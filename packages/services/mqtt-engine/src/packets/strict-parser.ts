@@ -27,7 +27,10 @@ export interface PrivateParser extends EventEmitter {
   _pos: number
   parse(bytes: Buffer): number
   _parseHeader(): boolean
-  /** Called after the fixed header, and again for each chunk. @returns false while the packet is incomplete */
+  /**
+   * Called after the fixed header, and again for each chunk.
+   * @returns false while the packet is incomplete
+   */
   _parsePayload(): boolean
   _parseString(): string | null
   _parseProperties(): ReadProperties

@@ -48,7 +48,10 @@ export class Backpressure {
     })
   }
 
-  /** Holds the publisher of a message. @param holds those of one subscriber, to which this one is added */
+  /**
+   * Holds the publisher of a message.
+   * @param holds those of one subscriber, to which this one is added
+   */
   hold({ brokerId: broker, clientId, properties }: LivePacket, holds: Set<Hold>): void {
     const client = clientId ?? properties?.publisher
     if (!broker || !client) return

@@ -30,7 +30,10 @@ export class EmitOrder {
     mq.on('$SYS/+/heartbeat', onHeartbeat, () => {})
   }
 
-  /** Call it when messages are numbered. @returns resolves once they may be emitted, which must follow at once */
+  /**
+   * Call it when messages are numbered.
+   * @returns resolves once they may be emitted, which must follow at once
+   */
   async after(stored: Promise<void>): Promise<void> {
     const [earlier, { promise, resolve }] = [this.#emitted, withResolvers()]
     this.#emitted = promise

@@ -16,7 +16,10 @@ const WAITING_BYTES = 4 * 1024 * 1024
 
 export interface InboundSession {
   readonly receipts: Receipts
-  /** @param isRequired false: give up silently if the cluster does not answer soon @throws SessionLost */
+  /**
+   * @param isRequired false: give up silently if the cluster does not answer soon
+   * @throws SessionLost
+   */
   verify(isRequired: boolean): Promise<void>
   changeSubscriptions(packet: Packet): Promise<void>
   disconnect(): Promise<void>

@@ -85,7 +85,10 @@ export class QueueScreen {
     return isEnforced && !delivers(rights, filter ?? '', packet.topic ?? '')
   }
 
-  /** A route does not show who resumed its session last. @returns the rights that the clients' sessions confirm */
+  /**
+   * A route does not show who resumed its session last.
+   * @returns the rights that the clients' sessions confirm
+   */
   async #confirm(clients: ReadonlyMap<Rights, string>): Promise<Set<Rights>> {
     const { broker, detector } = this.#deps
     // A broker of release 0.4.0 announces no rules, and lets another user resume a session without changing its routes.

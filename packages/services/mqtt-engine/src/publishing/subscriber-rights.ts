@@ -13,7 +13,10 @@ type Subscriptions = readonly v1.Subscription.$Properties[]
 /** The messages of a batch share their routes, so this saves decoding the options for each. */
 const principals = new WeakMap<Uint8Array, string>()
 
-/** @param options of a stored subscription or its route @returns null if this broker cannot tell */
+/**
+ * @param options of a stored subscription or its route
+ * @returns null if this broker cannot tell
+ */
 export function rightsOf({ access }: Host, client: string, options: Uint8Array | null | undefined): Rights | null {
   if (!access?.rulesVersion() || !options?.length) return null
   const principal = principals.get(options) ?? principalOf({ options }) ?? ''

@@ -66,7 +66,10 @@ export class RetainedSender {
     await Promise.all(Array.from(request.filters, start))
   }
 
-  /** Call it for each live or queued message that the client is sent. @param isLate a newer one has preceded it */
+  /**
+   * Call it for each live or queued message that the client is sent.
+   * @param isLate a newer one has preceded it
+   */
   noteSent({ topic = '', properties }: LivePacket, isLate: boolean): void {
     const version = properties?.retainedVersion
     if (version === undefined) return

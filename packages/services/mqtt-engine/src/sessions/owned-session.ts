@@ -25,7 +25,10 @@ export function hasSameOwner(before: v1.Session.$Properties | null | undefined, 
   )
 }
 
-/** @returns the reply @throws SessionLost */
+/**
+ * @returns the reply
+ * @throws SessionLost
+ */
 export function checkOwned<Reply extends { readonly result?: v1.InboxResult | null }>(
   { client }: OwnedSession,
   reply: Reply,

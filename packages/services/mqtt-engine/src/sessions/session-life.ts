@@ -89,7 +89,10 @@ export class SessionLife {
     return Math.min(delaySeconds, expiryOf(session)) * 1_000 - this.#disconnectedMs(session)
   }
 
-  /** Makes the connection the session's owner, which fences all earlier ones. @param found an earlier `read` */
+  /**
+   * Makes the connection the session's owner, which fences all earlier ones.
+   * @param found an earlier `read`
+   */
   async attach(to: Client, asked: SessionRequest, found: Found): Promise<AttachedSession> {
     const { state, sessions } = this.#deps
     const [{ options }, client] = [sessions, to.id]

@@ -53,7 +53,10 @@ export class TakeoverNotices {
     })
   }
 
-  /** Waits for a bounded time. @returns whether it has waited for an answer, so that the session may have changed */
+  /**
+   * Waits for a bounded time.
+   * @returns whether it has waited for an answer, so that the session may have changed
+   */
   async send(client: string, session: v1.Session.$Properties, endsSession: boolean): Promise<boolean> {
     const [{ broker, detector }, owner] = [this.#deps, session.broker ?? '']
     const notice = { payload: Buffer.from(client), replaces: versionText(session.version), endsSession }

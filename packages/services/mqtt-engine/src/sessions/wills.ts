@@ -189,7 +189,8 @@ export class Wills {
   /**
    * Publishes the wills of dead brokers and of this broker's earlier runs, one at a time, and drops unauthorized or
    * invalid ones. Publishes nothing while the detector is not steady: the will might not reach other brokers either,
-   * and it is not queued for QoS 0 subscribers. @throws the first failure; the next scan finds that will again
+   * and it is not queued for QoS 0 subscribers.
+   * @throws the first failure; the next scan finds that will again
    */
   async publishAbandoned(by: PublishingBroker, orphans: OrphanedWills): Promise<void> {
     const { broker, detector } = this.#options

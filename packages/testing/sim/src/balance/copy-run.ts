@@ -17,7 +17,10 @@ const DISK_REPORT_MS = 10_000
 /** Allows for rounding. */
 const FILL_MAX = 0.900_001
 
-/** @param say receives every event and command as a line @returns the first violation, or null */
+/**
+ * @param say receives every event and command as a line
+ * @returns the first violation, or null
+ */
 export function runCopySeed(seed: number, say: (line: string) => void = () => {}): string | null {
   const [random, time] = [seededRandom(seed), new VirtualTime()]
   const one = <T>(from: readonly T[]): T => from[random.below(from.length)] as T

@@ -89,7 +89,10 @@ export class Meter {
   }
 }
 
-/** The leader's `cost_split` hint, if it has one. Its key is confirmed when those of the other hints are. @param error of the shares that its keys leave */
+/**
+ * The leader's `cost_split` hint, if it has one. Its key is confirmed when those of the other hints are.
+ * @param error of the shares that its keys leave
+ */
 export function costSplit(demands: Demands, hints: readonly SplitHint[], error = 0): SplitHint[] {
   const { kv_io_query: reads, kv_io_mutation: writes, costBefore } = demands
   if (hints.every(({ splitKey }) => splitKey === null) || reads.work + writes.work < SAMPLED_LOAD_MIN) return []

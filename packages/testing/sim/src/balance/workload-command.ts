@@ -40,7 +40,10 @@ const COLUMNS: readonly (readonly [title: string, value: (result: WorkloadResult
   ['latency/best', ({ on, best }) => (on.latencyMs / best.latencyMs).toFixed(2)],
 ]
 
-/** @returns the exit code: 1 if a target is missed @throws UsageError for an unknown name */
+/**
+ * @returns the exit code: 1 if a target is missed
+ * @throws UsageError for an unknown name
+ */
 export function workloadCommand({ seeds, from, trace, json, names }: SimOptions): number {
   const chosen = names.length === 0 ? workloads : names.map(workloadNamed)
   const row = (name: string, cells: readonly string[]): void => console.log([name.padEnd(16), ...cells].join('  '))

@@ -63,7 +63,10 @@ export class Progress {
     return this.nodes.filter((node) => node.replica?.machine.role === 'leader').sort((a, b) => termOf(b) - termOf(a))
   }
 
-  /** Proposes a write unless one is in flight. @returns its index once it is committed */
+  /**
+   * Proposes a write unless one is in flight.
+   * @returns its index once it is committed
+   */
   private writeFresh(leader: Node): number | null {
     const { observer, heap } = this.world
     const index = this.fresh && observer.committed.indexOf(this.fresh.id)

@@ -85,7 +85,10 @@ export class Rig {
     return this.stage.runUntil(this.world.heap.now + delayMs, isDone)
   }
 
-  /** Runs `work` in the clients' process, and the simulation until it ends. @throws Violation if it fails */
+  /**
+   * Runs `work` in the clients' process, and the simulation until it ends.
+   * @throws Violation if it fails
+   */
   async complete<T>(what: string, work: () => Promise<T>): Promise<T> {
     const results: PromiseSettledResult<T>[] = []
     this.guest.begin(() => void Promise.allSettled([work()]).then((settled) => results.push(...settled)))
@@ -96,7 +99,10 @@ export class Rig {
     throw new Violation('progress', `${what}: ${why}${replicasText(this.world, this.stage.ownership)}`)
   }
 
-  /** Calls what the admin API of a node calls; by default that of any running node. @returns the answer or the error */
+  /**
+   * Calls what the admin API of a node calls; by default that of any running node.
+   * @returns the answer or the error
+   */
   async ask<T>(
     work: (admin: AdminNode) => T | Promise<T>,
     machine: Machine | undefined = this.anyUp(),

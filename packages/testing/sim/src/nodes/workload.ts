@@ -14,13 +14,19 @@ export interface Workload {
   readonly operations: number
   /** A key at which to split. */
   someKey(): string | Uint8Array
-  /** Checks the results so far. @throws Violation */
+  /**
+   * Checks the results so far.
+   * @throws Violation
+   */
   check(): void
   /** Resolves when every operation has ended. */
   stop(): Promise<void>
   /** Like `stop`, but ends the operations in flight at once. */
   abort?(): Promise<void>
-  /** Checks all results, once it has stopped. @throws Violation */
+  /**
+   * Checks all results, once it has stopped.
+   * @throws Violation
+   */
   verify(): Promise<void>
 }
 

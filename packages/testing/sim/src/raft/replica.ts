@@ -165,7 +165,10 @@ export class Replica {
     return accepted
   }
 
-  /** Reads through ReadIndex. @returns whether the core accepted it */
+  /**
+   * Reads through ReadIndex.
+   * @returns whether the core accepted it
+   */
   read(floor: ReadFloor): boolean {
     let accepted = false
     this.input((machine, nowMs) => {

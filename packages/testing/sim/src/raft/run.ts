@@ -121,7 +121,10 @@ export function runSeed(
   return result()
 }
 
-/** Crashes every node. @returns nodes that may stay down, because each configuration has a quorum without them */
+/**
+ * Crashes every node.
+ * @returns nodes that may stay down, because each configuration has a quorum without them
+ */
 function failPower({ observer, trace }: World, nodes: readonly Node[], prng: Prng): Node[] {
   for (const node of nodes) node.crash('power failure')
   const { config, last } = observer.committed
@@ -131,7 +134,11 @@ function failPower({ observer, trace }: World, nodes: readonly Node[], prng: Prn
   return down
 }
 
-/** Runs until `goal` reports nothing missing. @returns the time taken, in election timeouts @throws Violation */
+/**
+ * Runs until `goal` reports nothing missing.
+ * @returns the time taken, in election timeouts
+ * @throws Violation
+ */
 function recover(world: World, progress: Progress, goal: 'missing' | 'missingCommit'): number {
   const { heap, swarm } = world
   const begunMs = heap.now

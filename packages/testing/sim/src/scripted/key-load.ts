@@ -22,7 +22,10 @@ export class KeyLoad {
   readonly #running: Promise<unknown>
   #isStopped = false
 
-  /** A violation fails the script at once. @param pauseMs the mean think time of each writer and reader */
+  /**
+   * A violation fails the script at once.
+   * @param pauseMs the mean think time of each writer and reader
+   */
   constructor(cluster: SimCluster, keys: readonly string[], pauseMs = 10) {
     this.#pauseMs = pauseMs
     this.#cluster = cluster

@@ -43,7 +43,10 @@ export class NodeAdmin {
     }
   }
 
-  /** An HTTP request from the node's own machine. @throws KvError if the node is down, or ends before it responds */
+  /**
+   * An HTTP request from the node's own machine.
+   * @throws KvError if the node is down, or ends before it responds
+   */
   request<Json = unknown>(
     path: string,
     { method = 'GET', headers = {}, body = '' }: AdminRequest = {},

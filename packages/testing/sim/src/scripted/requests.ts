@@ -56,11 +56,17 @@ export function query(
   })
 }
 
-/** One attempt at one node. @returns null if the write was acknowledged */
+/**
+ * One attempt at one node.
+ * @returns null if the write was acknowledged
+ */
 export const putAt = async (node: SimNode, key: string, value: string): Promise<KvError | null> =>
   (await propose(node, KvCommand.put, commands.put(key, value), node.rangeAt(key))).error
 
-/** One attempt at one node. @throws KvError */
+/**
+ * One attempt at one node.
+ * @throws KvError
+ */
 export async function getAt(
   node: SimNode,
   key: string,
@@ -70,7 +76,10 @@ export async function getAt(
   return text(v1.GetReply.decode(await query(node, KvQuery.get, body, consistency, node.rangeAt(key))).value)
 }
 
-/** Writes at the leader, and retries only while the write was certainly not applied. @returns false if the outcome is unknown */
+/**
+ * Writes at the leader, and retries only while the write was certainly not applied.
+ * @returns false if the outcome is unknown
+ */
 export function putOnce(cluster: SimCluster, key: string, value: string): Promise<boolean> {
   return retry(`put ${key}`, async () => {
     const error = await putAt((await cluster.leaderOf(key)).node, key, value)

@@ -98,7 +98,10 @@ export abstract class SimNode {
     return this.lines.some(({ message, fields }) => message.includes(text) || JSON.stringify(fields).includes(text))
   }
 
-  /** Resolves when it serves. @throws the error that ended the start */
+  /**
+   * Resolves when it serves.
+   * @throws the error that ended the start
+   */
   start(): Promise<this> {
     if (this.machine.process) return Promise.reject(new Error(`${this.name} is running already`))
     return new Promise((resolve, reject) => {

@@ -81,7 +81,10 @@ export async function runStoreSeeds(runner: Runner, options: SimOptions, mutant?
   return printCatch(mutant.id, await sweep(runner, options, (_, result) => result.violation === null))
 }
 
-/** Runs seeds and prints progress. @returns the exit code */
+/**
+ * Runs seeds and prints progress.
+ * @returns the exit code
+ */
 async function runSeeds(runner: Runner, range: Seeds): Promise<number> {
   const begun = realTime.nowMs()
   let printed = begun

@@ -27,9 +27,15 @@ export interface DatabaseDeps {
   readMs(): number
   /** Whether this write should fail. */
   fails(): boolean
-  /** Precedes every other call. @throws KvError if it should fail */
+  /**
+   * Precedes every other call.
+   * @throws KvError if it should fail
+   */
   beforeCall(call: StorageCall): void
-  /** A crash point. @returns false if the process crashed here */
+  /**
+   * A crash point.
+   * @returns false if the process crashed here
+   */
   effect(): boolean
 }
 
@@ -102,7 +108,10 @@ export class SimDatabase {
     this.#pairs = new Map(pairs)
   }
 
-  /** Flips one bit of a value whose key has this prefix. @returns whether there was one */
+  /**
+   * Flips one bit of a value whose key has this prefix.
+   * @returns whether there was one
+   */
   rot(prng: Prng, prefix: string): boolean {
     const keys = [...this.#pairs.keys()].filter((key) => key.startsWith(prefix))
     if (keys.length === 0) return false

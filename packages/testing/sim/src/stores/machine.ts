@@ -331,7 +331,10 @@ export class Process implements Actor {
     runAs(this, run)
   }
 
-  /** A crash point. @returns whether the process survives */
+  /**
+   * A crash point.
+   * @returns whether the process survives
+   */
   effect(): boolean {
     const { machine } = this
     if (!this.isAlive) return false

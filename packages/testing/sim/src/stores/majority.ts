@@ -6,7 +6,10 @@ import { replicasText } from './missing-replica.ts'
 import type { StoreNemesis } from './nemesis.ts'
 import type { Stage } from './stage.ts'
 
-/** Ends the faults, but leaves a minority of the machines down. @throws Violation */
+/**
+ * Ends the faults, but leaves a minority of the machines down.
+ * @throws Violation
+ */
 export async function commitWithMajority(stage: Stage, nemesis: StoreNemesis, prng: Prng): Promise<void> {
   const { world, ownership, replicas } = stage
   // This also ends the membership changes in progress, which could otherwise promote a store that stays down.

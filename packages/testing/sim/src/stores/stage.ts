@@ -151,7 +151,8 @@ export class Stage {
   }
 
   /**
-   * Runs until nothing is missing, which must happen within the time bound. @param missing returns what is missing, or null
+   * Runs until nothing is missing, which must happen within the time bound.
+   * @param missing returns what is missing, or null
    * @returns the time taken, in election timeouts
    */
   async recover(missing: () => string | null, text: () => string): Promise<number> {

@@ -34,7 +34,10 @@ class InjectedFailure extends KvError {
   }
 }
 
-/** If an injected failure caused `thrown`, ends the process that it hit. @returns whether it did */
+/**
+ * If an injected failure caused `thrown`, ends the process that it hit.
+ * @returns whether it did
+ */
 export function exitIfInjected(thrown: unknown): boolean {
   if (thrown instanceof InjectedFailure) thrown.exit()
   return thrown instanceof InjectedFailure || (thrown instanceof Error && exitIfInjected(thrown.cause))

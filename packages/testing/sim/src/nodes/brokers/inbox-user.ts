@@ -83,7 +83,10 @@ class InboxUser implements User {
     ]
   }
 
-  /** Reconnects through another broker. @param clean whether to start a new session */
+  /**
+   * Reconnects through another broker.
+   * @param clean whether to start a new session
+   */
   async #moves(clean: boolean): Promise<void> {
     const { random, state } = this.#deps
     const { inboxes } = state

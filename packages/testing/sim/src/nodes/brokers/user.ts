@@ -13,7 +13,11 @@ export interface UserDeps {
 }
 
 export interface User {
-  /** Performs one operation and compares the service with the model. @throws KvError @throws Mismatch */
+  /**
+   * Performs one operation and compares the service with the model.
+   * @throws KvError
+   * @throws Mismatch
+   */
   step(): Promise<void>
 }
 

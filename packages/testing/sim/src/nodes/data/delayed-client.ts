@@ -17,7 +17,10 @@ class Gate {
     this.bypass()()
   }
 
-  /** Lets later messages overtake the held ones. @returns delivers the held ones */
+  /**
+   * Lets later messages overtake the held ones.
+   * @returns delivers the held ones
+   */
   bypass(): () => void {
     const held = this.#held ?? []
     this.#held = null

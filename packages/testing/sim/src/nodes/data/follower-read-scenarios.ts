@@ -33,7 +33,10 @@ async function untilServedLocally(node: ClusterNode): Promise<void> {
   await until('the follower answers', async () => (await getThrough(node)) !== undefined && reads() !== before)
 }
 
-/** The node's store receives only the messages that `isReceived` accepts. @returns a function that delivers any message */
+/**
+ * The node's store receives only the messages that `isReceived` accepts.
+ * @returns a function that delivers any message
+ */
 function filterMessages(
   node: ClusterNode,
   isReceived: (message: Incoming) => boolean,

@@ -9,7 +9,10 @@ import { command, expectEqual, outcomeOf, restartAll, type Scenario, split, valu
 
 const writesOf = (keys: readonly string[]) => keys.map((key) => ({ key: bytes(key), value: bytes('new') }))
 
-/** Prepares writes of 'new', one list of keys per range. @returns the possible next steps */
+/**
+ * Prepares writes of 'new', one list of keys per range.
+ * @returns the possible next steps
+ */
 export async function prepare(cluster: NodeCluster, ...parts: [string, ...string[]][]) {
   const home = parts[0]?.[0] ?? ''
   const id = { home: bytes(home), attempt: 0 }

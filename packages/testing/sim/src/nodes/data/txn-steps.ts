@@ -46,7 +46,10 @@ export function hold(node: ClusterNode, kind: number, key: string, home?: string
 export const fail = (node: ClusterNode, { reply }: Held, code: KvError['code']): Promise<void> =>
   node.run(() => reply(new KvError(code, 'injected')))
 
-/** Starts a batch on `keys`, whose home `node` leads, and keeps it from deciding. @returns lets it commit */
+/**
+ * Starts a batch on `keys`, whose home `node` leads, and keeps it from deciding.
+ * @returns lets it commit
+ */
 export async function lockKeys(
   cluster: NodeCluster,
   node: ClusterNode,
@@ -71,7 +74,10 @@ export function executeAt(
   })
 }
 
-/** One attempt at a transaction that writes `keys`, the smallest first. @returns its revision */
+/**
+ * One attempt at a transaction that writes `keys`, the smallest first.
+ * @returns its revision
+ */
 export async function writeAt(node: ClusterNode, keys: readonly [string, ...string[]], value = 'new'): Promise<number> {
   const body = v1.TxnRequest.encode({ writes: keys.map((key) => ({ key: bytes(key), value: bytes(value) })) }).finish()
   return v1.TxnReply.decode(await executeAt(node, keys[0], { write: true, kind: KvCommand.txn, body })).revision

@@ -23,7 +23,10 @@ function observe(client: Client, keys: readonly string[], options: MirrorOptions
 const unbalanced = (states: readonly string[][]): string[][] =>
   states.filter((state) => state.reduce((sum, value) => sum + Number(value), 0) !== 0)
 
-/** Transfers between the accounts without a pause. @returns a function that stops them */
+/**
+ * Transfers between the accounts without a pause.
+ * @returns a function that stops them
+ */
 function transfers(client: Client): () => Promise<unknown> {
   let isStopped = false
   const workers = ACCOUNTS.map(async (from, index) => {
@@ -44,7 +47,10 @@ function transfers(client: Client): () => Promise<unknown> {
   }
 }
 
-/** Changes the polls that the node sends. @param change returns the delay of the reply in ms */
+/**
+ * Changes the polls that the node sends.
+ * @param change returns the delay of the reply in ms
+ */
 function interceptPolls(node: ClusterNode, change: (poll: v1.WatchPoll) => number): void {
   const { gateway } = node
   const execute = gateway.execute.bind(gateway)

@@ -24,7 +24,10 @@ async function putMegabytes({ client }: NodeCluster, key: string, count: number)
   for (let left = count; left > 0; left--) await client.put(key, Buffer.alloc(MB))
 }
 
-/** Reads the watch in the background. @returns a function that counts its events */
+/**
+ * Reads the watch in the background.
+ * @returns a function that counts its events
+ */
 async function drain(watch: Watch): Promise<() => number> {
   let count = 0
   await watch.ready

@@ -28,7 +28,10 @@ class Reader {
     void outcomeOf(this.#read(watch, bytesPerMs)).then((outcome) => (this.#error = outcome))
   }
 
-  /** Waits for `count` events. @returns their number, or the error that ended the watch */
+  /**
+   * Waits for `count` events.
+   * @returns their number, or the error that ended the watch
+   */
   async outcome(count: number): Promise<number | string> {
     for (let waitedMs = 0; this.events.length < count && !this.#error && waitedMs < 20_000; waitedMs += 50)
       await sleep(50)

@@ -100,7 +100,10 @@ function settledRanges(rig: Rig): Watched[] {
   })
 }
 
-/** Records the terms. @returns the ranges that nothing else has changed meanwhile */
+/**
+ * Records the terms.
+ * @returns the ranges that nothing else has changed meanwhile
+ */
 async function watch(ranges: readonly Watched[], forMs: number, rig: Rig): Promise<Watched[]> {
   const undisturbed = new Set(ranges)
   await rig.wait(forMs, () => {

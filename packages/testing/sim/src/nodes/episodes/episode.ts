@@ -13,7 +13,10 @@ export interface EpisodeDeps {
   load(letters: readonly string[], valueBytes?: number): SteadyLoad
 }
 
-/** One check at a random moment of a run. The nemesis is frozen meanwhile, so the faults in force stay. @throws Violation */
+/**
+ * One check at a random moment of a run. The nemesis is frozen meanwhile, so the faults in force stay.
+ * @throws Violation
+ */
 export type Episode = (deps: EpisodeDeps) => Promise<void>
 
 /** The bound in docs/concepts.md: a range with a healthy majority serves within this time, whatever its other members do. */

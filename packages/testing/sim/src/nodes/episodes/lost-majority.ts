@@ -41,7 +41,10 @@ export async function countUp({ guest, world }: Rig, client: Client, isRunning: 
   }
 }
 
-/** Runs until the moment of the loss. @returns the survivors */
+/**
+ * Runs until the moment of the loss.
+ * @returns the survivors
+ */
 export async function chooseSurvivors(rig: Rig): Promise<Machine[]> {
   const { prng, machines, nemesis } = rig
   const [first = rig.prng.pick(machines), ...others] = prng.shuffled(machines)

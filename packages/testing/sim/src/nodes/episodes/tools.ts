@@ -50,7 +50,10 @@ export class Tools {
     guest.begin(() => void move().catch((thrown: unknown) => world.trace.add('moved', toKvError(thrown).message)))
   }
 
-  /** Only a drain takes several nodes. @returns the refusal, or null */
+  /**
+   * Only a drain takes several nodes.
+   * @returns the refusal, or null
+   */
   async request(
     action: 'drain' | 'undrain' | 'decommission',
     nodes: readonly Machine[],
@@ -69,7 +72,10 @@ export class Tools {
     return refusal
   }
 
-  /** Waits for a node to reach that state, as `node drain` and `node decommission` do. @returns what it still waits for */
+  /**
+   * Waits for a node to reach that state, as `node drain` and `node decommission` do.
+   * @returns what it still waits for
+   */
   async waitFor(
     lifecycle: 'drained' | 'decommissioned',
     node: Machine,
