@@ -27,6 +27,8 @@ import { type RangesResults, runRangesBench } from './run-ranges-bench.ts'
 import { runServicesBench, servicesReport } from './run-services-bench.ts'
 import { shardingReport } from './sharding-report.ts'
 import { runShardingBench } from './sharding-suite.ts'
+import { soakReport } from './soak/soak-report.ts'
+import { runSoak } from './soak/soak-suite.ts'
 
 const EXIT = { fine: 0, failed: 1, usage: 2, interrupted: 130 } as const
 const PARENT_CHECK_MS = 1_000
@@ -46,11 +48,11 @@ async function main(): Promise<number> {
     const deps = { say, signal: interrupted.signal }
     const measured = await measure(options, deps)
     if (!measured) return EXIT.fine
-    const [results, page] = measured
+    const [results, page, passed = true] = measured
     mkdirSync(dirname(options.output), { recursive: true })
     writeFileSync(options.output, `${JSON.stringify(results, null, 2)}\n`)
     process.stdout.write(`${page}\nwritten to ${options.output}\n`)
-    return EXIT.fine
+    return passed ? EXIT.fine : EXIT.failed
   } catch (thrown) {
     if (interrupted.signal.aborted) {
       process.stderr.write('interrupted: everything was stopped\n')
@@ -66,7 +68,7 @@ async function main(): Promise<number> {
 async function measure(
   options: BenchOptions,
   deps: BenchDeps,
-): Promise<readonly [results: unknown, page: string] | null> {
+): Promise<readonly [results: unknown, page: string, passed?: boolean] | null> {
   switch (options.suites[0]) {
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
@@ -95,6 +97,10 @@ async function measure(
     case 'elastic': {
       const results = await runElasticBench(options, deps)
       return results && pair(results, elasticReport)
+    }
+    case 'soak': {
+      const results = await runSoak(options, deps)
+      return [results, soakReport(results), results.verdict.passed]
     }
     case 'gossip':
       return pair(await runGossipBench(options, deps), gossipReport)

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { KvError, overriddenOptions } from '@base-kv/base/internal'
+import { SOAK_SECONDS } from './soak/verdict.ts'
 import {
   defaultSuites,
   defaultWorkloads,
@@ -61,7 +62,9 @@ const RANGE_COUNT_MAX = 1_024
 const DEFAULT_SECONDS: Partial<Record<SuiteName, string>> = {
   // The period of a node's size scans, so that every round includes one.
   entry: '5',
+  soak: String(SOAK_SECONDS),
 }
+const SOAK_SECONDS_ALLOWED = { min: 60, max: 604_800 } as const
 /** The kernel rejects a quota below 1 ms per period. */
 const CPU_CAP_PERCENT = { default: '20', min: 5, max: 100 } as const
 
@@ -92,7 +95,8 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
                    (default: ${defaultSuites.join(', ')})
   --only ours      without etcd; --only etcd: without base-kv
-  --seconds N      one measurement (default 4, in --suite entry ${DEFAULT_SECONDS.entry}; 1 to 3600)
+  --seconds N      one measurement (default 4, in --suite entry ${DEFAULT_SECONDS.entry}; 1 to 3600),
+                   or all of --suite soak (default ${SOAK_SECONDS}; ${SOAK_SECONDS_ALLOWED.min} to ${SOAK_SECONDS_ALLOWED.max})
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
   --warm-up N      seconds of load on each cluster before its throughput is measured (default ${WARM_UP_SECONDS}; 1 to 3600)
   --output FILE    where the results go (default bench/latest.json; of a suite that does not run by default
@@ -129,6 +133,7 @@ Examples
   npm run bench -- --suite entry --baseline ../old   (CPU time and allocations per log entry, by layer)
   npm run bench -- --suite scale                     (fixed layouts; skipped unless cgroups are writable)
   npm run bench -- --suite elastic                   (three nodes grow to six under load; the same)
+  npm run bench -- --suite soak                      (two hours of light load and kills; fails on a leak, a stall or a loss)
   npm run bench -- --only ours --suite memory --seconds 300
   npm run bench -- --only ours --suite ranges
   npm run bench -- --only ours --suite balance
@@ -184,6 +189,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     throw usage('in --suite growth, --nodes and --baseline need --fill')
   const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
   const grownNodes = alone === 'elastic' && values.nodes !== undefined && wholeNumber('--nodes', values.nodes, 24, 4)
+  const duration = alone === 'soak' ? SOAK_SECONDS_ALLOWED : { min: 1, max: 3_600 }
   const capsProcess = values['cap-process']
   const name = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
   const file = [name, grownNodes !== 6 && grownNodes, capsProcess && 'process'].filter(Boolean).join('-')
@@ -203,7 +209,12 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     workloads: workloadsOf(values.workload ?? []),
     sides: alone && !['growth', 'failover', 'data', 'mqtt'].includes(alone) ? ['ours'] : sidesOf(values.only),
     suites,
-    seconds: wholeNumber('--seconds', values.seconds ?? (alone && DEFAULT_SECONDS[alone]) ?? '4', 3_600),
+    seconds: wholeNumber(
+      '--seconds',
+      values.seconds ?? (alone && DEFAULT_SECONDS[alone]) ?? '4',
+      duration.max,
+      duration.min,
+    ),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
     warmUpSeconds: wholeNumber('--warm-up', values['warm-up'] ?? String(WARM_UP_SECONDS), 3_600),
     output: values.output ?? `bench/${file}.json`,
@@ -235,6 +246,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'services',
     'mqtt',
     'failover',
+    'soak',
   ].includes(suite)
 
 function parse(args: readonly string[]) {

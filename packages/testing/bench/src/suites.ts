@@ -136,6 +136,7 @@ export const suiteNames = [
   'overload',
   'mqtt',
   'backup',
+  'soak',
   'services',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

@@ -1,8 +1,6 @@
 /** `--suite mqtt`: two brokers on three base-kv nodes, alternately with two aedes brokers on one Redis that syncs every write. */
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { freePorts } from '@base-kv/test-kit/internal'
 import type { Child, Children } from '../children.ts'
 import type { Machine } from '../machine.ts'
@@ -13,9 +11,9 @@ import { columns, count, type Table } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, checkCheckout, CLONE, versionOf } from '../suite-run.ts'
-import { until } from '../until.ts'
-import { BACKLOG, type BrokerPorts, connect, connectIdle, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
+import { BACKLOG, type BrokerPorts, connectIdle, drainBacklog, runTraffic, type Traffic } from './mqtt-load.ts'
 import { type Brokers, FAN_OUT_MESSAGES, runFanOut, runReconnect, type ScaleSample } from './mqtt-scale.ts'
+import { startBrokers } from './start-brokers.ts'
 
 type Store = 'base-kv' | 'redis'
 
@@ -30,7 +28,6 @@ const IDLE_CLIENTS = 10_000
 /** Lets compactions and the compiler finish. */
 const IDLE_SETTLE_MS = 15_000
 const IDLE_SECONDS = 60
-const BROKER = fileURLToPath(new URL('./broker-process.ts', import.meta.url))
 
 type Sample = Record<Store, number[]>
 
@@ -173,34 +170,6 @@ async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise
   const idle = { clients: IDLE_CLIENTS, without, with: await percentOfCore() }
   await end()
   return idle
-}
-
-/** @param clone null for aedes on Redis */
-async function startBrokers(
-  children: Children,
-  clone: string | null,
-  endpoints: readonly string[],
-  servers: readonly Child[],
-): Promise<Brokers> {
-  const [one, other, ...admins] = (await freePorts(4)) as [number, number, number, number]
-  const ports: BrokerPorts = [one, other]
-  const brokers = ports.map((port, at) => {
-    const args =
-      clone === null
-        ? ['--no-warnings', BROKER, `${port}`, ...endpoints]
-        : [join(clone, 'bin/base-kv.mjs'), 'mqtt', 'start', '--endpoints', endpoints.join()]
-    return children.start(`broker-${port}`, process.execPath, args, children.folder, {
-      BASE_KV_MQTT_TCP_BIND: `127.0.0.1:${port}`,
-      BASE_KV_MQTT_ADMIN_BIND: `127.0.0.1:${admins[at]}`,
-    })
-  })
-  const all = [...servers, ...brokers]
-  await until(`the start of the brokers on ${clone ? 'base-kv' : 'Redis'}`, 60_000, async () => {
-    for (const child of all) child.check()
-    for (const port of ports) await (await connect(port, `probe-${port}`)).endAsync()
-    return true
-  })
-  return { ports, cpu: () => all.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0) }
 }
 
 const ratioRow = (name: string, one: readonly number[], other: readonly number[] = []): string[] => [

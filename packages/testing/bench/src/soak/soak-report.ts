@@ -1,0 +1,24 @@
+/** The output of a soak. */
+import { columns, mb } from '../report.ts'
+import type { Sample } from './sample.ts'
+import { judge, type Observations, trendsOf } from './verdict.ts'
+
+export function sampleLine({ second, processes, workloads }: Sample): string {
+  const usages = Object.entries(processes).map(
+    ([name, { memoryBytes, openFiles, diskBytes }]) =>
+      `${name} ${mb(memoryBytes)}, ${openFiles} files${diskBytes === null ? '' : `, disk ${mb(diskBytes)}`}`,
+  )
+  const latencies = Object.entries(workloads).map(([name, { p50Ms }]) => `${name} ${p50Ms?.toFixed(0) ?? '-'}`)
+  return `${second} s: ${usages.join('; ')}; p50 in ms: ${latencies.join(', ')}`
+}
+
+export function soakReport(observations: Observations): string {
+  const rows = trendsOf(observations).map(({ name, quarters, keepsGrowing }) => [
+    name,
+    ...quarters.map((value) => (Number.isNaN(value) ? '-' : value.toFixed(1))),
+    keepsGrowing ? 'growing' : '',
+  ])
+  return ['', ...columns([['Median in quarter', '1', '2', '3', '4', ''], ...rows]), '', judge(observations).line].join(
+    '\n',
+  )
+}

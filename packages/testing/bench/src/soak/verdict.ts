@@ -1,0 +1,97 @@
+/**
+ * Decides whether a soak's measurements keep growing. The first quarter of the run is ignored, because caches and logs fill
+ * then. A series keeps growing if its median rises from the second quarter to the third, and again to the fourth. Medians
+ * ignore the spikes that kills cause, and the cycles of garbage collection and compaction.
+ */
+import { median } from '../statistics.ts'
+import type { Sample } from './sample.ts'
+
+/** Some MQTT records are kept for an hour, so a shorter run would mistake them for a leak. */
+export const SOAK_SECONDS = 7_200
+
+/** A rise from one quarter to the next counts if it exceeds `amount`, and also `share` of the earlier value. */
+interface Tolerance {
+  readonly amount: number
+  readonly share?: number
+}
+
+const TOLERANCES = {
+  liveMb: { amount: 0.05 },
+  memoryMb: { amount: 10 },
+  openFiles: { amount: 4 },
+  diskMb: { amount: 20 },
+  latencyMs: { amount: 2, share: 0.25 },
+} as const satisfies Record<string, Tolerance>
+
+export interface Observations {
+  /** How long the load ran. */
+  readonly seconds: number
+  readonly samples: readonly Sample[]
+  readonly kills: readonly { readonly second: number; readonly name: string }[]
+  /** Broken guarantees, stalls and unexpected exits. */
+  readonly failures: readonly string[]
+}
+
+export interface Trend {
+  readonly name: string
+  /** The median of each quarter of the run, or NaN if it has no value. */
+  readonly quarters: readonly number[]
+  readonly keepsGrowing: boolean
+}
+
+export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
+  const trends: Trend[] = []
+  function add(
+    name: string,
+    tolerance: Tolerance,
+    read: (sample: Sample) => number | null | undefined,
+    unit = 1,
+  ): void {
+    const values: number[][] = [[], [], [], []]
+    for (const sample of samples) {
+      const value = read(sample) ?? null
+      if (value !== null) values[Math.min(3, Math.floor((4 * sample.second) / seconds))]?.push(value / unit)
+    }
+    const quarters = values.map(median) as [number, number, number, number]
+    const rises = (from: number, to: number): boolean =>
+      to - from > Math.max(tolerance.amount, (tolerance.share ?? 0) * from)
+    trends.push({ name, quarters, keepsGrowing: rises(quarters[1], quarters[2]) && rises(quarters[2], quarters[3]) })
+  }
+  add('live data, MB', TOLERANCES.liveMb, ({ liveBytes }) => liveBytes, 1e6)
+  for (const [name, { diskBytes }] of Object.entries(samples[0]?.processes ?? {})) {
+    // A kill resets memory and open files, but not the disk.
+    if (!kills.some((kill) => kill.name === name)) {
+      add(`${name} memory, MB`, TOLERANCES.memoryMb, ({ processes }) => processes[name]?.memoryBytes, 1e6)
+      add(`${name} open files`, TOLERANCES.openFiles, ({ processes }) => processes[name]?.openFiles)
+    }
+    if (diskBytes !== null)
+      add(`${name} disk, MB`, TOLERANCES.diskMb, ({ processes }) => processes[name]?.diskBytes, 1e6)
+  }
+  for (const name of Object.keys(samples[0]?.workloads ?? {})) {
+    add(`${name} p50, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p50Ms)
+    add(`${name} p99, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p99Ms)
+  }
+  return trends
+}
+
+export interface Verdict {
+  readonly passed: boolean
+  readonly line: string
+}
+
+/** The workloads bound their live data, so its growth excuses no other growth and is a failure itself. */
+export function judge(observations: Observations): Verdict {
+  const { seconds, kills, failures } = observations
+  const judgesGrowth = seconds >= SOAK_SECONDS
+  const problems = [...failures]
+  for (const { name, quarters, keepsGrowing } of judgesGrowth ? trendsOf(observations) : []) {
+    if (keepsGrowing) problems.push(`"${name}" keeps growing`)
+    if (quarters.some(Number.isNaN)) problems.push(`"${name}" was not measured in every quarter`)
+  }
+  if (problems.length > 0) return { passed: false, line: `verdict: FAIL after ${seconds} s (${problems.join('; ')})` }
+  const growth = judgesGrowth ? 'nothing keeps growing' : `growth is not judged in less than ${SOAK_SECONDS} s`
+  return {
+    passed: true,
+    line: `verdict: PASS ${seconds} s and ${kills.length} kills without a loss or stall; ${growth}`,
+  }
+}

@@ -1,0 +1,67 @@
+import { expect, test } from '@jest/globals'
+import type { Sample } from '../src/soak/sample.ts'
+import { judge, type Observations } from '../src/soak/verdict.ts'
+
+type Series = (minute: number) => number
+const STEADY = { live: 2, memory: 300, killedMemory: 300, brokerMemory: 100, files: 110, disk: 200, p50: 10, p99: 50 }
+type Shapes = Partial<Record<keyof typeof STEADY, Series>>
+
+/** A run in which each given series is added to its steady value. Sizes are in MB. */
+function runWith(shapes: Shapes, minutes = 120): Observations {
+  const samples = Array.from({ length: 2 * minutes }, (_, index): Sample => {
+    const minute = (index + 1) / 2
+    const at = (name: keyof Shapes): number => STEADY[name] + (shapes[name]?.(minute) ?? 0)
+    return {
+      second: 60 * minute,
+      liveBytes: 1e6 * at('live'),
+      processes: {
+        n1: { memoryBytes: 1e6 * at('memory'), openFiles: at('files'), diskBytes: 0 },
+        n2: { memoryBytes: 1e6 * at('killedMemory'), openFiles: 0, diskBytes: 1e6 * at('disk') },
+        broker: { memoryBytes: 1e6 * at('brokerMemory'), openFiles: 0, diskBytes: null },
+      },
+      workloads: { keys: { steps: 1, errors: 0, p50Ms: at('p50'), p99Ms: at('p99') } },
+    }
+  })
+  return { seconds: 60 * minutes, samples, kills: [{ second: 180, name: 'n2' }], failures: [] }
+}
+
+const sawtooth: Series = (minute) => 9 * (minute % 7)
+
+test.each<[string, Shapes]>([
+  ['steady values', {}],
+  ['a cache that fills for an hour', { memory: (minute) => 4 * Math.min(minute, 60) }],
+  ['cycles of compaction', { memory: sawtooth, disk: sawtooth }],
+  ['a single rise', { memory: (minute) => (minute > 90 ? 60 : 0) }],
+  ['latency spikes at kills', { p99: (minute) => (minute % 3 === 0 ? 50 * minute : 0) }],
+  ['latency that drifts by a small share', { p99: (minute) => minute / 5 }],
+  ['any memory in a node that is killed', { killedMemory: (minute) => minute }],
+])('a soak passes with %s', (_, shapes) => {
+  expect(judge(runWith(shapes))).toEqual({ passed: true, line: expect.stringContaining('nothing keeps growing') })
+})
+
+test.each<[string, Shapes]>([
+  ['n1 memory, MB', { memory: (minute) => sawtooth(minute) + minute }],
+  ['broker memory, MB', { brokerMemory: (minute) => minute / 2 }],
+  ['n1 open files', { files: (minute) => Math.floor(minute / 3) }],
+  ['n2 disk, MB', { disk: (minute) => minute }],
+  ['keys p50, ms', { p50: (minute) => minute / 3 }],
+  ['keys p99, ms', { p99: (minute) => 2 * minute }],
+  ['live data, MB', { live: (minute) => minute / 100 }],
+])('a soak fails if "%s" keeps growing', (name, shapes) => {
+  expect(judge(runWith(shapes))).toEqual({
+    passed: false,
+    line: `verdict: FAIL after 7200 s ("${name}" keeps growing)`,
+  })
+})
+
+test('a series that was not measured does not pass', () => {
+  const run = runWith({})
+  const samples = run.samples.map((sample) => (sample.second < 5_000 ? sample : { ...sample, liveBytes: null }))
+  expect(judge({ ...run, samples })).toEqual({ passed: false, line: expect.stringContaining('not measured') })
+})
+
+test('a short soak does not judge growth, but still fails for a loss', () => {
+  const run = runWith({ memory: (minute) => 20 * minute }, 10)
+  expect(judge(run)).toEqual({ passed: true, line: expect.stringContaining('growth is not judged') })
+  expect(judge({ ...run, failures: ['lost'] })).toEqual({ passed: false, line: 'verdict: FAIL after 600 s (lost)' })
+})

@@ -1,0 +1,30 @@
+/** The soak command works. One minute is too short to find a leak. */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, expect, test } from '@jest/globals'
+import type { SoakResults } from '../../packages/testing/bench/src/soak/soak-suite.ts'
+
+const LAUNCHER = fileURLToPath(new URL('../../scripts/launch.mjs', import.meta.url))
+const folder = mkdtempSync(join(tmpdir(), 'base-kv-soak-test-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+test('a short soak kills two nodes and a broker, and measures every process and workload', async () => {
+  const output = join(folder, 'soak.json')
+  const args = [LAUNCHER, 'bench', '--suite', 'soak', '--seconds', '60', '--output', output]
+  const ended = await new Promise((resolve) => {
+    execFile(process.execPath, args, { timeout: 360_000 }, (error, stdout) => resolve({ error, stdout }))
+  })
+  expect(ended).toEqual({ error: null, stdout: expect.stringContaining('\nverdict: PASS') })
+
+  const { kills, samples } = JSON.parse(readFileSync(output, 'utf8')) as SoakResults
+  expect(kills.map(({ name }) => name)).toEqual(['n2', 'n3', expect.stringMatching(/^broker/)])
+  const usages = Object.values(samples.at(-1)!.processes)
+  expect(usages.filter(({ memoryBytes, openFiles }) => memoryBytes > 0 && openFiles > 0)).toHaveLength(5)
+  expect(usages.filter(({ diskBytes }) => diskBytes)).toHaveLength(3)
+  expect(samples.some(({ liveBytes }) => liveBytes)).toBe(true)
+  const names = ['keys', 'TTLs', 'watches', 'locks', 'transactions', 'messages', 'sessions']
+  expect(names.filter((name) => samples.some(({ workloads }) => workloads[name]?.p50Ms))).toEqual(names)
+}, 380_000)
