@@ -18,7 +18,5 @@ export function soakReport(observations: Observations): string {
     ...quarters.map((value) => (Number.isNaN(value) ? '-' : value.toFixed(1))),
     keepsGrowing ? 'growing' : '',
   ])
-  return ['', ...columns([['Median in quarter', '1', '2', '3', '4', ''], ...rows]), '', judge(observations).line].join(
-    '\n',
-  )
+  return ['', ...columns([['Quarter', '1', '2', '3', '4', ''], ...rows]), '', judge(observations).line].join('\n')
 }

@@ -1,9 +1,8 @@
 /**
  * Decides whether a soak's measurements keep growing. The first quarter of the run is ignored, because caches and logs fill
- * then. A series keeps growing if its median rises from the second quarter to the third, and again to the fourth. Medians
- * ignore the spikes that kills cause, and the cycles of garbage collection and compaction.
+ * then. A series keeps growing if it rises from the second quarter to the third, and again to the fourth.
  */
-import { median } from '../statistics.ts'
+import { percentile } from '../statistics.ts'
 import type { Sample } from './sample.ts'
 
 /** Some MQTT records are kept for an hour, so a shorter run would mistake them for a leak. */
@@ -13,13 +12,16 @@ export const SOAK_SECONDS = 7_200
 interface Tolerance {
   readonly amount: number
   readonly share?: number
+  /** The percentile that stands for a quarter. The default is the median, which ignores the spikes that kills cause. */
+  readonly rank?: number
 }
 
 const TOLERANCES = {
   liveMb: { amount: 0.05 },
   memoryMb: { amount: 10 },
   openFiles: { amount: 4 },
-  diskMb: { amount: 20 },
+  // A quarter has only a few compactions, at irregular times. What they leave is steadier than the median.
+  diskMb: { amount: 20, rank: 0 },
   latencyMs: { amount: 2, share: 0.25 },
 } as const satisfies Record<string, Tolerance>
 
@@ -34,7 +36,7 @@ export interface Observations {
 
 export interface Trend {
   readonly name: string
-  /** The median of each quarter of the run, or NaN if it has no value. */
+  /** A value for each quarter of the run, or NaN if it has no sample. */
   readonly quarters: readonly number[]
   readonly keepsGrowing: boolean
 }
@@ -52,7 +54,7 @@ export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
       const value = read(sample) ?? null
       if (value !== null) values[Math.min(3, Math.floor((4 * sample.second) / seconds))]?.push(value / unit)
     }
-    const quarters = values.map(median) as [number, number, number, number]
+    const quarters = values.map((some) => percentile(some, tolerance.rank ?? 0.5)) as [number, number, number, number]
     const rises = (from: number, to: number): boolean =>
       to - from > Math.max(tolerance.amount, (tolerance.share ?? 0) * from)
     trends.push({ name, quarters, keepsGrowing: rises(quarters[1], quarters[2]) && rises(quarters[2], quarters[3]) })
@@ -65,7 +67,7 @@ export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
       add(`${name} open files`, TOLERANCES.openFiles, ({ processes }) => processes[name]?.openFiles)
     }
     if (diskBytes !== null)
-      add(`${name} disk, MB`, TOLERANCES.diskMb, ({ processes }) => processes[name]?.diskBytes, 1e6)
+      add(`${name} lowest disk use, MB`, TOLERANCES.diskMb, ({ processes }) => processes[name]?.diskBytes, 1e6)
   }
   for (const name of Object.keys(samples[0]?.workloads ?? {})) {
     add(`${name} p50, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p50Ms)
