@@ -1,4 +1,4 @@
-/** The suite `soak`: three nodes and two brokers with default settings, under a light load and regular kills. */
+/** The suite `soak`: three nodes and two brokers under a light load and regular kills. */
 import { copyFileSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
@@ -23,6 +23,8 @@ const KILL_EVERY_SECONDS = 180
 const SAMPLES_PER_KILL = 6
 const DOWN_MS = 5_000
 const CHECK_MS = 250
+/** With the default, the MQTT stores' memtables fill so slowly that their cycle of compaction would look like growth. */
+const STORAGE_MEMORY_BYTES = 32 * 1024 * 1024
 
 export interface SoakResults extends Observations {
   readonly startedAt: string
@@ -42,7 +44,9 @@ interface Soak {
 export async function runSoak({ seconds }: BenchOptions, deps: BenchDeps): Promise<SoakResults> {
   await using run = beginRun(deps.signal)
   const { children, startedAt, machine } = run
-  const system = await startOurs(children, CLONE, { balances: true, environment: anyDebugPort })
+  const { BASE_KV_STORAGE_MEMORY_BYTES = String(STORAGE_MEMORY_BYTES) } = process.env
+  const environment = { ...anyDebugPort, BASE_KV_STORAGE_MEMORY_BYTES }
+  const system = await startOurs(children, CLONE, { balances: true, environment })
   await system.close()
   const { nodes, endpoints, version } = system
   using client = openClient({ endpoints })
