@@ -107,7 +107,9 @@ export class History {
   /** `boundary` is that of the range. */
   append(event: HistoryEvent, boundary: Span): void {
     const { page, events } = (this.#open ??= { page: this.#addPage({ ...boundary, last: 0, bytes: 0 }), events: [] })
-    events.push(event)
+    // A small value is a view of a much larger buffer, which the open page would retain. A large one closes the page.
+    const { value } = event
+    events.push(value && value.length < PAGE_BYTES ? { ...event, value: new Uint8Array(value) } : event)
     page.last = event.position
     page.bytes += eventBytes(event)
     this.#records.putLate(RecordName.page + page.number, {
