@@ -59,7 +59,10 @@ export class Children {
     this.#watch.unref()
   }
 
-  /** Starts a server with its output in a file. @param more additional environment variables */
+  /**
+   * Starts a server with its output in a file.
+   * @param more additional environment variables
+   */
   start(name: string, command: string, args: readonly string[], cwd?: string, more: NodeJS.ProcessEnv = {}): Child {
     const logFile = join(this.folder, `${name}.log`)
     const launch = (): ChildProcess => {
@@ -117,7 +120,10 @@ export class Children {
     )
   }
 
-  /** Creates a cgroup, which is removed after the processes have exited. @param path absolute */
+  /**
+   * Creates a cgroup, which is removed after the processes have exited.
+   * @param path absolute
+   */
   createCgroup(path: string): void {
     if (this.#stopped) throw new KvError('Cancelled', 'the run is being stopped')
     mkdirSync(path)

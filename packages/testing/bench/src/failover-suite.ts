@@ -44,7 +44,10 @@ export interface FailoverResults {
 interface Subject {
   readonly label: string
   readonly system: System
-  /** Restores the layout. @returns the node that will fail, and the index of one key in each range that it leads */
+  /**
+   * Restores the layout.
+   * @returns the node that will fail, and the index of one key in each range that it leads
+   */
   prepare(): Promise<{ readonly victim: Child; readonly keys: readonly number[] }>
 }
 
@@ -103,7 +106,10 @@ async function startSubjects({ sides, rangeCounts, baseline }: BenchOptions, chi
   return subjects
 }
 
-/** Causes one fault and ends it. @returns the longest time for which one of the victim's ranges acknowledged no put */
+/**
+ * Causes one fault and ends it.
+ * @returns the longest time for which one of the victim's ranges acknowledged no put
+ */
 async function measureOutage({ system, prepare }: Subject, signal: Signal, round: number): Promise<number> {
   const { victim, keys } = await prepare()
   const survivors = system.endpoints.filter((_, at) => system.nodes[at] !== victim)
@@ -181,7 +187,10 @@ class SteadyPuts implements Disposable {
   }
 }
 
-/** Each ratio compares the median before it with etcd's. @param hasSpread adds the shortest and the longest outage */
+/**
+ * Each ratio compares the median before it with etcd's.
+ * @param hasSpread adds the shortest and the longest outage
+ */
 export function failoverTable({ outages }: FailoverResults, hasSpread = true): Table {
   const labels = Object.keys(Object.values(outages)[0] ?? {})
   const hasRatio = (label: string): boolean => label !== 'etcd' && labels.includes('etcd')

@@ -70,7 +70,10 @@ export async function fillPairs(system: System, from: number, to: number): Promi
   return { seconds: (performance.now() - startMs) / 1_000, slowestPutMs, slowestSmallPutMs, failedCalls }
 }
 
-/** Reads random ones of the first `pairs` pairs. @throws KvError Corrupt if one is wrong */
+/**
+ * Reads random ones of the first `pairs` pairs.
+ * @throws KvError Corrupt if one is wrong
+ */
 export async function checkPairs(system: System, pairs: number, reads: number): Promise<void> {
   let left = reads
   const read = async (): Promise<void> => {

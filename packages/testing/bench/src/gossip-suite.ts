@@ -112,7 +112,10 @@ export async function measurePropagation(
   }
 }
 
-/** Kills one node of three and stops another gracefully. @returns the milliseconds until the others know */
+/**
+ * Kills one node of three and stops another gracefully.
+ * @returns the milliseconds until the others know
+ */
 export async function measureDepartures(
   children: Children,
   clone: string,

@@ -54,7 +54,10 @@ export async function fillAndWarmUp(from: number, keys: number, seconds: number,
   }
 }
 
-/** Measures one workload on every subject. @returns a result for each, in their order */
+/**
+ * Measures one workload on every subject.
+ * @returns a result for each, in their order
+ */
 export function measurePoint(point: Point, options: MeasureOptions, deps: MeasureDeps): Promise<Measurement[]> {
   const cases = deps.subjects.map((subject) => ({ subject, point }))
   return measureCases(cases, options, deps)

@@ -28,7 +28,10 @@ export const workOf = (countOf: (kind: WorkKind) => number | null): Work => ({
   readyCycles: countOf('readyCycles'),
 })
 
-/** Sums all series of a metric in the Prometheus text format. @returns null if there is none */
+/**
+ * Sums all series of a metric in the Prometheus text format.
+ * @returns null if there is none
+ */
 export function sumMetric(page: string, name: string): number | null {
   const samples = [...page.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, 'gm'))]
   return samples.length === 0 ? null : samples.reduce((sum, [, value]) => sum + Number(value), 0)

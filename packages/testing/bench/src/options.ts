@@ -159,7 +159,10 @@ const SUITE_FLAGS = [
   ['one-range', 'growth'],
 ] as const
 
-/** @returns 'help' when that was asked for. @throws KvError BadRequest */
+/**
+ * @returns 'help' when that was asked for.
+ * @throws KvError BadRequest
+ */
 export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const { values, tokens } = parse(args)
   for (const warning of overriddenOptions(tokens, values)) console.error(warning)

@@ -11,7 +11,10 @@ type Cluster = Pick<OurSystem, 'client' | 'nodes'>
 /** The name of each range's leading node, in key order. */
 export type Leaders = readonly string[]
 
-/** In key order. @throws KvError InternalError if a node has exited */
+/**
+ * In key order.
+ * @throws KvError InternalError if a node has exited
+ */
 export async function rangesOf({ client, nodes }: Cluster): Promise<readonly RangeView[]> {
   for (const node of nodes) node.check()
   return clusterView(await client.describe()).ranges
@@ -33,7 +36,10 @@ export const misplacedLeaders = (
 ): { readonly rangeId: string; readonly to: string }[] =>
   ranges.flatMap(({ id, leader }, at) => (leader?.node === leaders[at] ? [] : { rangeId: id, to: leaders[at] ?? '' }))
 
-/** Returns once the nodes report exactly these ranges and leaders. @throws KvError DeadlineExceeded */
+/**
+ * Returns once the nodes report exactly these ranges and leaders.
+ * @throws KvError DeadlineExceeded
+ */
 export async function placeLeaders(system: Cluster, leaders: Leaders): Promise<void> {
   await until('the placement of the leaders', PLACED_WITHIN_MS, async () => {
     const ranges = await rangesOf(system)

@@ -91,7 +91,10 @@ async function answered(
   return { firstMs: Math.min(...tookMs), allMs: Math.max(...tookMs) }
 }
 
-/** Checks the acknowledged puts. @throws KvError Corrupt if one is missing */
+/**
+ * Checks the acknowledged puts.
+ * @throws KvError Corrupt if one is missing
+ */
 async function checkReadBack({ endpoints }: OurSystem, mark: string, puts: number): Promise<void> {
   using client = openClient({ endpoints, timeoutMs: 30_000 })
   for (let i = 0; i < READ_BACK; i++) {

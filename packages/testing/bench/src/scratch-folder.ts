@@ -21,7 +21,10 @@ export interface ScratchFolder {
   readonly fileSystem: string
 }
 
-/** In the temporary folder, else below the clone. @throws KvError BadConfig */
+/**
+ * In the temporary folder, else below the clone.
+ * @throws KvError BadConfig
+ */
 export function makeScratchFolder(clone: string): ScratchFolder {
   const refused: string[] = []
   for (const parent of [tmpdir(), join(clone, '.base-kv')]) {

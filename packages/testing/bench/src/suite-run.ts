@@ -36,7 +36,10 @@ export function beginRun(signal: AbortSignal): SuiteRun {
   }
 }
 
-/** Checks the value of `--baseline`. @throws KvError BadRequest */
+/**
+ * Checks the value of `--baseline`.
+ * @throws KvError BadRequest
+ */
 export function checkCheckout(folder: string): void {
   if (existsSync(join(folder, 'bin/base-kv.mjs')) && existsSync(join(folder, 'packages/app/cli/dist'))) return
   throw new KvError('BadRequest', `--baseline ${folder} is not a built checkout of base-kv`, {

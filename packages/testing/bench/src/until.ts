@@ -4,7 +4,10 @@ import { poll } from '@base-kv/test-kit/internal'
 /** The suites report a process that has exited as an InternalError. */
 const isFatal = (thrown: unknown): boolean => thrown instanceof KvError && thrown.code === 'InternalError'
 
-/** Polls every 50 ms until `ask` has a result. @throws KvError DeadlineExceeded with the last error */
+/**
+ * Polls every 50 ms until `ask` has a result.
+ * @throws KvError DeadlineExceeded with the last error
+ */
 export const until = <T extends object | string | number | true>(
   what: string,
   withinMs: number,

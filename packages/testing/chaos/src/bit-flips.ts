@@ -35,7 +35,10 @@ export class BitFlips {
     return this.#flips.find(({ toMs }) => toMs === Infinity)
   }
 
-  /** Kills the node, and flips a bit unless the cluster is still short of a replica. @returns why no bit was flipped */
+  /**
+   * Kills the node, and flips a bit unless the cluster is still short of a replica.
+   * @returns why no bit was flipped
+   */
   async killAndFlip(node: string, dice: number): Promise<string | null> {
     const cluster = this.#cluster
     const obstacle = this.hidden

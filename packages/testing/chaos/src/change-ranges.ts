@@ -7,7 +7,10 @@ import type { RangeChange } from './schedule.ts'
 
 const WITHIN_MS = 5_000
 
-/** @returns a description, or undefined if no range qualifies @throws KvError if it was rejected */
+/**
+ * @returns a description, or undefined if no range qualifies
+ * @throws KvError if it was rejected
+ */
 export async function changeRanges(
   endpoints: readonly string[],
   { kind, dice }: { readonly kind: RangeChange; readonly dice: number },

@@ -3,7 +3,10 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { dataPath } from '@base-kv/cli/internal'
 
-/** Inverts one byte in the largest table or write-ahead log of kv.store's data. @returns what it did */
+/**
+ * Inverts one byte in the largest table or write-ahead log of kv.store's data.
+ * @returns what it did
+ */
 export async function corruptStore(folder: string, node: string, dice: number): Promise<string> {
   const database = join(dataPath(folder, node), 'stores', 'kv.store', 'data')
   const names = (await readdir(database)).filter((name) => /\.(ldb|log)$/.test(name))

@@ -14,7 +14,8 @@ export interface FlippedBit {
 
 /**
  * Turns a put into a delete, which no checksum but that of the block reveals. It chooses among the tables that LevelDB compacts
- * first, and leaves the file's size and modification time as they were. @returns null if no table has a key
+ * first, and leaves the file's size and modification time as they were.
+ * @returns null if no table has a key
  */
 export async function flipBit(database: string, dice: number): Promise<FlippedBit | null> {
   const tables = [...(await liveTables(database))].sort(([, a], [, b]) => a.level - b.level)

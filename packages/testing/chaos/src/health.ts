@@ -21,7 +21,10 @@ export type Deadline = number | (() => number)
 export const hasPassed = (deadline: Deadline): boolean =>
   performance.now() > (typeof deadline === 'number' ? deadline : deadline())
 
-/** Polls `holds`, which returns what is missing, or null. @returns what is still missing at the deadline, or null */
+/**
+ * Polls `holds`, which returns what is missing, or null.
+ * @returns what is still missing at the deadline, or null
+ */
 export async function waitFor(
   { endpoints }: Pick<TemporaryCluster, 'endpoints'>,
   deadline: Deadline,
@@ -38,7 +41,8 @@ export async function waitFor(
 }
 
 /**
- * Requires that every node responds, every key has a range, and every range has a leader and all its replicas. @param wanted
+ * Requires that every node responds, every key has a range, and every range has a leader and all its replicas.
+ * @param wanted
  * the number of nodes, because the view omits dead nodes that hold nothing
  */
 export function whyUnhealthy({ nodes, ranges }: Pick<ClusterView, 'nodes' | 'ranges'>, wanted: number): string | null {
@@ -81,7 +85,8 @@ export interface IdleComparison extends Comparison, Period {}
 
 /**
  * Compares the replicas of an idle cluster. Balancers may still move one, so a comparison counts only if nothing changed
- * during it. @returns the reason if there was no such period
+ * during it.
+ * @returns the reason if there was no such period
  */
 export async function compareWhenIdle(cluster: TemporaryCluster, deadline: Deadline): Promise<IdleComparison | string> {
   const look = (): Promise<ClusterView> => fetchView(cluster.endpoints, DESCRIBE_TIMEOUT_MS)

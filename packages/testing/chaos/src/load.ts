@@ -73,7 +73,11 @@ export class Load {
     return this.#processes.map(({ report }) => report)
   }
 
-  /** Waits for every client's last operation. @returns all histories @throws KvError if a process failed */
+  /**
+   * Waits for every client's last operation.
+   * @returns all histories
+   * @throws KvError if a process failed
+   */
   async stop(): Promise<RegisterOperation[]> {
     const children = this.#processes.map(({ child }) => child).filter(({ connected }) => connected)
     for (const child of children) child.send('stop')

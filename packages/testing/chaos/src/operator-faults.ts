@@ -16,7 +16,10 @@ export async function setDrained(cluster: TemporaryCluster, name: string, isDrai
   return code === 0 ? null : output
 }
 
-/** Restarts a node and starts a copy of its data directory beside it. @throws KvError unless the copy is fenced */
+/**
+ * Restarts a node and starts a copy of its data directory beside it.
+ * @throws KvError unless the copy is fenced
+ */
 export async function startCopy(cluster: TemporaryCluster, name: string): Promise<void> {
   const folder = await mkdtemp(join(cluster.folder, 'copy-'))
   await cluster.kill(name)

@@ -47,7 +47,10 @@ export const list = (): string =>
     ...faultsInWords.map(([kind, words]) => `${kind.padEnd(21)}${words}`),
   ].join('\n')
 
-/** @returns 'help' or 'list' when that was asked for @throws KvError BadRequest */
+/**
+ * @returns 'help' or 'list' when that was asked for
+ * @throws KvError BadRequest
+ */
 export function parseOptions(args: readonly string[]): ChaosOptions | 'help' | 'list' {
   const { values, tokens } = parse(args)
   for (const warning of overriddenOptions(tokens, values)) console.error(warning)

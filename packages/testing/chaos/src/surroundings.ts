@@ -16,7 +16,8 @@ const whyWithout: Readonly<Record<Need, () => string | null>> = {
 }
 
 /**
- * The reason for each need of the profile that this machine cannot meet. @throws KvError BadConfig if the profile depends on
+ * The reason for each need of the profile that this machine cannot meet.
+ * @throws KvError BadConfig if the profile depends on
  * it, because the run would then prove nothing
  */
 export function leftOut(profile: ProfileName, why = whyWithout): ReadonlyMap<Need, string> {

@@ -42,14 +42,20 @@ export function cgroupParents(mountInfo: string, membership: string): CgroupPare
   return parents.sort((a, b) => a.version - b.version)
 }
 
-/** The contents of a cgroup's control files, in the order in which to write them. @param cores null for no cap */
+/**
+ * The contents of a cgroup's control files, in the order in which to write them.
+ * @param cores null for no cap
+ */
 export function controlFiles(version: 1 | 2, cores: number | null): Readonly<Record<string, string>> {
   const quota = cores === null ? null : Math.round(cores * PERIOD_MICROSECONDS)
   if (version === 2) return { 'cpu.max': `${quota ?? 'max'} ${PERIOD_MICROSECONDS}` }
   return { 'cpu.cfs_period_us': String(PERIOD_MICROSECONDS), 'cpu.cfs_quota_us': String(quota ?? -1) }
 }
 
-/** @returns null if this process cannot create cgroups, after saying why @throws KvError BadRequest if the caps exceed the machine */
+/**
+ * @returns null if this process cannot create cgroups, after saying why
+ * @throws KvError BadRequest if the caps exceed the machine
+ */
 export function parentForSuite(
   {
     nodes,
@@ -74,7 +80,10 @@ export function parentForSuite(
   })
 }
 
-/** Finds a parent by creating a capped cgroup in it and removing that again. @returns the reason if there is none */
+/**
+ * Finds a parent by creating a capped cgroup in it and removing that again.
+ * @returns the reason if there is none
+ */
 function findCgroupParent(cores: number): CgroupParent | { readonly reason: string } {
   const reasons: string[] = []
   const read = (name: string): string => readFileSync(`/proc/self/${name}`, 'utf8')

@@ -8,7 +8,10 @@ import type { System } from '../system.ts'
 export const WATCHERS = 1_000
 const WARM_UP_MS = 1_000
 
-/** The watchers are spread over `keys` keys. The next put follows once all watchers of the last have it. @returns p99 in ms */
+/**
+ * The watchers are spread over `keys` keys. The next put follows once all watchers of the last have it.
+ * @returns p99 in ms
+ */
 export async function watchLatency(system: System, keys: number, seconds: number): Promise<number> {
   const channel = openChannel(new URL((await system.leader()).url).host, {})
   const keyOf = (number: number) => Buffer.from(`watched/${keys}/${number % keys}`)

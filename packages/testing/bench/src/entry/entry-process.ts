@@ -89,7 +89,10 @@ function batchSender(): Send {
   }
 }
 
-/** A closed loop. It rejects if any request fails. @returns the number of requests */
+/**
+ * A closed loop. It rejects if any request fails.
+ * @returns the number of requests
+ */
 function runLoad({ load, seconds }: Step): Promise<number> {
   return new Promise((resolve, reject) => {
     const send = senders[load]

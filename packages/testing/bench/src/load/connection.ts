@@ -47,7 +47,10 @@ export class Connection {
     this.#send(TYPE.windowUpdate, 0, 0, uint32(RECEIVE_WINDOW_BYTES))
   }
 
-  /** Resolves to whether the call succeeded. @throws if the connection is closed */
+  /**
+   * Resolves to whether the call succeeded.
+   * @throws if the connection is closed
+   */
   call(request: Request): Promise<boolean> {
     if (this.#socket.destroyed) throw new Error(`the connection to ${this.#address} is closed`)
     return new Promise((done) => {

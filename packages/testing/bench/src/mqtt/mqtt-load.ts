@@ -101,7 +101,10 @@ export async function drainBacklog(ports: BrokerPorts): Promise<number> {
   return tookMs
 }
 
-/** Connects persistent clients with one subscription each, spread over the brokers. @returns a function that ends them */
+/**
+ * Connects persistent clients with one subscription each, spread over the brokers.
+ * @returns a function that ends them
+ */
 export async function connectIdle(ports: BrokerPorts, count: number): Promise<() => Promise<void>> {
   const clients: MqttClient[] = []
   let next = 0

@@ -28,7 +28,10 @@ export interface BackupContents {
   readonly period: Period
 }
 
-/** Removes the backup afterwards. @throws KvError Corrupt if it fails verification, and what `createBackup` throws */
+/**
+ * Removes the backup afterwards.
+ * @throws KvError Corrupt if it fails verification, and what `createBackup` throws
+ */
 export async function takeBackup({ directory, endpoints, stallMs, signal }: BackupOptions): Promise<BackupContents> {
   const fromMs = sharedClock.monotonicMs()
   let firstReadMs: number | undefined

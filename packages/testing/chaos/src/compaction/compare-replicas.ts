@@ -23,7 +23,8 @@ interface CompareDeps {
 
 /**
  * Reads all replicas once they have caught up. A range that a balancer changes meanwhile is read again. Writes must have
- * stopped. @returns the contents, or why they could not be read by the deadline
+ * stopped.
+ * @returns the contents, or why they could not be read by the deadline
  */
 export async function readAllReplicas(deadline: Deadline, deps: CompareDeps): Promise<ReplicaContents[] | string> {
   const { cluster } = deps
@@ -47,7 +48,10 @@ export async function readAllReplicas(deadline: Deadline, deps: CompareDeps): Pr
   }
 }
 
-/** Adds the replicas that `byIdentity` lacks, unless they change while they are read. @returns the current replicas */
+/**
+ * Adds the replicas that `byIdentity` lacks, unless they change while they are read.
+ * @returns the current replicas
+ */
 async function readMissing(
   byIdentity: Map<string, ReplicaContents>,
   { client, model }: CompareDeps,

@@ -17,7 +17,11 @@ interface ProbeDeps {
   readonly checker: ReadChecker
 }
 
-/** Reads `keys` from every available replica. @returns the number of reads that were checked @throws KvError */
+/**
+ * Reads `keys` from every available replica.
+ * @returns the number of reads that were checked
+ * @throws KvError
+ */
 export async function probeReplicas(keys: readonly string[], { client, model, checker }: ProbeDeps): Promise<number> {
   const probes = await Promise.allSettled(
     (await listReplicas(client)).map(async (replica) => {

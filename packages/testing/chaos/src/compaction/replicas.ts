@@ -21,7 +21,10 @@ export interface Replica {
   readonly identity: string
 }
 
-/** The healthy voters that respond and have applied their range's current version. @throws KvError */
+/**
+ * The healthy voters that respond and have applied their range's current version.
+ * @throws KvError
+ */
 export async function listReplicas(client: KvClient): Promise<Replica[]> {
   const picture = await client.describe({ timeoutMs: DESCRIBE_TIMEOUT_MS })
   return clusterView(picture).ranges.flatMap((range) =>
@@ -40,7 +43,8 @@ export const keysOfRange = ({ startKey, endKey }: RangeView, keys: readonly stri
 
 /**
  * Reads the keys one at a time, in order. A get stops at the first table that has the key, whereas a scan merges all
- * tables, so only a get shows versions that are in the wrong order across levels. @throws KvError
+ * tables, so only a get shows versions that are in the wrong order across levels.
+ * @throws KvError
  */
 export async function getFromReplica({ address }: Replica, keys: Iterable<string>): Promise<Map<string, KeyState>> {
   const channel = openChannel(address)
