@@ -116,6 +116,24 @@ test.each([
   )
 })
 
+describe.each([{ leaving: 'forGood' }, { free: 0.04 }])('a diverged range keeps a voter with %j', (trouble) => {
+  test.each([
+    ['replaces a hung voter', [1, 2, 3], 0],
+    ['adds a missing voter', [1, 2], 0],
+    ['adds a missing learner', [1, 2, 4], 1],
+  ])('and %s', (_name, voters, learnersPerRange) => {
+    const model = new ModelCluster(6)
+    model.addRanges(1, () => voters)
+    const range = Object.assign(model.ranges[0]!, { size: GIB, level: 2, differ: true })
+    for (const [n, store] of model.stores) Object.assign(store, DISK, n === 2 && trouble)
+    model.stores.get(3)!.stalledMs = 400_000
+    new ModelBench(model, { builtIn: { 'replica-count': { learnersPerRange } } }).pass(15 * MINUTE_MS)
+    expect(range.voters.filter((n) => n !== 3)).toHaveLength(3)
+    expect(range.voters).toContain(2)
+    expect(range.learners).toHaveLength(learnersPerRange)
+  })
+})
+
 describe('a node that restarts', () => {
   function crashes(times: number, downMs: number, upMs: number) {
     const cluster = start(4, 8, {}, (i) => [1, 2, 3, 4].filter((n) => n !== 1 + (i % 4)))

@@ -5,7 +5,13 @@
  * Moves that failed before go last, so that a move that always fails cannot starve the others.
  */
 import { AssertionError, type RangeId, type StoreId } from '@base-kv/base/internal'
-import { type Command, impairmentLimits, rangesOf, type RouteEntry } from '@base-kv/landscape/internal'
+import {
+  type Command,
+  impairmentLimits,
+  rangesOf,
+  type RouteEntry,
+  type StoreDescriptor,
+} from '@base-kv/landscape/internal'
 import type { Balancer, Evidence, Move, Outcome, Timestamps, View } from './balancer.ts'
 import { checkedOutcome } from './checked-outcome.ts'
 import { Conflicts, type Suppression } from './conflicts.ts'
@@ -230,11 +236,13 @@ export function losesVersion(command: Command, { landscape, nodes }: Situation):
   if (command.kind !== 'changeReplicas' || !range?.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]
   const members = [...range.config.voters, ...range.config.learners]
-  return landscape.stores.some(({ id, host, statistics }) => {
-    const stalledMs = Math.max(statistics['disk.stalledMs'], nodes?.get(host)?.stalledMs ?? 0)
-    return members.includes(id) && !kept.includes(id) && stalledMs < impairmentLimits.hungMs
-  })
+  return landscape.stores.some(
+    (store) => members.includes(store.id) && !kept.includes(store.id) && !hasHungDisk(store, nodes),
+  )
 }
+
+export const hasHungDisk = ({ host, statistics }: StoreDescriptor, nodes: Situation['nodes']): boolean =>
+  Math.max(statistics['disk.stalledMs'], nodes?.get(host)?.stalledMs ?? 0) >= impairmentLimits.hungMs
 
 interface Proposal {
   readonly instance: BalancerInstance

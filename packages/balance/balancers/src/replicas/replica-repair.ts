@@ -7,8 +7,9 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
-import { countText, durationText, type Evidence } from '@base-kv/runtime/internal'
+import { countText, durationText, type Evidence, hasHungDisk } from '@base-kv/runtime/internal'
 import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
+import type { Members } from './move-targets.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
 
 interface Change {
@@ -22,15 +23,32 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   if (changing) return plan.findings.add(id, changing)
   // A leader that has lost its quorum has not stepped down yet, but can commit nothing.
   if (2 * config.voters.filter((voter) => plan.live.has(voter)).length <= config.voters.length) return
-  const voterChange = repairVoters(plan, entry) ?? evacuate(plan, entry)
-  if (!voterChange && resumeMove(plan, entry)) return
+  // A change that drops a working replica of a diverged range is refused, so the repairs that drop none come first.
+  if (entry.range.replicasDiffer) {
+    const working = [...config.voters, ...config.learners].filter((member) => {
+      const store = plan.live.get(member)
+      return store && !hasHungDisk(store, plan.view.nodes)
+    })
+    if (repairMembers(plan, entry, working)) return
+  }
+  repairMembers(plan, entry, [])
+}
+
+/**
+ * @param spared the members that stay even if their stores are leaving or full
+ * @returns whether it has planned a change
+ */
+function repairMembers(plan: ReplicaPlan, entry: RouteEntry, spared: readonly StoreId[]): boolean {
+  const { config } = entry.range
+  const voterChange = repairVoters(plan, entry, spared) ?? evacuate(plan, entry, spared)
+  if (!voterChange && spared.length === 0 && resumeMove(plan, entry)) return true
   const voters = voterChange?.ids ?? config.voters
   const learners = config.learners.filter((learner) => !voters.includes(learner))
-  // A change that drops a live replica of a diverged range is refused, so a repair must not include one.
   const learnerChange =
-    voterChange && entry.range.replicasDiffer ? null : repairLearners(plan, entry.range, voters, learners)
+    voterChange && spared.length > 0 ? null : repairLearners(plan, entry.range, { voters, learners }, spared)
   const why = voterChange?.why ?? learnerChange?.why
   if (why) plan.change(entry, { voters, learners: learnerChange?.ids ?? learners }, why)
+  return why !== undefined
 }
 
 /**
@@ -55,7 +73,7 @@ function resumeMove(plan: ReplicaPlan, entry: RouteEntry): boolean {
   return true
 }
 
-function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
+function repairVoters(plan: ReplicaPlan, entry: RouteEntry, spared: readonly StoreId[]): Change | null {
   const { range, store } = entry
   const { live, findings, placement, view } = plan
   const target = view.rules.votersPerRange as number
@@ -66,9 +84,9 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
   const next = down.length > 0 && placement.forVoter(range.id, { voters: living, learners: range.config.learners }, [])
   const sharesMachine = next ? placement.domains.sharesMachine(next, living) : false
   const dead = down.filter((id) => isDead(plan, range, id, sharesMachine))
-  const leaving = range.replicasDiffer && dead.length > 0 ? [] : living.filter((id) => isRetired(plan, id))
+  const leaves = (id: StoreId): boolean => isRetired(plan, id) && !spared.includes(id)
   // Live voters come first, because they are the ones to keep if there are too few replacements.
-  const replaceable = [...leaving, ...dead]
+  const replaceable = [...living.filter(leaves), ...dead]
   const kept = voters.filter((id) => !replaceable.includes(id))
   const count = { rule: 'votersPerRange', measured: kept.length, limit: target }
   const causes = replaceable.map((id) => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`)
@@ -81,8 +99,8 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
     findings.add(range.id, { ...count, status: 'blocked', ...noStore(plan, range, reason) })
   }
   const healthy = living.filter((id) => canCommit(plan, entry, id))
-  if (voters.some((id) => isRetired(plan, id))) {
-    const rest = voters.filter((id) => !isRetired(plan, id))
+  if (voters.some(leaves)) {
+    const rest = voters.filter((id) => !leaves(id))
     const healthyRest = healthy.filter((id) => rest.includes(id)).length
     // A store that cannot take a replica now may do so later, so it counts.
     const stores = [...live.keys()].filter((id) => !isRetired(plan, id))
@@ -110,12 +128,12 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry): Change | null {
 }
 
 /** Replaces one voter whose disk is full or hung. */
-function evacuate(plan: ReplicaPlan, entry: RouteEntry): Change | null {
+function evacuate(plan: ReplicaPlan, entry: RouteEntry, spared: readonly StoreId[]): Change | null {
   const { range } = entry
   const { voters } = range.config
   for (const from of plan.placement.evacuating.size > 0 ? voters : []) {
     const why = plan.placement.evacuating.get(from)
-    if (why === undefined) continue
+    if (why === undefined || spared.includes(from)) continue
     const to = plan.placement.refuge(plan.giver(entry, []), from)
     if (to !== undefined) return { ids: voters.map((id) => (id === from ? to : id)), why }
     plan.findings.add(range.id, { ...why, status: 'blocked', ...noStore(plan, range, why.reason) })
@@ -126,13 +144,15 @@ function evacuate(plan: ReplicaPlan, entry: RouteEntry): Change | null {
 function repairLearners(
   plan: ReplicaPlan,
   range: RangeDescriptor,
-  voters: readonly StoreId[],
-  before: readonly StoreId[],
+  { voters, learners: before }: Members,
+  spared: readonly StoreId[],
 ): Change | null {
   const { placement, coolDowns, findings } = plan
   const target = plan.view.rules.learnersPerRange as number
   let ids = before.filter((id) =>
-    plan.live.has(id) ? !isRetired(plan, id) && !placement.evacuating.has(id) : !isDead(plan, range, id),
+    plan.live.has(id)
+      ? spared.includes(id) || (!isRetired(plan, id) && !placement.evacuating.has(id))
+      : !isDead(plan, range, id),
   )
   if (ids.length === target && ids.length === before.length) return null
   const reason = `the range has ${countText(ids.length, 'usable learner')} and the target is ${target === -1 ? 'one on every other node' : target}`
