@@ -8,8 +8,9 @@
 import { KvError, limits } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
 import type { ClientHttp2Session } from 'node:http2'
+import { isDeepStrictEqual } from 'node:util'
 import type { ChannelOptions } from './channel-types.ts'
-import { dial, dialError, isRefusal } from './dial.ts'
+import { dial, dialError } from './dial.ts'
 import { sessionOf } from './grpc-internals.ts'
 import { SilenceWatch } from './silence-watch.ts'
 import { clientKeyPair } from './tls-options.ts'
@@ -92,7 +93,7 @@ export class ClientConnection {
   /** A replaced certificate stays in use until the server refuses it, because the new one may be faulty. */
   remove(call: OpenCall, error?: KvError | null): void {
     this.#calls.delete(call)
-    const isOutdated = error && isRefusal(error) && this.#dialledWith !== this.#certificate
+    const isOutdated = error?.code === 'Unauthenticated' && !isDeepStrictEqual(this.#dialledWith, this.#certificate)
     if (this.#isRetired || isOutdated) this.#retire()
   }
 
@@ -127,8 +128,16 @@ export class ClientConnection {
     this.#deps.onClosed()
   }
 
+  /** The certificate that identifies this side. A token takes precedence over it. */
   get #certificate(): Buffer | undefined {
-    return this.#options.tls && clientKeyPair(this.#options.tls).cert
+    const { tls, token, currentToken } = this.#options
+    if (!tls || token || currentToken) return undefined
+    try {
+      return clientKeyPair(tls).cert
+    } catch {
+      // The caller's getter may fail while a file is replaced. A handshake reports that.
+      return this.#dialledWith
+    }
   }
 
   get #connectTimeoutMs(): number {

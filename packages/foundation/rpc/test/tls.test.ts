@@ -81,6 +81,30 @@ describe('mutual TLS', () => {
     expect(await call()).toMatch('expired')
   })
 
+  test.each(['a denial', 'a refused token', 'an equal certificate', 'an unreadable certificate'])(
+    'a channel keeps its connection after %s',
+    async (kind) => {
+      const tls = ours.issue()
+      const services = [{ unary: { '/t/Echo': (): void => {} } }]
+      const admit = ({ peer }: { peer: string }): KvError =>
+        new KvError(kind === 'a denial' ? 'PermissionDenied' : 'Unauthenticated', peer)
+      const server = await startRpcServer({ bind: '127.0.0.1:0', tls: ours.issue(), log, services, admit })
+      cleanups.push(() => server.close(0))
+      const channel = openChannel(server.address, { tls, ...(kind === 'a refused token' && { token: 't' }) })
+      cleanups.push(() => channel.close())
+      const call = (): Promise<string> => channel.unary('/t/Echo', Buffer.from('hi')).then(String, String)
+      const first = await call()
+      const next = kind === 'an equal certificate' ? tls.cert : ours.issue().cert
+      Object.defineProperty(tls, 'cert', {
+        get() {
+          if (kind === 'an unreadable certificate') throw new Error('ENOENT')
+          return Buffer.from(next)
+        },
+      })
+      expect([await call(), await call()]).toEqual([first, first])
+    },
+  )
+
   test('both sides have certificates of one CA', async () => {
     const address = await start(ours.issue())
     const channel = open(address, ours.issue())
