@@ -64,6 +64,12 @@ export class KeySet {
     return (this.#nextLoad ??= this.#load().finally(() => (this.#nextLoad = undefined)))
   }
 
+  /** As `reload`, but does not share a running attempt, which may have read the previous keys. */
+  async refresh(): Promise<void> {
+    await this.#nextLoad
+    await this.reload()
+  }
+
   stop(): void {
     this.#isStopped = true
     this.#cancelPoll()

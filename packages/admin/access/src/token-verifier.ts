@@ -43,7 +43,7 @@ export class TokenVerifier {
 
   /** Reads the keys of every issuer now, instead of at its next poll. */
   reloadKeys(): void {
-    for (const { keySet } of this.#issuers) void keySet.reload()
+    for (const { keySet } of this.#issuers) void keySet.refresh()
   }
 
   /** The issuers whose keys could not be loaded at the last attempt. */

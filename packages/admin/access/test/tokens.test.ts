@@ -151,3 +151,22 @@ test('an emptied key set withdraws its last key within five minutes, also for a 
   server.isDown = true
   expect(await open({ jwksUrl: server.url }, { savedKeys }).judge(first.token())).toMatch(/not signed by a known key/)
 })
+
+test('a reload that is requested during a fetch fetches again', async () => {
+  const server = await serve()
+  const { verifier, advance } = open({ jwksUrl: server.url })
+  // The key is withdrawn while the server writes its first response.
+  server.keys = [
+    {
+      get jwk() {
+        server.keys = []
+        verifier.reloadKeys()
+        return first.jwk
+      },
+    },
+  ]
+  const token = await verifier.verify(first.token())
+  advance(1_000)
+  await until('the key is gone', () => verifier.problemOf(token))
+  expect(server.requests).toBe(2)
+})
