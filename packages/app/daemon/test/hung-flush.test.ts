@@ -1,6 +1,6 @@
 /** A voter whose flush hangs can acknowledge entries, but should not lead. */
 import { expect } from '@jest/globals'
-import { type ClusterNode, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { type ClusterNode, lead, noBalancers, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 
 async function start() {
   const c = await startNodes(3, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
@@ -28,4 +28,20 @@ test('a leader in deep debt does not hand over to a voter with a hung flush', as
   leader.disk.limitWrites(100_000)
   await writeFor(10)
   expect(leader.range.driver.term).toBe(term)
+})
+
+test('a leader also gives way in a range whose write arrives after its log began to hang', async () => {
+  const c = await startNodes(3, { settings: { ...noBalancers, 'storage.flushAgeMs': 20 } })
+  const [leader, hung] = c.nodes as [ClusterNode, ClusterNode]
+  await splitAt(c, 'm')
+  for (const key of ['a', 'z']) await lead(c, key, leader)
+  // The voter needs a flush to create the right half.
+  await sleep(1_000)
+  hung.disk.hold('data')
+  for (let left = 14; left > 0; left--, await sleep(500)) await c.client.put('z', 'value')
+  leader.disk.hold('log')
+  const first = c.client.put('a', 'after', { timeoutMs: 30_000 })
+  await sleep(500)
+  await Promise.all([first, c.client.put('z', 'after', { timeoutMs: 30_000 })])
+  expect(leader.rangeAt('z')?.isLeader).toBe(false)
 })
