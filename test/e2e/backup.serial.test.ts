@@ -148,7 +148,7 @@ test.each(['verify', 'load'])(
     const quiet = { verify: (): void => {}, load: (): void => {} }
     const expectRefusal = async (): Promise<void> => {
       const { code, stdout, stderr } = await nodes.startNode('n1').ended
-      expect([code, stdout + stderr]).toEqual([78, expect.stringContaining('`base-kv backup restore`')])
+      expect([code, stdout + stderr]).toEqual([78, expect.stringContaining('`base-kv backup restore DIR`')])
     }
     // The copy is what SIGKILL would leave, and the error is what SIGTERM causes.
     const interrupt = (): never => {
@@ -157,7 +157,7 @@ test.each(['verify', 'load'])(
     }
     await expect(restoreNode(backup, config, { ...quiet, [phase]: interrupt })).rejects.toMatchObject({
       code: 'Cancelled',
-      hint: expect.stringContaining('`base-kv backup restore`'),
+      hint: expect.stringContaining('`base-kv backup restore DIR`'),
     })
     await expectRefusal()
 
