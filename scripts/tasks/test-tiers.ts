@@ -41,6 +41,7 @@ export const slowUnitFiles: readonly string[] = [
     'leader-removal',
     'links',
     'load-splits',
+    'lost-leader',
     'slow-disks',
     'stuck-leader',
     'two-clusters',
