@@ -17,3 +17,9 @@ test('the link check reports missing files, missing anchors and links that leave
     folder.remove()
   }
 })
+
+test('every link in the manual and the READMEs resolves', () => {
+  expect(
+    deadLinks(join(import.meta.dirname, '../..')).filter((link) => /^(docs\/|packages\/|README)/.test(link)),
+  ).toEqual([])
+})
