@@ -41,7 +41,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'index >= last',
       },
     ],
-    seed: 248,
+    seed: 262,
   },
   {
     id: 'up-to-date-or',
@@ -91,7 +91,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'if (term < core.term && type !== MessageType.voteResponse) return\n',
       },
     ],
-    seed: 102,
+    seed: 130,
   },
   {
     id: 'pre-votes-count',
@@ -105,7 +105,7 @@ export const electionsMutants: readonly Mutant[] = [
     edits: [
       { file: 'roles.ts', find: '  core.leader = leader\n  core.votes = null', replace: '  core.leader = leader' },
     ],
-    seed: 251,
+    seed: 23,
   },
   {
     id: 'pre-vote-old-term',
@@ -141,7 +141,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'if (nowMs < 0) {',
       },
     ],
-    seed: 6,
+    seed: 22,
   },
   {
     id: 'never-wakes',

@@ -9,7 +9,7 @@ export const heartbeatsMutants: readonly Mutant[] = [
       { file: 'shared-heartbeats.ts', find: " || !peer.isFollowing || peer.state !== 'replicate'", replace: '' },
       { file: 'shared-heartbeats.ts', find: 'announceCommit(core, peer) as', replace: 'core.commit as' },
     ],
-    seed: 96,
+    seed: 120,
   },
   {
     id: 'shared-heartbeat-confirms-reads',
@@ -33,6 +33,6 @@ export const heartbeatsMutants: readonly Mutant[] = [
         replace: 'return void (peer.respondedMs = core.nowMs)',
       },
     ],
-    seed: 117,
+    seed: 212,
   },
 ]

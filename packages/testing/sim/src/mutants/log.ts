@@ -112,7 +112,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '    const commit = core.commit',
       },
     ],
-    seed: 57,
+    seed: 74,
   },
   {
     id: 'stale-write-counts',

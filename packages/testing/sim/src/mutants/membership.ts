@@ -25,7 +25,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 2,
+    seed: 3,
   },
   {
     id: 'two-changes',
@@ -87,7 +87,7 @@ export const membershipMutants: readonly Mutant[] = [
           '[{ index: this.snapshotIndex, config: { ...start.snapshot.config, nextVoters: [], nextLearners: [] } }]',
       },
     ],
-    seed: 298,
+    seed: 315,
   },
   {
     id: 'removed-leader-counts',
@@ -146,7 +146,7 @@ export const membershipMutants: readonly Mutant[] = [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
       { file: 'step.ts', find: '!peer || !sameMember(peer.member, from)', replace: '!peer' },
     ],
-    seed: 2897,
+    seed: 19,
   },
   {
     id: 'stale-config-kept',

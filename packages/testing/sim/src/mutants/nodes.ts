@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 11,
+    seed: 21,
   },
   {
     id: 'degraded-voters-count',
@@ -49,7 +49,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: "if (thrown.code !== 'StorageFailed') throwUncaught(thrown)",
       },
     ],
-    seed: 8,
+    seed: 32,
   },
   {
     id: 'stuck-leader-stays',
@@ -86,7 +86,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 142,
+    seed: 35,
   },
   {
     id: 'silent-nodes-are-down',
@@ -100,7 +100,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return reasons.length === 0 ? { reasons } : { reasons, hint: stopHint(answers, nodes, reasons) }',
       },
     ],
-    seed: 61,
+    seed: 102,
   },
   {
     id: 'drained-nodes-stay',

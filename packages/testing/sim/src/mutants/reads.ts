@@ -70,7 +70,7 @@ export const readsMutants: readonly Mutant[] = [
       },
       { file: 'raft.ts', find: 'const paused =', replace: 'core.lastTickMs = core.nowMs\n    const paused =' },
     ],
-    seed: 664,
+    seed: 919,
   },
   {
     id: 'restart-inside-lease',
@@ -100,7 +100,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'round-before-read',
     bug: 'a read is confirmed by a ReadIndex round that began before it',
     edits: [{ file: 'reads.ts', find: 'round: leading.round })', replace: 'round: leading.round - 1 })' }],
-    seed: 61,
+    seed: 105,
   },
   {
     id: 'check-any-term',

@@ -10,7 +10,7 @@ export const snapshotMutants: readonly Mutant[] = [
     bug: 'a snapshot leaves out the writes that have committed but are not finished',
     among: 'data',
     edits: [{ ...holder, find: 'part.resolve(decisions)', replace: 'part.resolve(new Map())' }],
-    seed: 5,
+    seed: 6,
   },
   {
     id: 'snapshot-without-hold',

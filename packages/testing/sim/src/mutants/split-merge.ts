@@ -42,7 +42,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 53,
+    seed: 85,
   },
   {
     id: 'frozen-takes-writes',
@@ -91,7 +91,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 45,
+    seed: 88,
   },
   {
     id: 'late-split-overwrites',
