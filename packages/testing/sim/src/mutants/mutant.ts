@@ -1,4 +1,5 @@
 import type { BrokerStore } from '../nodes/brokers/broker-load.ts'
+import type { EpisodeName } from '../nodes/run.ts'
 
 /** A known bug: a rewrite of one or two places in the sources of the Raft core, of stores, or of whole nodes. */
 export interface Mutant {
@@ -15,6 +16,11 @@ export interface Mutant {
    * @internal
    */
   readonly scenario?: string
+  /**
+   * With `nodes`: the episode that catches the bug. Every run of the search then ends with it.
+   * @internal
+   */
+  readonly episode?: EpisodeName
   /** The seed that last caught it, and at which the search starts. */
   readonly seed: number
 }

@@ -55,6 +55,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'stuck-leader-stays',
     bug: 'a leader whose disk hangs keeps leading while its link to one follower is broken',
     among: 'nodes',
+    episode: 'lastingFaults',
     edits: [{ package: 'raft', file: 'raft.ts', find: 'giveWayIfStuck(core, leading, hasWork)', replace: '' }],
     seed: 14,
   },
@@ -62,6 +63,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'recovery-revives-mergee',
     bug: 'a recovery revives a range that was merged away',
     among: 'nodes',
+    episode: 'lostMajority',
     edits: [
       {
         package: 'range',
@@ -76,6 +78,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'recovery-refuses-left-half',
     bug: 'a recovery refuses a survivor that missed a split whose right half serves elsewhere',
     among: 'nodes',
+    episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
     seed: 783,
   },
@@ -83,6 +86,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'recovery-ignores-other-stores',
     bug: 'a recovery takes back keys of which another survivor has a newer copy',
     among: 'nodes',
+    episode: 'lostMajority',
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
@@ -92,6 +96,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'silent-nodes-are-down',
     bug: 'can-stop advises the stop that ends a quorum of nodes that refuse new connections',
     among: 'nodes',
+    episode: 'stopNodes',
     edits: [
       {
         package: 'daemon',
@@ -106,6 +111,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'drained-nodes-stay',
     bug: 'can-stop approves the drained nodes of a machine one by one',
     among: 'nodes',
+    episode: 'stopNodes',
     edits: [
       {
         package: 'daemon',
@@ -120,6 +126,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'leader-in-debt-stays',
     bug: 'a leader in deep compaction debt neither hands over nor counts as degraded',
     among: 'nodes',
+    episode: 'sickNodes',
     edits: [
       {
         package: 'store',
@@ -134,6 +141,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'learner-paces',
     bug: 'a learner in compaction debt slows its range',
     among: 'nodes',
+    episode: 'slowerNode',
     edits: [
       {
         package: 'store',
@@ -148,6 +156,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'spare-voter-refuses',
     bug: 'writes fail for the sake of a follower that the quorum does not need',
     among: 'nodes',
+    episode: 'slowerNode',
     edits: [
       {
         package: 'store',
@@ -162,6 +171,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'leader-gives-way-in-vain',
     bug: 'a leader gives way although no successor could commit, which ends the reads too',
     among: 'nodes',
+    episode: 'sickNodes',
     edits: [
       { package: 'raft', file: 'stuck-leader.ts', find: '!peer.self && !isHeldUp(core, peer)', replace: '!peer.self' },
     ],
@@ -171,6 +181,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'hung-flush-withholds-vote',
     bug: 'a follower whose flush of the applied data hangs helps to elect no leader',
     among: 'nodes',
+    episode: 'sickNodes',
     edits: [
       {
         package: 'raft',
@@ -185,6 +196,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'stall-is-not-reported',
     bug: 'status is not unavailable while leaders replace each other and commit nothing',
     among: 'nodes',
+    episode: 'sickNodes',
     edits: [
       {
         package: 'range',
@@ -199,6 +211,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'can-stop-ignores-moves',
     bug: 'can-stop approves a machine that a move is about to give a second voter',
     among: 'nodes',
+    episode: 'stopNodes',
     edits: [
       {
         package: 'health',
@@ -213,6 +226,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'dead-leader-awaits-timeout',
     bug: 'followers wait for the election timeout although the connections of their leader have closed',
     among: 'nodes',
+    episode: 'closeConnections',
     edits: [{ package: 'server', file: 'peer-closures.ts', find: 'if (stream.holdsNoLeases)', replace: 'if (false)' }],
     seed: 3,
   },
@@ -220,6 +234,7 @@ export const nodesMutants: readonly Mutant[] = [
     id: 'one-follower-deposes',
     bug: 'a follower that has lost its connections to the leader campaigns without a majority',
     among: 'nodes',
+    episode: 'closeConnections',
     edits: [
       {
         package: 'raft',

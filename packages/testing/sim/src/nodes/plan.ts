@@ -45,10 +45,10 @@ const LONG_EVERY = 500
  * The plan of `--nodes`. A fault that needs a certain state is found sooner by many short runs than by few long ones, so
  * most last seconds, with dense faults, short logs and early replacement of dead stores.
  */
-export function drawNodesPlan(seed: number, prng: Prng): Plan {
+export function drawNodesPlan(seed: number, prng: Prng, lostMajorityShare: number = 0.25): Plan {
   const long = drawLongPlan(seed, prng)
   const plan = { ...long, faults: new Set([...long.faults, ...backlogs.filter(() => prng.chance(0.3))]) }
-  const losesMajority = prng.chance(0.25)
+  const losesMajority = prng.chance(lostMajorityShare)
   const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 4, 4, 5, 5, 6])
   const machines = prng.pick([0, 2, 2, 3])
   const machineNames = machines > 0 ? Array.from({ length: stores }, (_, at) => `box${at % machines}`) : []

@@ -44,6 +44,9 @@ const LAST_EPISODES: readonly Episode[] = [
   decommissionNodes,
 ]
 
+const NAMED_EPISODES = { lastingFaults, sickNodes, slowerNode, closeConnections, stopNodes } as const
+export type EpisodeName = keyof typeof NAMED_EPISODES | 'lostMajority'
+
 export interface NodesMode {
   readonly draw: StageOptions['draw']
   /** The service that the nodes host and the clients use. */
@@ -51,6 +54,8 @@ export interface NodesMode {
   readonly workload: StartWorkload
   /** Whether episodes interrupt the faults. They use the keys of kv.store. */
   readonly hasEpisodes: boolean
+  /** Replaces the random choice of the last episode. Whether a majority is lost is part of the plan. */
+  readonly episode?: keyof typeof NAMED_EPISODES
 }
 
 /** @param write receives the trace, line by line */
@@ -105,7 +110,8 @@ class NodesRun {
       if (!episodes || (isLast ? losesMajority : prng.chance(0.7))) continue
       {
         using _frozen = nemesis.freeze()
-        await prng.pick(isLast ? LAST_EPISODES : EPISODES)(episodes)
+        const drawn = prng.pick(isLast ? LAST_EPISODES : EPISODES)
+        await (isLast && this.#mode.episode ? NAMED_EPISODES[this.#mode.episode] : drawn)(episodes)
       }
       if (!isLast) await this.#undrain(episodes)
     }

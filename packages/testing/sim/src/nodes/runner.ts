@@ -6,7 +6,7 @@ import { backlogs, type Counted, degradations, nodeFaults, nodeSituations, store
 import type { Plan } from '../stores/plan.ts'
 import { type BrokerStore, brokerStores } from './brokers/broker-load.ts'
 import { drawLongPlan, drawNodesPlan, drawsNever } from './plan.ts'
-import { type NodesMode, runNodesSeed } from './run.ts'
+import { type EpisodeName, type NodesMode, runNodesSeed } from './run.ts'
 import { brokers, dataApi, registers } from './workload.ts'
 
 const EVERY_FAULT: readonly Counted[] = [
@@ -27,12 +27,14 @@ function runnerOf(flag: string, wanted: readonly Counted[], modeOf: (seed: numbe
   return { flags: [flag], wanted, run: (seed, write) => runNodesSeed(seed, modeOf(seed), write) }
 }
 
-export const nodesRunner = (): Runner =>
+/** @param episode ends every run; by default the seed chooses one */
+export const nodesRunner = (episode?: EpisodeName): Runner =>
   runnerOf('--nodes', [...EVERY_FAULT, ...backlogs, ...nodeSituations], () => ({
-    draw: drawNodesPlan,
+    draw: (seed, prng) => drawNodesPlan(seed, prng, episode && Number(episode === 'lostMajority')),
     service: 'kv.store',
     workload: registers,
     hasEpisodes: true,
+    ...(episode && episode !== 'lostMajority' && { episode }),
   }))
 
 /** @param service for all seeds; by default it depends on the seed */
