@@ -45,3 +45,12 @@ test('a leader also gives way in a range whose write arrives after its log began
   await Promise.all([first, c.client.put('z', 'after', { timeoutMs: 30_000 })])
   expect(leader.rangeAt('z')?.isLeader).toBe(false)
 })
+
+test('a leader that is low on space does not hand over to a voter with a hung flush', async () => {
+  const { leader, healthy } = await start()
+  const { term } = leader.range.driver
+  healthy.crash()
+  leader.disk.fill('low')
+  await sleep(7_000)
+  expect(leader.range.driver.term).toBe(term)
+})

@@ -32,11 +32,15 @@ export function isFasterVoter(core: Core, peer: PeerProgress): boolean {
   return isActive(core, peer) && (match === core.log.last || match > core.disk.stable)
 }
 
-/** Whether the voter's disk is so slow that, as the leader, it would give way again. */
-export function wouldGiveWay(core: Core, leading: LeaderState, { syncMs }: PeerProgress): boolean {
+/**
+ * Whether the voter's disk is so slow that, as the leader, it would give way again. A voter whose flush hangs counts toward
+ * the quorum, as in `shouldGiveWay`. Its report does not say whether its log hangs instead, but then it cannot lead at all.
+ */
+export function wouldGiveWay(core: Core, leading: LeaderState, voter: PeerProgress): boolean {
+  const { syncMs } = voter
   if (syncMs === null || syncMs < core.options.electionTimeoutMs) return false
   const isFaster = (peer: PeerProgress): boolean => FASTER_BY * (peer.self ? core.syncMs : (peer.syncMs ?? 0)) <= syncMs
-  return isQuorum(leading, (peer) => isActive(core, peer) && isFaster(peer))
+  return isQuorum(leading, (peer) => (peer === voter ? isHung(core, syncMs) : isActive(core, peer) && isFaster(peer)))
 }
 
 export const isActive = ({ nowMs, options }: Core, { self, respondedMs }: PeerProgress): boolean =>
