@@ -12,6 +12,11 @@ export interface ChannelOptions {
   readonly token?: string
   /** Replaces `token`, and is asked before each call. */
   readonly currentToken?: TokenFunction
+  /**
+   * The caller is a node, which may make every call. A denial therefore means that its certificate has lost that role.
+   * @internal
+   */
+  readonly isNode?: boolean
   readonly log?: Log
   /** The connection is replaced after this long with open calls and no progress. Default 2,000. */
   readonly stuckMs?: number

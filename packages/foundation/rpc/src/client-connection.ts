@@ -93,7 +93,8 @@ export class ClientConnection {
   /** A replaced certificate stays in use until the server refuses it, because the new one may be faulty. */
   remove(call: OpenCall, error?: KvError | null): void {
     this.#calls.delete(call)
-    const isOutdated = error?.code === 'Unauthenticated' && !isDeepStrictEqual(this.#dialledWith, this.#certificate)
+    const isRefused = error?.code === 'Unauthenticated' || (error?.code === 'PermissionDenied' && this.#options.isNode)
+    const isOutdated = isRefused && !isDeepStrictEqual(this.#dialledWith, this.#certificate)
     if (this.#isRetired || isOutdated) this.#retire()
   }
 

@@ -66,13 +66,17 @@ describe('mutual TLS', () => {
     await expect(ask(address, ours.issue())).rejects.toThrow('it does not speak gRPC')
   })
 
-  test('a channel presents its new certificate once the server refuses the old one', async () => {
+  test.each([
+    { code: 'Unauthenticated', isNode: false },
+    { code: 'PermissionDenied', isNode: true },
+  ] as const)('a channel presents its new certificate once the old one gets $code', async ({ code, isNode }) => {
     const tls = ours.issue()
     const services = [{ unary: { '/t/Echo': (): void => {} } }]
-    const admit = (): KvError => new KvError('Unauthenticated', 'unknown name')
+    const admit = (): KvError => new KvError(code, 'unknown name')
     const server = await startRpcServer({ bind: '127.0.0.1:0', tls: ours.issue(), log, services, admit })
     cleanups.push(() => server.close(0))
-    const channel = open(server.address, tls)
+    const channel = openChannel(server.address, { tls, isNode })
+    cleanups.push(() => channel.close())
     const call = (): Promise<string> => channel.unary('/t/Echo', Buffer.from('hi')).then(String, String)
     expect(await call()).toMatch('unknown name')
     // Only a new handshake notices that this one has expired.

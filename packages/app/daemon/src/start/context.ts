@@ -69,7 +69,7 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
     address,
     security,
     tlsOption,
-    openChannel: (to, options) => io.openChannel(to, token ? { ...options, token } : options),
+    openChannel: (to, options) => io.openChannel(to, { ...options, ...(token && { token }), isNode: true }),
     balancers,
     plan: config.limits.memoryBytes ? memoryPlan(config.limits.memoryBytes) : null,
     view: new AdminView(
