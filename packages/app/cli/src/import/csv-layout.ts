@@ -130,9 +130,9 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   const shown = ({ cells }: Row): string => `the row that starts with ${quoted(cells.find(isFilled) ?? '')}`
   const header = named ?? rows.find((row) => !isTitle(row)) ?? first
   if (!named && ![flags.keyColumn, flags.valueColumn].some(isName)) {
-    if (!namesColumn(header)) {
+    if (!namesColumn(header, 'key', 'value')) {
       // Either guess could swap the keys and the values.
-      if (namesOf(header)[0] === 'value' && !/[\d/]/.test(header.cells.join()))
+      if (namesColumn(header, 'value', 'key'))
         throw invalid(
           `line ${header.line}`,
           `${shown(header)} could be a header or data`,
@@ -159,10 +159,10 @@ function findHeader({ rows, named }: Sample, first: Row, flags: ReadFlags, warn:
   return header
 }
 
-/** True for `Setting,Value` and `Key,Text`, but not for data such as `key1,value` or `value,high`. */
-function namesColumn(row: Row): boolean {
+/** Whether the first cell is `first` or another is `later`. A digit or slash, as in `key1,value`, marks the row as data. */
+function namesColumn(row: Row, first: string, later: string): boolean {
   const names = namesOf(row)
-  return (names[0] === 'key' || names.includes('value', 1)) && !/[\d/]/.test(row.cells.join())
+  return (names[0] === first || names.includes(later, 1)) && !/[\d/]/.test(row.cells.join())
 }
 
 /**
