@@ -126,6 +126,7 @@ test.each([
   [0, 'is marked as offline'],
   [0, 'returns with a large window'],
   [0, 'returns twice'],
+  [0, 'drops once after CONNACK'],
   [2_000, 'returns at once'],
 ])(
   'messages from the read-ahead are resent unchanged if the broker dies %i ms later and the client %s',
@@ -141,6 +142,11 @@ test.each([
     one.kill()
     if (what === 'is marked as offline') await two.state.inboxes.detach({ tenant, client: 'c' })
     if (what === 'returns twice') await (await two.connect('c', WINDOW_OF_ONE, ['publish'])).disconnect()
+    if (what === 'drops once after CONNACK') {
+      two.faults.around = (_call, run) => sleep(100).then(run)
+      ;(await two.connect('c', {}, ['publish'])).socket.destroy()
+      await sleep(1_000)
+    }
     const after = await two.connect('c', what === 'returns with a large window' ? lasting(60) : {})
     expect((await after.payloadsUpTo('99')).slice(-80)).toEqual(numbers(100).slice(20))
     expect(after.all('publish').slice(-80, -60)).toMatchObject(

@@ -211,6 +211,8 @@ export class QueueSender {
   }
 
   get #hasDeliveredAll(): boolean {
+    // A round that ends after the close does not note what the queue still holds.
+    if (this.#deps.link.client.closed) return false
     return !this.#mayHaveMore && this.#ahead.isIdle && this.#inFlight.size + this.#remove.length === 0
   }
 
