@@ -77,6 +77,17 @@ describe('backpressure', () => {
     expect(source.all('pingresp')).toHaveLength(1)
   })
 
+  test('a held publisher that falls silent is disconnected after its keep-alive', async () => {
+    const one = await (await startCluster()).broker({ queueMax: 100 })
+    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1))
+    const source = await one.connect('source', { keepalive: 2 })
+    source.send(...numbers(250).map((payload) => publish(payload)))
+    await sleep(500)
+    source.send(...numbers(20).map((payload) => publish(payload)))
+    await sleep(3_500)
+    expect(source.socket.destroyed).toBe(true)
+  })
+
   test('a clean subscriber that makes progress is not disconnected for its backlog', async () => {
     const one = await (await startCluster()).broker()
     const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/b', 1)

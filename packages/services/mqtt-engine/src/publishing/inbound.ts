@@ -128,8 +128,9 @@ export class Inbound {
   /** A held client's ping can be behind more messages than the broker reads. Without an answer, the client would disconnect. */
   #keepAlive(): void {
     const link = this.#link
+    if (!this.#isFull) return
     link.refreshKeepAlive()
-    if (!this.#isFull || link.isFull || link.keepAliveMs === 0) return
+    if (link.isFull || link.keepAliveMs === 0) return
     if (performance.now() - this.#unansweredSinceMs < link.keepAliveMs / 4) return
     this.#unansweredSinceMs = performance.now()
     link.write({ cmd: 'pingresp' })
