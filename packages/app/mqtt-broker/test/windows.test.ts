@@ -116,6 +116,17 @@ describe('backpressure', () => {
     expect(await streamed).toBeLessThan(3_000 + withinMs)
   })
 
+  test.each([false, true])('a held publisher still receives its own subscriptions (clean: %s)', async (clean) => {
+    const one = await (await startCluster()).broker({ queueMax: 100 })
+    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
+    const bridge = await (await one.connect('bridge', { clean })).subscribe('a/b', 1)
+    bridge.send(...numbers(1_800).map((payload) => publish(payload, 1, { topic: 'up' })))
+    await sleep(500)
+    await stream(one, numbers(50))
+    await sleep(3_000)
+    expect(bridge.payloads).toHaveLength(50)
+  })
+
   test('a held publisher delays neither other publishers nor its own successor', async () => {
     const [one, two] = await (await startCluster()).brokers()
     acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))

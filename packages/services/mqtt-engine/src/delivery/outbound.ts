@@ -125,6 +125,12 @@ export class Outbound {
     return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
   }
 
+  /** Whether messages for the client wait until it acknowledges earlier ones. */
+  get awaitsAcknowledgements(): boolean {
+    const { inFlight, buffered } = this.backlog
+    return inFlight > 0 && (buffered > 0 || Boolean(this.sender?.hasBacklog))
+  }
+
   /** Continues the exchanges that an earlier connection has recorded. */
   resend(exchanges: readonly LinkPacket[]): void {
     for (const one of exchanges) {

@@ -23,6 +23,8 @@ export interface InboundSession {
   verify(isRequired: boolean): Promise<void>
   changeSubscriptions(packet: Packet): Promise<void>
   disconnect(): Promise<void>
+  /** Whether messages for the client wait until it acknowledges earlier ones. */
+  awaitsAcknowledgements(): boolean
 }
 
 export interface InboundDeps {
@@ -93,7 +95,10 @@ export class Inbound {
 
   /** Backpressure applies only if a QoS 1 or 2 message waits. */
   get #isHeld(): boolean {
-    return this.#backpressure.isHeld(this.#link) && this.#waiting.some((one) => isPublish(one) && one.reply)
+    if (!this.#backpressure.isHeld(this.#link)) return false
+    // The acknowledgements are in the unread socket, so a hold would make the client's own queue overflow.
+    if (this.#isFull && this.#session?.awaitsAcknowledgements()) return false
+    return this.#waiting.some((one) => isPublish(one) && one.reply)
   }
 
   #schedule(): void {

@@ -136,6 +136,7 @@ export class Connection {
       receipts: session.isClean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#deps.inboxes),
       verify: (isRequired) => this.#verify(isRequired).catch(this.#throwUnlessLeftEarly),
       changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound).catch(this.#throwUnlessLeftEarly),
+      awaitsAcknowledgements: () => outbound.awaitsAcknowledgements,
       disconnect: async () => {
         await outbound.finish()
         this.link.close()
