@@ -137,6 +137,21 @@ test('transactions that only write run once, and regain their speed after a turn
   expect(number(await client.get('hot'))).toBe(runs + 1)
 })
 
+test('transactions that only write commit together after the turn that they waited for', async () => {
+  const { client } = await start()
+  let runs = 0
+  let writers: Promise<unknown> | undefined
+  await client.transact(async (tx) => {
+    await add(tx, 'hot')
+    if (++runs <= 2) await client.put('hot', '0')
+    else writers = times(60, () => client.transact((other) => other.increment('hot')))
+    await sleep(100)
+  })
+  await sleep(100)
+  expect(number(await client.get('hot'))).toBe(61)
+  await writers
+})
+
 test('a caller that always loses to plain writes lets others commit, and its error names the span', async () => {
   const { client, clock } = await start()
   let longestMs = 0

@@ -236,11 +236,17 @@ export class LockQueues {
     this.#size--
   }
 
-  #offer({ isHeld, settledMs, waiters: [first] }: Queue): void {
-    if (isHeld || !first?.poll || first.mustRejoin || this.#deps.clock.monotonicMs() < settledMs) return
-    if (this.#isBlocked(first)) return
-    first.isOffered = true
-    this.#answer(first, true)
+  /** Waiters that only write do not conflict with each other, so those at the head of the queue share one turn. */
+  #offer({ isHeld, settledMs, waiters }: Queue): void {
+    if (isHeld || this.#deps.clock.monotonicMs() < settledMs) return
+    const isShared = this.#deps.isForTurns && waiters[0]?.role === 'onlyWrites'
+    for (const waiter of waiters) {
+      if (waiter !== waiters[0] && !(isShared && waiter.role === 'onlyWrites')) return
+      if (!waiter.poll || waiter.mustRejoin) continue
+      if (this.#isBlocked(waiter)) return
+      waiter.isOffered = true
+      this.#answer(waiter, true)
+    }
   }
 
   #answer(waiter: Waiter, isNext: boolean): void {
