@@ -242,3 +242,17 @@ test('a split waits while the quorum needs a voter whose flush hangs', async () 
   await splitAt(c, 'm')
   await c.client.put('right', 'again')
 })
+
+test('a snapshot arrives although each leader is replaced before its first data does', async () => {
+  using scene = await startWithLateVoters(3, 1)
+  const { c, late } = scene
+  const receiver = late[0]!
+  receiver.machine.snapshotPartMs = 28_000
+  await receiver.start()
+  const { counters } = receiver.store
+  for (let change = 1; change <= 15 && counters.snapshotsInstalled === 0; change++) {
+    await sleep(12_000)
+    await lead(c, '', c.nodes[change % 2]!)
+  }
+  expect(counters).toMatchObject({ snapshotsInstalled: 1, snapshotsFailed: 1 })
+})

@@ -208,6 +208,29 @@ describe('an incoming snapshot', () => {
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
   })
 
+  test('waits longer for a former leader once it has given one up, until a snapshot is installed', async () => {
+    const receiver = new Receiver((pull) => (pull === 4 ? of(head()) : silent(head())))
+    const { snapshotIn } = receiver
+    const secondsUntilAborted = async (leader: typeof SENDER): Promise<number> => {
+      const startMs = receiver.nowMs
+      await new Promise((resolve) => setImmediate(resolve))
+      while (snapshotIn.underWay && receiver.nowMs - startMs < 60_000) {
+        snapshotIn.giveUpWhenStalled((receiver.nowMs += 1_000), leader.store)
+        await new Promise((resolve) => setImmediate(resolve))
+      }
+      return (receiver.nowMs - startMs) / 1_000
+    }
+    expect(await secondsUntilAborted(OTHER)).toBe(10)
+    snapshotIn.begin(OTHER, offered)
+    expect(await secondsUntilAborted(SENDER)).toBe(30)
+    // A retry does not restart the wait.
+    snapshotIn.begin(OTHER, offered)
+    expect(await secondsUntilAborted(SENDER)).toBe(1)
+    await receiver.again()
+    snapshotIn.begin(SENDER, offered)
+    expect(await secondsUntilAborted(OTHER)).toBe(10)
+  })
+
   test('is aborted at once when its replica closes, and reports nothing more', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))

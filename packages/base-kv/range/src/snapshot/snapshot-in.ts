@@ -77,7 +77,8 @@ interface Pull {
   isDiscarded: boolean
   /** When the wait for the sender began; null while waiting for the local disk. */
   waitingSinceMs: number | null
-  hasData: boolean
+  /** Whether `STALLED_MS` applies even if the sender no longer leads. */
+  isPatient: boolean
 }
 
 export class SnapshotIn {
@@ -93,6 +94,11 @@ export class SnapshotIn {
   #postponed: { readonly index: LogIndex; readonly boundary: Boundary } | null = null
   /** The sender of the latest pull, and when it last made progress. Null once a snapshot is installed. */
   #sender: { readonly store: StoreId; readonly progressMs: number } | null = null
+  /**
+   * Whether a pull has stalled since the last install. The first pull from each new sender is then patient: this store's own
+   * link may be the slow one, and frequent changes of leader would abort every pull before its first data.
+   */
+  #hasStalled = false
   /** The progress of the snapshot that is being loaded, or that can be resumed. */
   #progress: PullProgress | null = null
   /** Nothing may be applied while this is set. */
@@ -117,7 +123,8 @@ export class SnapshotIn {
 
   begin(from: Member, offered: SnapshotMeta): void {
     assert(!this.#pull, 'one snapshot at a time')
-    if (this.#sender?.store !== from.store) this.#progressed(from)
+    const isNewSender = this.#sender?.store !== from.store
+    if (isNewSender) this.#progressed(from)
     // Deferred, so that it never runs inside the Ready cycle that requested it.
     const ended = Promise.resolve().then(() => this.#run(pull, from, offered))
     const pull: Pull = {
@@ -130,7 +137,7 @@ export class SnapshotIn {
       failure: null,
       isDiscarded: false,
       waitingSinceMs: null,
-      hasData: false,
+      isPatient: isNewSender && this.#hasStalled,
     }
     this.#pull = pull
   }
@@ -139,11 +146,12 @@ export class SnapshotIn {
     const [waitingSinceMs = null, sender] = [this.#pull?.waitingSinceMs, this.#sender]
     if (waitingSinceMs === null || !sender) return
     const [sinceMs, limitMs] =
-      leader === null || leader === sender.store || this.#pull?.hasData
+      leader === null || leader === sender.store || this.#pull?.isPatient
         ? [waitingSinceMs, STALLED_MS]
         : [sender.progressMs, FORMER_LEADER_STALLED_MS]
-    if (nowMs - sinceMs >= limitMs)
-      this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
+    if (nowMs - sinceMs < limitMs) return
+    this.#hasStalled = true
+    this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
   }
 
   #progressed({ store }: Member): void {
@@ -175,6 +183,7 @@ export class SnapshotIn {
       if (this.#closed) return
       if (!loaded) return this.#host.postponed(offered)
       this.#sender = null
+      this.#hasStalled = false
       this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
@@ -244,7 +253,7 @@ export class SnapshotIn {
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
-        pull.hasData = true
+        pull.isPatient = true
         this.#progressed(from)
         for (const [key, value] of part.pairs) progress.bytes += key.length + value.length
         const { space } = this.#host.storage
