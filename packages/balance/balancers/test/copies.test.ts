@@ -134,6 +134,20 @@ describe.each([{ leaving: 'forGood' }, { free: 0.04 }])('a diverged range keeps 
   })
 })
 
+test.each([
+  ['voters drops a dead voter', [1, 2, 3, 4, 5], []],
+  ['voters drops a dead learner', [1, 2, 3, 4], [5]],
+  ['learners drops a dead learner', [1, 2, 3], [4, 5]],
+])('a diverged range with too many %s', (_name, voters, learners) => {
+  const model = new ModelCluster(5)
+  model.addRanges(1, () => voters)
+  const range = Object.assign(model.ranges[0]!, { learners, level: 2, differ: true })
+  const bench = new ModelBench(model, { builtIn: REPLICAS })
+  bench.nodes.kill(5)
+  bench.pass(15 * MINUTE_MS)
+  expect([...range.voters, ...range.learners]).toEqual([1, 2, 3, 4])
+})
+
 describe('a node that restarts', () => {
   function crashes(times: number, downMs: number, upMs: number) {
     const cluster = start(4, 8, {}, (i) => [1, 2, 3, 4].filter((n) => n !== 1 + (i % 4)))
@@ -189,4 +203,13 @@ describe('a node that restarts', () => {
     bench.pass(MINUTE_MS)
     expect(voterCounts(model)).toEqual([6, 6, 6, 6])
   })
+})
+
+test('other ranges move to a new store in place of diverged ones', () => {
+  const model = new ModelCluster(4)
+  model.addRanges(8, firstThree)
+  for (const [i, range] of model.ranges.entries()) Object.assign(range, { size: GIB, level: 2, differ: i < 2 })
+  for (const store of model.stores.values()) Object.assign(store, DISK)
+  new ModelBench(model, { builtIn: REPLICAS }).pass(15 * MINUTE_MS)
+  expect(voterCounts(model)).toEqual([6, 6, 6, 6])
 })

@@ -59,11 +59,12 @@ export class ReplicaPlan {
     this.live = new Map(view.landscape.stores.map((store) => [store.id, store]))
   }
 
-  /** Stable ranges whose members are all live, that have no move yet, and whose last move did not just fail. */
+  /** Stable ranges whose members are all live and have not diverged, that have no move yet, and whose last move did not just fail. */
   movable(): RouteEntry[] {
     return this.view.route.filter(
       ({ range }) =>
         isStable(range) &&
+        !range.replicasDiffer &&
         !this.planned.has(range.id) &&
         !this.view.backingOff.has(range.id) &&
         range.config.voters.every((id) => this.live.has(id)) &&

@@ -157,6 +157,11 @@ function spreadLearners(plan: ReplicaPlan): void {
 export function explainBalance(plan: ReplicaPlan): void {
   const { placement, findings } = plan
   const unmeasured = unmeasuredStores(plan, 'bytes')
+  for (const { range } of plan.view.route) {
+    if (!range.replicasDiffer) continue
+    const reason = 'the replicas have diverged, so the range is not rebalanced'
+    findings.add(range.id, { status: 'ok', rule: 'state', reason })
+  }
   for (const entry of plan.movable()) {
     const { id, config } = entry.range
     if (plan.heldBack.has(id)) continue

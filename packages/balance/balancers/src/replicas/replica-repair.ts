@@ -35,7 +35,7 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
 }
 
 /**
- * @param spared the members that stay even if their stores are leaving or full
+ * @param spared the members that stay even if they are surplus, or their stores are leaving or full
  * @returns whether it has planned a change
  */
 function repairMembers(plan: ReplicaPlan, entry: RouteEntry, spared: readonly StoreId[]): boolean {
@@ -114,6 +114,8 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry, spared: readonly Sto
     const dropped = placement.voterToDrop(ids, store.id)
     ids = ids.filter((id) => id !== dropped)
   }
+  ids = voters.filter((id) => ids.includes(id) || spared.includes(id))
+  if (ids.length === voters.length) return null
   // Shrinking is not urgent, so it waits until the state of every voter is clear.
   const isDroppedAsHung = (id: StoreId) => placement.evacuating.has(id) && !ids.includes(id)
   const unclear = voters.find((id) => !healthy.includes(id) && !dead.includes(id) && !isDroppedAsHung(id))
@@ -183,6 +185,7 @@ function repairLearners(
     const dropped = placement.learnerToDrop(ids)
     ids = ids.filter((id) => id !== dropped)
   }
+  ids = [...ids, ...before.filter((id) => spared.includes(id) && !ids.includes(id))]
   if (ids.length < target) findings.add(range.id, { ...why, status: 'blocked', ...noStore(plan, range, reason) })
   return ids.length === before.length && ids.every((id) => before.includes(id)) ? null : { ids, why }
 }
