@@ -51,3 +51,25 @@ test('a short stall of its disk does not cost a node its version', async () => {
   await sleep(15_000)
   expect(isVoter(c.named('n2'))).toBe(true)
 })
+
+test('an outvoted learner that has no space for a new copy is removed, so that a check can pass', async () => {
+  const c = await startNodes(3, { mayDiverge: true })
+  const [leader, learner] = [c.named('n1'), c.add()]
+  await c.client.put('key', Buffer.alloc(200_000))
+  learner.settings = { 'bootstrap.expect': 0 }
+  await learner.start()
+  await leader.admin.request('/store/balancer/rules', {
+    method: 'PUT',
+    headers: { store_name: 'kv.store', balancer_factory_class: 'replica-count' },
+    body: JSON.stringify({ learnersPerRange: 1 }),
+  })
+  await until('the learner has the range', () => learner.store.counters.snapshotsInstalled > 0, 120_000)
+  await lead(c, '', leader)
+  const data = learner.storage.data.range(leader.range.id)
+  data.put('user', Buffer.from('extra'), Buffer.from('n4'))
+  data.setApplied(data.record.applied)
+  await leader.run(async () => leader.range.driver.check.begin())
+  await until('the check finds the divergence', () => leader.range.replicasDiffer)
+  learner.machine.isLow = true
+  await until('a check passes', () => !leader.range.replicasDiffer, 240_000)
+})

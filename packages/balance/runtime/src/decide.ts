@@ -227,22 +227,27 @@ export function evaluate(
   }
 }
 
-/**
- * Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. A store
- * with a hung disk counts as dead: it completes no check, so the range would count as diverged even after a repair.
- */
+/** Whether the command would delete a live replica of a diverged range. Only an operator may choose among its versions. */
 export function losesVersion(command: Command, { landscape, nodes }: Situation): boolean {
   const range = rangeUsage(landscape).get(command.range)?.range
   if (command.kind !== 'changeReplicas' || !range?.replicasDiffer) return false
   const kept = [...command.voters, ...command.learners]
   const members = [...range.config.voters, ...range.config.learners]
   return landscape.stores.some(
-    (store) => members.includes(store.id) && !kept.includes(store.id) && !hasHungDisk(store, nodes),
+    (store) => members.includes(store.id) && !kept.includes(store.id) && mayHoldVersion(store, range.id, nodes),
   )
 }
 
-export const hasHungDisk = ({ host, statistics }: StoreDescriptor, nodes: Situation['nodes']): boolean =>
-  Math.max(statistics['disk.stalledMs'], nodes?.get(host)?.stalledMs ?? 0) >= impairmentLimits.hungMs
+/**
+ * Whether a member's replica may be the correct version of a diverged range. An empty replica is not, and a store with a hung
+ * disk counts as dead. Neither completes a check, so keeping them would leave the range diverged even after a repair.
+ */
+export function mayHoldVersion(store: StoreDescriptor, range: RangeId, nodes: Situation['nodes']): boolean {
+  const replica = store.ranges.find(({ id }) => id === range)
+  // An empty replica knows no voters.
+  if (replica?.config.voters.length === 0 && !replica.damage) return false
+  return Math.max(store.statistics['disk.stalledMs'], nodes?.get(store.host)?.stalledMs ?? 0) < impairmentLimits.hungMs
+}
 
 interface Proposal {
   readonly instance: BalancerInstance

@@ -7,7 +7,7 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
-import { countText, durationText, type Evidence, hasHungDisk } from '@base-kv/runtime/internal'
+import { countText, durationText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
 import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
 import type { Members } from './move-targets.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
@@ -27,7 +27,7 @@ export function repair(plan: ReplicaPlan, entry: RouteEntry): void {
   if (entry.range.replicasDiffer) {
     const working = [...config.voters, ...config.learners].filter((member) => {
       const store = plan.live.get(member)
-      return store && !hasHungDisk(store, plan.view.nodes)
+      return store && mayHoldVersion(store, id, plan.view.nodes)
     })
     if (repairMembers(plan, entry, working)) return
   }
