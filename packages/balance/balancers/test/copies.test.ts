@@ -148,6 +148,17 @@ test.each([
   expect([...range.voters, ...range.learners]).toEqual([1, 2, 3, 4])
 })
 
+test.each([[[4]], [[4, 5]]])('a diverged range keeps its surplus learners %j during a short outage', (learners) => {
+  const model = new ModelCluster(5)
+  model.addRanges(1, firstThree)
+  const range = Object.assign(model.ranges[0]!, { learners: [...learners], level: 2, differ: true })
+  const bench = new ModelBench(model, { builtIn: REPLICAS })
+  bench.pass(MINUTE_MS)
+  bench.nodes.kill(4)
+  bench.pass(15_000)
+  expect(range.learners).toEqual(learners)
+})
+
 describe('a node that restarts', () => {
   function crashes(times: number, downMs: number, upMs: number) {
     const cluster = start(4, 8, {}, (i) => [1, 2, 3, 4].filter((n) => n !== 1 + (i % 4)))

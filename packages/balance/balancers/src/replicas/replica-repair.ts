@@ -176,6 +176,8 @@ function repairLearners(
       return null
     }
   }
+  // A learner that only restarts may hold the correct version of a diverged range.
+  const kept = ids.filter((id) => spared.includes(id) || (range.replicasDiffer && !plan.live.has(id)))
   while (target === -1 || ids.length < target) {
     const added = placement.forLearner(range.id, [...voters, ...ids])
     if (added === undefined) break
@@ -185,7 +187,7 @@ function repairLearners(
     const dropped = placement.learnerToDrop(ids)
     ids = ids.filter((id) => id !== dropped)
   }
-  ids = [...ids, ...before.filter((id) => spared.includes(id) && !ids.includes(id))]
+  ids = [...ids, ...kept.filter((id) => !ids.includes(id))]
   if (ids.length < target) findings.add(range.id, { ...why, status: 'blocked', ...noStore(plan, range, reason) })
   return ids.length === before.length && ids.every((id) => before.includes(id)) ? null : { ids, why }
 }
