@@ -127,6 +127,19 @@ describe('backpressure', () => {
     expect(bridge.payloads).toHaveLength(50)
   })
 
+  test('a hold is suspended before the publisher counts as a stalled subscriber', async () => {
+    const one = await (await startCluster()).broker({ queueMax: 200 })
+    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
+    const bridge = await (await one.connect('bridge')).subscribe('a/b', 1)
+    bridge.send(...numbers(200).map((payload) => publish(payload, 1, { topic: 'up' })))
+    await sleep(50)
+    bridge.send(...numbers(10).map(() => publish(Buffer.alloc(500_000), 1, { topic: 'other' })))
+    await sleep(50)
+    await stream(one, numbers(50))
+    await sleep(700)
+    expect(bridge.payloads).toHaveLength(50)
+  })
+
   test('a held publisher delays neither other publishers nor its own successor', async () => {
     const [one, two] = await (await startCluster()).brokers()
     acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))

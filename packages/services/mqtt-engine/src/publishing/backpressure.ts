@@ -79,10 +79,10 @@ export class Backpressure {
     return this.#held.has(client.id) && !client.closed
   }
 
-  /** Resolves when the client is released, or may publish one message although it is held. */
-  async wait(link: Link, keepAlive: () => void): Promise<void> {
+  /** Resolves when `mustWait` turns false, or the client may publish one message although it is held. */
+  async wait(link: Link, mustWait: () => boolean, keepAlive: () => void): Promise<void> {
     const { id } = link.client
-    for (const untilMs = performance.now() + WAIT_MAX_MS; this.isHeld(link) && performance.now() < untilMs;) {
+    for (const untilMs = performance.now() + WAIT_MAX_MS; mustWait() && performance.now() < untilMs;) {
       keepAlive()
       await within(KEEP_ALIVE_MS, new Promise<void>((resolve) => this.#wakers.set(id, resolve)))
       this.#wakers.delete(id)

@@ -111,7 +111,12 @@ export class Inbound {
     this.#unansweredSinceMs = performance.now()
     try {
       for (let first; (first = this.#waiting[0]);) {
-        if (isBatched(first) && this.#isHeld) await this.#backpressure.wait(this.#link, () => this.#keepAlive())
+        if (isBatched(first) && this.#isHeld)
+          await this.#backpressure.wait(
+            this.#link,
+            () => this.#isHeld,
+            () => this.#keepAlive(),
+          )
         let batch = isBatched(first) ? [] : this.#waiting.splice(0, 1)
         if (isBatched(first)) await this.#gate.run(() => this.#publish((batch = this.#nextBatch()), session))
         else if (first.packet.cmd === 'disconnect') await session.disconnect()
