@@ -54,3 +54,18 @@ test('a leader that is low on space does not hand over to a voter with a hung fl
   await sleep(7_000)
   expect(leader.range.driver.term).toBe(term)
 })
+
+test('a drained leader keeps a writable range if the only other choice is low on space', async () => {
+  const { leader, healthy, writeFor } = await start()
+  const { term } = leader.range.driver
+  healthy.disk.fill('low')
+  // The drain learns of each change from the store's next descriptor.
+  await writeFor(7)
+  const body = JSON.stringify({ node: leader.name })
+  expect((await leader.admin.request('/node/drain', { method: 'PUT', body })).status).toBe(200)
+  await writeFor(3)
+  expect(leader.range.driver.term).toBe(term)
+  healthy.disk.repair()
+  await writeFor(7)
+  expect(healthy.range.isLeader).toBe(true)
+})

@@ -82,20 +82,24 @@ export class LocalLifecycle {
       const peers = live.filter(({ name }) => name === service)
       const poor = poorlyLinked(peers)
       const active = peers.filter(({ id, leaving }) => leaving === 'no' && !poor.has(id ?? ''))
-      this.#handOverStore(store, new Map(active.map((descriptor) => [descriptor.id, descriptor])))
+      const withSpace = new Set(peers.filter(({ lowSpace }) => !lowSpace).map(({ id }) => id))
+      this.#handOverStore(store, new Map(active.map((descriptor) => [descriptor.id, descriptor])), withSpace)
     }
     this.#cancelHandOver = timers.after(HAND_OVER_INTERVAL_MS, () => this.#handOver())
   }
 
-  #handOverStore(store: Store, active: ReadonlyMap<unknown, DescribedStore>): void {
+  #handOverStore(store: Store, active: ReadonlyMap<unknown, DescribedStore>, withSpace: ReadonlySet<unknown>): void {
     let started = 0
     for (const range of store.ranges) {
       if (!range.isLeader || range.admin.transferring) continue
       const described = range.describe()
       const { config, progress, state } = described
+      // A leader that is low on space refuses writes. It is a choice only if the range refuses them anyway.
+      const roomy = config.voters.filter((voter) => withSpace.has(voter))
+      const voters = 2 * roomy.length > config.voters.length ? roomy : config.voters
       const candidates = progress.filter(
         (peer) =>
-          peer.state !== 'snapshot' && config.voters.includes(peer.store) && canLead(described, active.get(peer.store)),
+          peer.state !== 'snapshot' && voters.includes(peer.store) && canLead(described, active.get(peer.store)),
       )
       // A store in deep debt would give the range away again.
       const prompt = candidates.filter((peer) => !debtImpairment(active.get(peer.store) ?? {}))
