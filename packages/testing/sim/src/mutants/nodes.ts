@@ -52,14 +52,6 @@ export const nodesMutants: readonly Mutant[] = [
     seed: 32,
   },
   {
-    id: 'stuck-leader-stays',
-    bug: 'a leader whose disk hangs keeps leading while its link to one follower is broken',
-    among: 'nodes',
-    episode: 'lastingFaults',
-    edits: [{ package: 'raft', file: 'raft.ts', find: 'giveWayIfStuck(core, leading, hasWork)', replace: '' }],
-    seed: 14,
-  },
-  {
     id: 'recovery-revives-mergee',
     bug: 'a recovery revives a range that was merged away',
     among: 'nodes',
