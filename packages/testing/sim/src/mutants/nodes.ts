@@ -64,7 +64,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 142,
+    seed: 38,
   },
   {
     id: 'recovery-refuses-left-half',
@@ -72,7 +72,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 783,
+    seed: 114,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -112,7 +112,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const nodes = asked',
       },
     ],
-    seed: 46,
+    seed: 15,
   },
   {
     id: 'leader-in-debt-stays',
@@ -127,7 +127,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 23,
+    seed: 15,
   },
   {
     id: 'learner-paces',
@@ -142,7 +142,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'of [...config.voters, ...config.nextVoters, ...config.learners])',
       },
     ],
-    seed: 114,
+    seed: 9,
   },
   {
     id: 'spare-voter-refuses',
@@ -167,7 +167,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'raft', file: 'stuck-leader.ts', find: '!peer.self && !isHeldUp(core, peer)', replace: '!peer.self' },
     ],
-    seed: 1891,
+    seed: 43,
   },
   {
     id: 'hung-flush-withholds-vote',
@@ -182,7 +182,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'isHung(core, core.stalledMs)',
       },
     ],
-    seed: 124,
+    seed: 14,
   },
   {
     id: 'stall-is-not-reported',
@@ -212,7 +212,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const moved = null',
       },
     ],
-    seed: 1,
+    seed: 93,
   },
   {
     id: 'dead-leader-awaits-timeout',
