@@ -102,7 +102,11 @@ export const faults = {
     remedy: (site) => n1(site).resume(),
   },
   'cut-off node': {
-    inject: (site) => onN1(site, (node) => site.c.isolate(node)),
+    async inject(site) {
+      // `status` does not blame the network for the links of a node that has just started.
+      await sleep(15_000)
+      return onN1(site, (node) => site.c.isolate(node))
+    },
     symptom: /node n1 cannot reach n2/,
     advice: /check the network/,
     remedy: ({ c }) => c.heal(),
