@@ -29,6 +29,7 @@ import { shardingReport } from './sharding-report.ts'
 import { runShardingBench } from './sharding-suite.ts'
 import { soakReport } from './soak/soak-report.ts'
 import { runSoak } from './soak/soak-suite.ts'
+import { CLONE, versionOf } from './suite-run.ts'
 
 const EXIT = { fine: 0, failed: 1, usage: 2, interrupted: 130 } as const
 const PARENT_CHECK_MS = 1_000
@@ -50,7 +51,7 @@ async function main(): Promise<number> {
     if (!measured) return EXIT.fine
     const [results, page, passed = true] = measured
     mkdirSync(dirname(options.output), { recursive: true })
-    writeFileSync(options.output, `${JSON.stringify(results, null, 2)}\n`)
+    writeFileSync(options.output, `${JSON.stringify({ version: versionOf(CLONE), ...results }, null, 2)}\n`)
     process.stdout.write(`${page}\nwritten to ${options.output}\n`)
     return passed ? EXIT.fine : EXIT.failed
   } catch (thrown) {
@@ -68,7 +69,7 @@ async function main(): Promise<number> {
 async function measure(
   options: BenchOptions,
   deps: BenchDeps,
-): Promise<readonly [results: unknown, page: string, passed?: boolean] | null> {
+): Promise<readonly [results: object, page: string, passed?: boolean] | null> {
   switch (options.suites[0]) {
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
@@ -126,7 +127,7 @@ function keepOthers(results: RangesResults, { output, parts }: BenchOptions): Ra
   return { ...before, ...Object.fromEntries(Object.entries(results).filter(([, value]) => value !== null)) }
 }
 
-function pair<T>(results: T, show: (results: T) => string): readonly [unknown, string] {
+function pair<T>(results: T, show: (results: T) => string): readonly [T, string] {
   return [results, show(results)]
 }
 
