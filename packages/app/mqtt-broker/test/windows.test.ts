@@ -140,6 +140,23 @@ describe('backpressure', () => {
     expect(bridge.payloads).toHaveLength(50)
   })
 
+  test.each([
+    ['DISCONNECT', { cmd: 'disconnect' }, []],
+    ['an invalid packet', publish('x', 1, { topic: '#' }), ['protocol error: the topic has a wildcard']],
+  ])('a hold ends with %s, although the socket stays open', async (_what, last, errors) => {
+    const one = await (await startCluster()).broker({ queueMax: 100 })
+    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1))
+    const source = await one.connect('source', { keepalive: 1 })
+    source.send(...numbers(200).map((payload) => publish(payload)))
+    await sleep(200)
+    source.send(...numbers(10).map((payload) => publish(payload)))
+    await sleep(10)
+    source.send(last)
+    await sleep(100)
+    expect([source.all('puback').length, source.socket.destroyed]).toEqual([210, true])
+    expect(one.errors).toEqual(errors)
+  })
+
   test('a held publisher delays neither other publishers nor its own successor', async () => {
     const [one, two] = await (await startCluster()).brokers()
     acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))

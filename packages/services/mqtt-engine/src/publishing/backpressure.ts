@@ -89,7 +89,7 @@ export class Backpressure {
     }
   }
 
-  /** Call it when a connection has closed, because its will and its successor wait for its last batches. */
+  /** Makes the client's `wait` check its condition at once. */
   wake(client: string): void {
     this.#wakers.get(client)?.()
   }

@@ -59,6 +59,7 @@ export class Inbound {
   readonly #unreleased = new Set<number>()
   #session: InboundSession | null = null
   #running: Promise<void> | null = null
+  #hasEnded = false
   /** A ping may have been waiting in the socket since this time. */
   #unansweredSinceMs = 0
 
@@ -84,6 +85,12 @@ export class Inbound {
     this.#schedule()
   }
 
+  /** Call it when no more requests can follow. It ends a hold, because the will and a successor wait for the last batches. */
+  end(): void {
+    this.#hasEnded = true
+    this.#backpressure.wake(this.#link.client.id)
+  }
+
   /** Requests that arrived before the connection closed still take effect. */
   async idle(): Promise<void> {
     await this.#running
@@ -95,7 +102,7 @@ export class Inbound {
 
   /** Backpressure applies only if a QoS 1 or 2 message waits. */
   get #isHeld(): boolean {
-    if (!this.#backpressure.isHeld(this.#link)) return false
+    if (this.#hasEnded || !this.#backpressure.isHeld(this.#link)) return false
     // The acknowledgements are in the unread socket, so a hold would make the client's own queue overflow.
     if (this.#isFull && this.#session?.awaitsAcknowledgements()) return false
     return this.#waiting.some((one) => isPublish(one) && one.reply)

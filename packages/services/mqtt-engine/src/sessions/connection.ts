@@ -71,7 +71,7 @@ export class Connection {
       malformed: (error) => this.#refuse(error),
       closed: (will) => {
         this.#outbound?.close()
-        deps.backpressure.wake(link.client.id)
+        this.#inbound.end()
         this.#closed.resolve(this.#hasWill ? will : null)
       },
     })
@@ -207,6 +207,7 @@ export class Connection {
       case 'disconnect':
         // A message that is taken from the queue now would count as sent.
         this.#outbound?.sender?.pause()
+        this.#inbound.end()
         return this.#inbound.add(packet)
       case 'puback':
       case 'pubrec':
@@ -231,6 +232,7 @@ export class Connection {
   /** Earlier messages are acknowledged first, or the client would retransmit them on every attempt. */
   #refuse(error: Error): void {
     this.link.pause()
+    this.#inbound.end()
     if (this.#early?.length) this.#earlyViolation = error
     else void this.#inbound.idle().then(() => this.link.fail(error))
   }
