@@ -157,6 +157,25 @@ describe('backpressure', () => {
     expect(one.errors).toEqual(errors)
   })
 
+  test.each([
+    ['jobs without a Receive Maximum', '$share/g/a/b', 5, 0],
+    ['a burst long after another message', 'a/b', 4, 1_500],
+  ])('a publisher whose acknowledgements are unread can take %s', async (_what, filter, protocolVersion, pauseMs) => {
+    const one = await (await startCluster()).broker({ queueMax: 200 })
+    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
+    const bridge = await (await one.connect('bridge', { clean: true, protocolVersion })).subscribe(filter, 1)
+    const large = 'x'.repeat(500_000)
+    bridge.send(...numbers(250).map((payload) => publish(payload, 1, { topic: 'up' })))
+    await sleep(50)
+    bridge.send(...numbers(12).map(() => publish(large, 1, { topic: 'other' })))
+    await sleep(50)
+    ;(await one.connect('first')).send(publish('first'))
+    await sleep(pauseMs)
+    await stream(one, Array<string>(100).fill(large))
+    expect(one.errors).toEqual([])
+    await bridge.expect('publish', 101)
+  })
+
   test('a held publisher delays neither other publishers nor its own successor', async () => {
     const [one, two] = await (await startCluster()).brokers()
     acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))

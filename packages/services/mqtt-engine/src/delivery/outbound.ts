@@ -125,10 +125,15 @@ export class Outbound {
     return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
   }
 
-  /** Whether messages for the client wait until it acknowledges earlier ones. */
+  /** Whether messages for the client, or their publishers, wait until it acknowledges earlier ones. */
   get awaitsAcknowledgements(): boolean {
     const { inFlight, buffered } = this.backlog
-    return inFlight > 0 && (buffered > 0 || Boolean(this.sender?.hasBacklog))
+    return inFlight > 0 && (buffered > 0 || this.#isLagging || Boolean(this.sender?.hasBacklog))
+  }
+
+  /** See `SubscriberPace.credit`. */
+  credit(ms: number): void {
+    this.#pace.credit(ms)
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */

@@ -14,7 +14,7 @@ const WAIT_MAX_MS = HOLD_MAX_MS / 2
 /** A message that arrives this long after a notice shows that the notice was lost or has run out. */
 const REPEAT_MS = HOLD_MAX_MS / 5
 /** A quarter of the shortest keep-alive interval, because the socket of a held client may not be read. */
-const KEEP_ALIVE_MS = 250
+export const KEEP_ALIVE_MS = 250
 
 interface Notice extends Packet {
   readonly holds?: boolean

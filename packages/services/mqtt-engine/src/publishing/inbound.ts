@@ -3,7 +3,7 @@
  * request runs alone. A message is acknowledged only after it is stored for all its persistent subscribers.
  */
 import type { Host, Link } from '../host.ts'
-import type { Backpressure } from './backpressure.ts'
+import { type Backpressure, KEEP_ALIVE_MS } from './backpressure.ts'
 import type { BatchGate } from './batch-gate.ts'
 import { checkMessage, sizeOf, takeBatch } from '../packets/message-limits.ts'
 import { type Done, type LinkPacket, type Packet, publishIds } from '../packets/packet.ts'
@@ -23,8 +23,10 @@ export interface InboundSession {
   verify(isRequired: boolean): Promise<void>
   changeSubscriptions(packet: Packet): Promise<void>
   disconnect(): Promise<void>
-  /** Whether messages for the client wait until it acknowledges earlier ones. */
+  /** Whether messages for the client, or their publishers, wait until it acknowledges earlier ones. */
   awaitsAcknowledgements(): boolean
+  /** A hold leaves the client's acknowledgements unread for this long, which must not count as a stall. */
+  credit(ms: number): void
 }
 
 export interface InboundDeps {
@@ -146,6 +148,7 @@ export class Inbound {
   #keepAlive(): void {
     const link = this.#link
     if (!this.#isFull) return
+    this.#session?.credit(KEEP_ALIVE_MS)
     link.refreshKeepAlive()
     if (link.isFull || link.keepAliveMs === 0) return
     if (performance.now() - this.#unansweredSinceMs < link.keepAliveMs / 4) return

@@ -137,6 +137,7 @@ export class Connection {
       verify: (isRequired) => this.#verify(isRequired).catch(this.#throwUnlessLeftEarly),
       changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound).catch(this.#throwUnlessLeftEarly),
       awaitsAcknowledgements: () => outbound.awaitsAcknowledgements,
+      credit: (ms) => outbound.credit(ms),
       disconnect: async () => {
         await outbound.finish()
         this.link.close()
