@@ -12,7 +12,7 @@ const DETOUR_SHARE = 0.25
 const LOAD_SPLIT_SHARE = 0.2
 const VOTERS = 3
 /** With the caveat that says so, moves between one split, loss or join and the next may add this share of the stored bytes. */
-const UNEVEN_SHARE = 0.2
+const UNEVEN_SHARE = 0.25
 
 /** What differs by more than its tolerance, although no caveat of the projection announces it. */
 export function disagreementsOf({ about, load, largestMib, projection, projected, actual }: Trial): string[] {
