@@ -2,17 +2,18 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { elasticTable } from './capped/elastic-report.ts'
+import type { ElasticResults } from './capped/elastic-suite.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
-import { dataTable } from './data/comparisons.ts'
-import { failoverTable } from './failover-suite.ts'
+import { type DataResults, dataTable } from './data/comparisons.ts'
+import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
 import type { Results } from './results.ts'
-import { backupTables } from './run-backup-bench.ts'
-import { balanceTables } from './run-balance-bench.ts'
+import { type BackupResults, backupTables } from './run-backup-bench.ts'
+import { type BalanceResults, balanceTables } from './run-balance-bench.ts'
 import type { OverloadResults } from './run-overload-bench.ts'
 import { shardingMemoryTable, shardingTable, transactionTable } from './sharding-report.ts'
 import type { ShardingResults } from './sharding-suite.ts'
@@ -30,30 +31,9 @@ const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n
 /** The workloads that the README shows. */
 const HEADLINES = new Set(['64 puts per request, 8 in flight', 'Put, 64 in flight', 'Linearizable get, 64 in flight'])
 
-/** The result files that the performance pages show. */
-const FILES = [
-  'latest',
-  'failover',
-  'sharding',
-  'growth',
-  'growth-fill-1',
-  'growth-fill-3',
-  'scale',
-  'scale-process',
-  'elastic',
-  'elastic-9',
-  'elastic-process',
-  'data',
-  'transactions',
-  'overload',
-  'snapshot',
-  'backup',
-  'balance',
-  'mqtt',
-]
-
 function hardwareTable(): Table {
-  const runs = FILES.map((name) => ({ name, ...read(name).machine }))
+  const names = new Set(Object.values(resultSections).map(({ file }) => file))
+  const runs = Array.from(names, (name) => ({ name, ...read(name).machine }))
   const machines = Map.groupBy(
     runs,
     ({ cores, cpu, memoryBytes, fileSystem, node }) =>
@@ -69,9 +49,7 @@ function hardwareTable(): Table {
 }
 
 const schedule = ({ rounds, seconds, warmUpSeconds }: Pick<Results, 'rounds' | 'seconds' | 'warmUpSeconds'>): string =>
-  `${rounds} rounds of ${seconds} s${warmUpSeconds ? `, after a warm-up of ${warmUpSeconds} s` : ''}.`
-
-const rounds = (results: Results): string => `etcd ${results.versions.etcd}; ${schedule(results)}`
+  `${rounds} rounds of ${seconds} s${warmUpSeconds ? `, after a warm-up of ${warmUpSeconds} s` : ''}`
 
 function memoryTable({ rest, memoryUnderLoad }: Results): Table {
   const idle = rest?.rows.filter(({ node }) => !node.startsWith('etcd')) ?? []
@@ -111,44 +89,60 @@ function overloadTable({ steps, verdicts }: OverloadResults): Table {
 }
 
 /** The manual describes only the current release. The rows of another one have its version after the name. */
-const withoutBaseline = ({ rows }: FillResults): Pick<FillResults, 'rows'> => ({
-  rows: rows.filter(({ system }) => !system.startsWith('base-kv ')),
-})
+const fillTables = ({ rows }: FillResults): Table[] => [
+  fillTable({ rows: rows.filter(({ system }) => !system.startsWith('base-kv ')) }),
+]
+
+const comparisonTables = (results: DataResults): Table[] => [withoutTargets(dataTable(results))]
+
+interface Section {
+  /** The name of its result file. */
+  readonly file: string
+  render(): string
+}
+
+/** Ends with a caption that names the measured versions, and the `method` if there is one. */
+function section<T = Results>(
+  file: string,
+  show: (results: T) => readonly Table[],
+  method?: (results: T) => string,
+): Section {
+  const render = (): string => {
+    const results = read<T & { readonly version: string; readonly versions?: { readonly etcd?: string } }>(file)
+    const etcd = results.versions?.etcd ? ` and etcd ${results.versions.etcd}` : ''
+    return `${tables(show(results))}\n\nMeasured with base-kv ${results.version}${etcd}${method ? `, in ${method(results)}` : ''}.`
+  }
+  return { file, render }
+}
+
+const resultSections: Readonly<Record<string, Section>> = {
+  headline: section('latest', ({ points }) => [throughputTable(points.filter(({ name }) => HEADLINES.has(name)))]),
+  throughput: section<Results>('latest', ({ points }) => [throughputTable(points)], schedule),
+  latency: section('latest', ({ points }) => [latencyTable(points)]),
+  memory: section('latest', (results) => [memoryTable(results)]),
+  'failover-headline': section<FailoverResults>('failover', (results) => [failoverTable(results, false)]),
+  failover: section<FailoverResults>('failover', (results) => [failoverTable(results)]),
+  sharding: section<ShardingResults>(
+    'sharding',
+    (results) => [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results)),
+    schedule,
+  ),
+  growth: section('growth', growthTables),
+  'fill-one': section('growth-fill-1', fillTables),
+  'fill-three': section('growth-fill-3', fillTables),
+  scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
+  elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),
+  data: section('data', comparisonTables),
+  transactions: section('transactions', comparisonTables),
+  overload: section<OverloadResults>('overload', (results) => [overloadTable(results)]),
+  'catch-up': section('snapshot', (results) => [catchUpTable(results)]),
+  backup: section<BackupResults>('backup', (results) => backupTables(results).map(withoutTargets)),
+  balance: section<BalanceResults>('balance', (results) => balanceTables(results).map(withoutTargets)),
+  // The effects of MQTT 5 and of idle clients are smaller than the machine's noise, so their comparisons are left out.
+  mqtt: section<MqttResults>('mqtt', ({ mqtt5: _mqtt5, idle: _idle, ...results }) => mqttTables(results)),
+}
 
 export const sections: Readonly<Record<string, () => string>> = {
-  headline: () => markdown(throughputTable(read('latest').points.filter(({ name }) => HEADLINES.has(name)))),
-  'failover-headline': () => markdown(failoverTable(read('failover'), false)),
-  failover: () => markdown(failoverTable(read('failover'))),
   hardware: () => markdown(hardwareTable()),
-  rounds: () => rounds(read('latest')),
-  throughput: () => markdown(throughputTable(read('latest').points)),
-  latency: () => markdown(latencyTable(read('latest').points)),
-  memory: () => markdown(memoryTable(read('latest'))),
-  growth: () => tables(growthTables(read('growth'))),
-  'fill-one': () => markdown(fillTable(withoutBaseline(read('growth-fill-1')))),
-  'fill-three': () => markdown(fillTable(withoutBaseline(read('growth-fill-3')))),
-  sharding: () => {
-    const results = read<ShardingResults>('sharding')
-    const list = [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results))
-    return `${schedule(results)}\n\n${tables(list)}`
-  },
-  scale: () => {
-    const results = read<ScaleResults>('scale')
-    return `${schedule(results)}\n\n${markdown(scaleTable(results))}`
-  },
-  'scale-process': () => markdown(scaleTable(read('scale-process'))),
-  elastic: () => markdown(elasticTable(read('elastic'))),
-  'elastic-nine': () => markdown(elasticTable(read('elastic-9'))),
-  'elastic-process': () => markdown(elasticTable(read('elastic-process'))),
-  'catch-up': () => markdown(catchUpTable(read('snapshot'))),
-  overload: () => markdown(overloadTable(read('overload'))),
-  transactions: () => markdown(withoutTargets(dataTable(read('transactions')))),
-  data: () => markdown(withoutTargets(dataTable(read('data')))),
-  backup: () => tables(backupTables(read('backup')).map(withoutTargets)),
-  balance: () => tables(balanceTables(read('balance')).map(withoutTargets)),
-  // The effects of MQTT 5 and of idle clients are smaller than the machine's noise, so their comparisons are left out.
-  mqtt: () => {
-    const { mqtt5: _mqtt5, idle: _idle, ...results } = read<MqttResults>('mqtt')
-    return tables(mqttTables(results))
-  },
+  ...Object.fromEntries(Object.entries(resultSections).map(([name, { render }]) => [name, render])),
 }

@@ -112,7 +112,9 @@ async function writeDuring(client: KvClient, task: Promise<unknown>): Promise<nu
   return (1_000 * puts) / (performance.now() - startedMs)
 }
 
-export function backupTables({ backups, putsPerSecond }: Awaited<ReturnType<typeof runBackupBench>>): Table[] {
+export type BackupResults = Awaited<ReturnType<typeof runBackupBench>>
+
+export function backupTables({ backups, putsPerSecond }: BackupResults): Table[] {
   const ratio = (2 * putsPerSecond.during) / (putsPerSecond.before + putsPerSecond.after)
   const rows = Object.entries(backups).map(([name, { bytes, bytesPerSecond, commandBytes, nodeBytes }]) => [
     name,
@@ -132,7 +134,7 @@ export function backupTables({ backups, putsPerSecond }: Awaited<ReturnType<type
   ]
 }
 
-export const backupReport = (results: Parameters<typeof backupTables>[0]): string =>
+export const backupReport = (results: BackupResults): string =>
   backupTables(results)
     .map((table) => `\n${columns(table).join('\n')}\n`)
     .join('')
