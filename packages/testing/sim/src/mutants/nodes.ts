@@ -197,7 +197,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'stalled: false',
       },
     ],
-    seed: 6,
+    seed: 14,
   },
   {
     id: 'can-stop-ignores-moves',
