@@ -98,7 +98,7 @@ export interface ScanOptions {
   /** Bytes (keys and values) after which a page ends, at least one pair; default limits.scanPageBytes. */
   readonly pageBytes?: number
   readonly pagePairs?: number
-  /** A hint that the iterator will seek. */
+  /** A hint that the iterator will seek, and may use more memory to do so quickly. */
   readonly jumps?: boolean
 }
 

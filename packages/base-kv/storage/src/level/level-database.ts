@@ -31,7 +31,7 @@ export interface RunRequest extends EngineSlice {
   readonly reverse: boolean
   readonly keysOnly: boolean
   readonly fillCache: boolean
-  /** Whether this request starts a scan instead of continuing an earlier run. */
+  /** Whether this request starts a scan, or follows a seek in one that has the hint `jumps`. */
   readonly isFirst: boolean
 }
 

@@ -28,6 +28,7 @@ export class RunIterator implements EngineIterator {
   #at = 0
   #pairBytes: number
   #reading: Promise<void> | null = null
+  #hasRead = false
   #closed = false
 
   constructor(options: IterateOptions, deps: RunIteratorDeps) {
@@ -70,17 +71,27 @@ export class RunIterator implements EngineIterator {
   /** Reads until a run has pairs. One has none if all its keys were created after the view. */
   async #read(requested: number): Promise<void> {
     // A long scan would evict every useful block from the cache, so only one that jumps fills it.
-    const { reverse = false, keysOnly = false, jumps: fillCache = false } = this.#options
+    const { reverse = false, keysOnly = false, jumps = false } = this.#options
     let readAhead = Math.max(1, requested, 2 * this.#pairs.length)
     for (; this.#at === this.#pairs.length && this.#rest !== null; readAhead *= 2) {
       const { start, end } = this.#rest
-      const isFirst = this.#pairs.length === 0
+      // A first run is faster, but leaves its pairs in native memory. A background scan seeks too often to afford that.
+      const isFirst = this.#pairs.length === 0 && (jumps || !this.#hasRead)
+      this.#hasRead = true
       const limit = Math.min(
         readAhead,
         RUN_PAIRS_MAX,
         Math.ceil((isFirst ? FIRST_RUN_BYTES : RUN_BYTES) / this.#pairBytes),
       )
-      const { pairs, rest } = await this.#deps.readRun({ start, end, limit, reverse, keysOnly, fillCache, isFirst })
+      const { pairs, rest } = await this.#deps.readRun({
+        start,
+        end,
+        limit,
+        reverse,
+        keysOnly,
+        fillCache: jumps,
+        isFirst,
+      })
       const bytes = pairs.reduce((sum, pair) => sum + pairBytes(pair), 0)
       if (bytes > 0) this.#deps.estimate.pairBytes = this.#pairBytes = bytes / pairs.length
       this.#pairs = pairs
