@@ -44,6 +44,7 @@ interface FillRow extends FillStep {
 export interface FillResults {
   readonly startedAt: string
   readonly machine: Machine
+  readonly versions: Readonly<Record<string, string>>
   readonly nodes: number
   readonly rows: readonly FillRow[]
 }
@@ -69,12 +70,15 @@ export async function runFillBench(options: BenchOptions, { say, signal }: Bench
   if (sides.includes('etcd'))
     subjects.push({ name: 'etcd', gigabytes, start: (children) => startEtcd(children, nodes) })
   const rows: FillRow[] = []
+  const versions: Record<string, string> = {}
   let first: Pick<FillResults, 'startedAt' | 'machine'> | undefined
   for (const subject of subjects) {
     await using run = beginRun(signal)
     first ??= { startedAt: run.startedAt, machine: run.machine }
     try {
-      for await (const row of fillCurve(subject, run.children, options.rounds)) {
+      const system = await subject.start(run.children)
+      versions[subject.name] = system.version
+      for await (const row of fillCurve(subject, system, run.children, options.rounds)) {
         rows.push(row)
         say(cellsOf(row).join('  '))
       }
@@ -85,11 +89,16 @@ export async function runFillBench(options: BenchOptions, { say, signal }: Bench
     }
   }
   if (!first) throw new KvError('BadRequest', 'there is no system to fill')
-  return { ...first, nodes, rows }
+  return { ...first, versions, nodes, rows }
 }
 
-async function* fillCurve(subject: Subject, children: Children, rounds: number): AsyncGenerator<FillRow> {
-  let system = await subject.start(children)
+async function* fillCurve(
+  subject: Subject,
+  started: System,
+  children: Children,
+  rounds: number,
+): AsyncGenerator<FillRow> {
+  let system = started
   const pairsOf = (gigabytes: number): number => Math.round((gigabytes * GB) / PAIR_BYTES)
   const steps = [...STEPS_GB.filter((step) => step < subject.gigabytes), subject.gigabytes]
   for (const [at, storedGb] of steps.entries()) {

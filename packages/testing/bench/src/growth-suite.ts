@@ -40,6 +40,7 @@ interface GrowthRow {
 export interface GrowthResults {
   readonly startedAt: string
   readonly machine: Machine
+  readonly versions: Readonly<Record<string, string>>
   readonly seconds: number
   readonly rounds: number
   readonly rows: readonly GrowthRow[]
@@ -83,7 +84,8 @@ export async function runGrowthBench(
       })
     }
   }
-  return { startedAt, machine, seconds, rounds, rows }
+  const versions = Object.fromEntries(systems.map(({ side, version }) => [sideName(side), version]))
+  return { startedAt, machine, versions, seconds, rounds, rows }
 }
 
 export const isOurs = (system: System): system is OurSystem => system.side === 'ours'
