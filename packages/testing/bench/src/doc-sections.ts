@@ -128,6 +128,7 @@ const resultSections: Readonly<Record<string, Section>> = {
     schedule,
   ),
   growth: section('growth', growthTables),
+  'growth-one-range': section('growth-one-range', growthTables),
   'fill-one': section('growth-fill-1', fillTables),
   'fill-three': section('growth-fill-3', fillTables),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
