@@ -54,11 +54,15 @@ export async function getSession(
 const FIRST_PAIRS = 3
 /** The page size grows to this while clients have few keys. */
 const PAGE_PAIRS_MAX = 384
+/** Seeks for one page of a listing. Each takes two passes of the event loop, and a busy node must still reply in time. */
+const SEEKS_MAX = 400
 
 export interface FoundClient {
   readonly entity: Uint8Array
   /** The client's first pairs, possibly followed by those of later clients. */
   readonly pairs: readonly Pair[]
+  /** Whether reaching the next client takes a seek. */
+  readonly needsSeek: boolean
 }
 
 /** Yields each client from `from` on, seeking past the rest of its keys. */
@@ -80,9 +84,9 @@ export async function* clientsFrom(
     }
     const entity = pairs[0] && entityOf(pairs[0][0])
     if (!entity) return
-    yield { entity, pairs }
     const next = prefixEnd(entity)
     const nextAt = next === null ? -1 : pairs.findIndex(([key]) => compareKeys(key, next) >= 0)
+    yield { entity, pairs, needsSeek: nextAt < 0 }
     if (nextAt < 0 && (isEnd || next === null)) return
     // A client whose keys fill the page may have many more, so seek past them and start with a small page.
     pageSize = nextAt < 0 ? FIRST_PAIRS : Math.min(2 * pageSize, PAGE_PAIRS_MAX)
@@ -121,7 +125,7 @@ export async function listSessions(
   return { sessions, next }
 }
 
-/** One page of the non-null results of `pick`. The number of clients examined is bounded too. */
+/** One page of the non-null results of `pick`. The clients examined and the seeks are bounded too. */
 async function scanClients<Item>(
   { tenant, from, limit }: { readonly tenant: string; readonly from: Uint8Array; readonly limit: number },
   state: RangeReader,
@@ -131,13 +135,16 @@ async function scanClients<Item>(
   const end = prefixEnd(tenantKey(tenant))
   const found: Item[] = []
   let examined = 0
+  let seeks = 0
   await using view = state.readView()
   for await (const client of clientsFrom(view, from, end)) {
     const { entity } = client
     const text = textOfBytes(entity)
     const item = pick(recordsOf(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
     if (item !== null) found.push(item)
-    if (found.length >= pageSize || ++examined >= itemsMax) return { found, next: prefixEnd(entity) }
+    if (client.needsSeek) seeks++
+    if (found.length >= pageSize || ++examined >= itemsMax || seeks >= SEEKS_MAX)
+      return { found, next: prefixEnd(entity) }
   }
   return { found, next: nextRangeStart(state.boundary, end) }
 }

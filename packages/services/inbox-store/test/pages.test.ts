@@ -51,3 +51,22 @@ test('a page of a queue respects the limit, and is shorter if messages have expi
   service.time.nowMs += 10
   expect(await sizes()).toEqual([3, 4, 2])
 })
+
+test.each([
+  [4, [400, 50]],
+  [0, [450]],
+])('sessions with %i queued messages come in pages of %j, which bounds the seeks', async (queued, expected) => {
+  const { inboxes } = await startInboxes()
+  const tenant = 'seeks'
+  const messages = Array.from({ length: queued }, () => ({ topic: 'x', qos: 1, packet }))
+  const create = (client: string) =>
+    queued === 0
+      ? inboxes.attach({ tenant, client })
+      : inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: [...messages.keys()] }] })
+  await Promise.all(Array.from({ length: 450 }, (_, i) => create(`${i}`)))
+  const sizes = await pageSizes(
+    (from) => inboxes.listSessions({ tenant, from }),
+    (page) => page.sessions,
+  )
+  expect(sizes).toEqual(expected)
+})
