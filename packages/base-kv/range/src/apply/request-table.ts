@@ -33,8 +33,6 @@ export interface RequestTableBounds {
   readonly bytesMax: number
 }
 
-const BOUNDS: RequestTableBounds = { requestsMax: limits.requestTableMax, bytesMax: limits.requestTableBytesMax }
-
 const VERSION = 1
 /** version u8, position f64, horizon f64, number of the oldest page u32, of the newest (in the head) u32 */
 const HEAD = 1 + 8 + 8 + 4 + 4
@@ -108,7 +106,10 @@ export class RequestTable {
   #changed = false
 
   /** @throws KvError Corrupt, or BadConfig for a newer format */
-  constructor(data: RangeData, bounds: RequestTableBounds = BOUNDS) {
+  constructor(
+    data: RangeData,
+    bounds: RequestTableBounds = { requestsMax: limits.requestTableMax, bytesMax: limits.requestTableBytesMax },
+  ) {
     this.#data = data
     this.#bounds = bounds
     const head = readHead(data.get('local', HEAD_KEY))

@@ -10,6 +10,7 @@ import type { Intent } from '../txn/txn-table.ts'
 import { bothBranches } from '../txn/txn.ts'
 import { type Estimate, estimateCommand, estimateWrites } from './event-estimate.ts'
 import { HOLDER_TIMEOUT_MS } from './feed-admission.ts'
+import { historyLimits } from './history-limits.ts'
 import type { HistoryEvent } from './history.ts'
 import type { PolledRange } from './poll.ts'
 import { WaitCredit } from './wait-credit.ts'
@@ -20,10 +21,6 @@ export interface BackpressureDeps {
   retryParked(): void
 }
 
-/** Unread and upcoming history at which writes wait. With the largest command on top, it still fits in the history. */
-export const WINDOW_BYTES = 3 * 1024 * 1024
-/** Writes of keys that no lagging holder watches can fill the history up to here without waiting. */
-const UNRELATED_BYTES = 7 * 1024 * 1024
 /** What all watchers of a range together can cost the writers of their keys, and the writers of other keys. */
 const CREDIT_MS = 5_000
 const UNRELATED_CREDIT_MS = 500
@@ -31,8 +28,7 @@ const UNRELATED_CREDIT_MS = 500
 const WAIT_MAX_MS = 2_500
 /** After this time a proposed command is assumed to be lost. */
 const PROPOSED_TIMEOUT_MS = 5_000
-/** A new leader knows no holders. It admits only this much until the first event has had time to bring their polls. */
-const TAKEOVER_BYTES = 2 * 1024 * 1024
+/** For this long after its first event, a new leader admits only `historyLimits.takeoverBytes`. */
 const TAKEOVER_MS = 500
 /** By then, the long polls at the previous leader have timed out. */
 const TAKEOVER_WITHIN_MS = 6_000
@@ -156,7 +152,7 @@ export class Backpressure {
     if (!estimate) return null
     // Expiry is counted, but must stay on time.
     const mayWait = kind !== KvCommand.expire
-    if (mayWait && isTakeover && takeover.bytes >= TAKEOVER_BYTES) return WAITING
+    if (mayWait && isTakeover && takeover.bytes >= historyLimits.takeoverBytes) return WAITING
     if (mayWait && this.#readers.size > 0 && this.#mustWait(estimate, nowMs)) return this.#park(nowMs)
     this.#credit.earn(estimate.bytes, nowMs)
     if (isTakeover && takeover.bytes === 0) takeover.untilMs = nowMs + TAKEOVER_MS
@@ -176,12 +172,13 @@ export class Backpressure {
 
   #mustWait({ keys, bytes }: Estimate, nowMs: number): boolean {
     const { upcomingBytes, unreadBytes } = this.#measure(nowMs)
-    if (upcomingBytes + unreadBytes < WINDOW_BYTES) return false
-    if (upcomingBytes >= WINDOW_BYTES) return true
+    if (upcomingBytes + unreadBytes < historyLimits.windowBytes) return false
+    if (upcomingBytes >= historyLimits.windowBytes) return true
     const sorted = keys.toSorted()
     const watching = [...this.#lagging].filter(({ span }) => holdsAny(span, sorted))
-    if (upcomingBytes + this.#unreadBytes(watching, nowMs) >= WINDOW_BYTES) return this.#credit.tryWait(nowMs)
-    return upcomingBytes + unreadBytes + bytes > UNRELATED_BYTES && this.#unrelatedCredit.tryWait(nowMs)
+    if (upcomingBytes + this.#unreadBytes(watching, nowMs) >= historyLimits.windowBytes)
+      return this.#credit.tryWait(nowMs)
+    return upcomingBytes + unreadBytes + bytes > historyLimits.unrelatedBytes && this.#unrelatedCredit.tryWait(nowMs)
   }
 
   #settle(count: number): void {
@@ -202,7 +199,7 @@ export class Backpressure {
     this.#backlog = null
     if (!this.#hasParked) return
     const { upcomingBytes, unreadBytes } = this.#measure(nowMs)
-    if (upcomingBytes + unreadBytes > WINDOW_BYTES / 2) return
+    if (upcomingBytes + unreadBytes > historyLimits.windowBytes / 2) return
     this.#hasParked = false
     this.#credit.endWait(nowMs)
     this.#unrelatedCredit.endWait(nowMs)

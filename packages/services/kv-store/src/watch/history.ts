@@ -22,6 +22,7 @@ import {
   toSpan,
 } from '../spans.ts'
 import { listedRecord, RecordName } from '../state/records.ts'
+import { historyLimits } from './history-limits.ts'
 
 export interface HistoryEvent {
   readonly key: string
@@ -45,12 +46,6 @@ interface Page extends Span {
   bytes: number
 }
 
-// Apply depends on these bounds, so changing them needs a new range level.
-const HISTORY_BYTES_MAX = 8 * 1024 * 1024
-const PAGE_BYTES = 32 * 1024
-/** Splits close pages early. Charging each page a minimum bounds their number. */
-const PAGE_COST_MIN = 4 * 1024
-
 export const eventBytes = ({ key, value }: Pick<HistoryEvent, 'key' | 'value'>): number =>
   32 + key.length + (value?.length ?? 0)
 
@@ -60,7 +55,10 @@ const encodeEvents = (events: readonly HistoryEvent[]): Uint8Array =>
   v1.WatchPage.encode({ events: events.map(eventToWire) }).finish()
 
 const costOf = (pages: readonly Page[]): number =>
-  pages.reduce((sum, { bytes, start, end }) => sum + Math.max(bytes, PAGE_COST_MIN) + start.length + end.length, 0)
+  pages.reduce(
+    (sum, { bytes, start, end }) => sum + Math.max(bytes, historyLimits.pageCostMinBytes) + start.length + end.length,
+    0,
+  )
 
 export class History {
   readonly #records: ServiceRecords
@@ -109,17 +107,17 @@ export class History {
     const { page, events } = (this.#open ??= { page: this.#addPage({ ...boundary, last: 0, bytes: 0 }), events: [] })
     // A small value is a view of a much larger buffer, which the open page would retain. A large one closes the page.
     const { value } = event
-    events.push(value && value.length < PAGE_BYTES ? { ...event, value: new Uint8Array(value) } : event)
+    events.push(value && value.length < historyLimits.pageBytes ? { ...event, value: new Uint8Array(value) } : event)
     page.last = event.position
     page.bytes += eventBytes(event)
     this.#records.putLate(RecordName.page + page.number, {
-      bytes: Math.max(PAGE_BYTES, page.bytes),
+      bytes: Math.max(historyLimits.pageBytes, page.bytes),
       encode: () => encodeEvents(events),
     })
     this.#save()
-    if (page.bytes < PAGE_BYTES) return
+    if (page.bytes < historyLimits.pageBytes) return
     this.#open = null
-    this.#trim(this.#pages, HISTORY_BYTES_MAX)
+    this.#trim(this.#pages, historyLimits.bytesMax)
   }
 
   /**
@@ -184,8 +182,9 @@ export class History {
     const own = [...this.#pages]
     this.#open = null
     const copied = this.#copy(right, right.#pages)
-    this.#trim(own, Math.max(HISTORY_BYTES_MAX / 2, HISTORY_BYTES_MAX - costOf(copied)))
-    this.#trim(copied, Math.max(HISTORY_BYTES_MAX / 2, HISTORY_BYTES_MAX - costOf(own)))
+    const { bytesMax } = historyLimits
+    this.#trim(own, Math.max(bytesMax / 2, bytesMax - costOf(copied)))
+    this.#trim(copied, Math.max(bytesMax / 2, bytesMax - costOf(own)))
   }
 
   #copy(source: History, pages: readonly Page[]): Page[] {

@@ -6,8 +6,9 @@ import { Blocked, idleAnswers } from '@base-kv/server/internal'
 import { KvCommand, outside } from '../kv-commands.ts'
 import { clip, holds, type Span, toBoundary, toKey, toMark, toSpan } from '../spans.ts'
 import { type Answer, Waiters } from '../waiters.ts'
-import { Backpressure, WINDOW_BYTES } from './backpressure.ts'
+import { Backpressure } from './backpressure.ts'
 import { type DropFeed, FeedAdmission } from './feed-admission.ts'
+import { historyLimits } from './history-limits.ts'
 import type { HistoryEvent } from './history.ts'
 import { IntentWaits } from './intent-waits.ts'
 import { hasEvents, Poll, type PolledRange, type PollResult } from './poll.ts'
@@ -106,7 +107,7 @@ export class ReplicaPolls {
     const { writes, nowMs } = this.#note(request)
     // While writers wait for the watchers, one page per round trip would limit their throughput.
     const read = (): PollResult =>
-      request.slowest > 0 && writes.isHolding(nowMs) ? poll.readPages(WINDOW_BYTES) : poll.read()
+      request.slowest > 0 && writes.isHolding(nowMs) ? poll.readPages(historyLimits.windowBytes) : poll.read()
     if (!request.wait) return this.#catchUp(poll, read)
     const result = read()
     if (!poll.mayWait || !result.complete || hasEvents(result)) return poll.answer(result)

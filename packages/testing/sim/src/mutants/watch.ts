@@ -94,7 +94,7 @@ export const watchMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'watch/backpressure.ts',
-        find: 'unreadBytes < WINDOW_BYTES)',
+        find: 'unreadBytes < historyLimits.windowBytes)',
         replace: 'unreadBytes < Infinity)',
       },
     ],
@@ -109,7 +109,7 @@ export const watchMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'watch/backpressure.ts',
-        find: 'takeover.bytes >= TAKEOVER_BYTES',
+        find: 'takeover.bytes >= historyLimits.takeoverBytes',
         replace: 'false',
       },
     ],
