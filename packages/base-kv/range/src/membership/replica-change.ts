@@ -143,6 +143,8 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
     }
   }
 
+  // A joint configuration still lists the members that the previous leader's change is removing.
+  if (isJoint(host.status())) await wait((status) => !isJoint(status), 'the previous change is complete')
   const before = host.status()
   const present = storesOf([...before.config.voters, ...before.config.learners])
   const newStores = target.voters.filter((store) => !present.includes(store))
