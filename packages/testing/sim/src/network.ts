@@ -15,6 +15,8 @@ export interface LinkDegradation {
   /** Added to each delivery. */
   readonly delayMs?: number
   readonly bytesPerSecond?: number
+  /** Each connection goes through TCP's slow start, with twice `delayMs` as its round trip. */
+  readonly slowStart?: boolean
   /** Larger messages never arrive, and block their connection, as with a wrong MTU. */
   readonly messageBytesMax?: number
 }

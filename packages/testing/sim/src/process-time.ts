@@ -49,7 +49,7 @@ export const realTime = {
 export function installProcessTime(scriptActor: Actor | null = null): () => void {
   script = scriptActor
   const hex = (digits: number): string =>
-    Array.from({ length: digits }, () => current().random.below(16).toString(16)).join('')
+    Array.from({ length: digits }, () => currentActor().random.below(16).toString(16)).join('')
   const restores = [
     replace(globalThis, {
       // Node rounds shorter delays up to a millisecond.
@@ -60,16 +60,16 @@ export function installProcessTime(scriptActor: Actor | null = null): () => void
       clearInterval: clearing(clearInterval),
       clearImmediate: clearing(clearImmediate),
     }),
-    replace(Math, { random: () => current().random.below(2 ** 32) / 2 ** 32 }),
-    replace(Date, { now: () => Math.floor(current().clock.wallMs()) }),
+    replace(Math, { random: () => currentActor().random.below(2 ** 32) / 2 ** 32 }),
+    replace(Date, { now: () => Math.floor(currentActor().clock.wallMs()) }),
     replace(performance, {
-      now: () => current().clock.monotonicMs(),
+      now: () => currentActor().clock.monotonicMs(),
       eventLoopUtilization: () => ({ utilization: 0, active: 0, idle: 0 }),
     }),
     replace(process, { pid: 1, threadCpuUsage: () => ({ user: 0, system: 0 }) }),
     replace(builtinReplacements, {
       randomInt: (first: number, end?: number) =>
-        end === undefined ? current().random.below(first) : first + current().random.below(end - first),
+        end === undefined ? currentActor().random.below(first) : first + currentActor().random.below(end - first),
       randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(12)}`,
       availableParallelism: () => 4,
       setTimeout: (delayMs?: number, value?: unknown) => new Promise((resolve) => setTimeout(resolve, delayMs, value)),
@@ -83,7 +83,7 @@ export function installProcessTime(scriptActor: Actor | null = null): () => void
   }
 }
 
-function current(): Actor {
+export function currentActor(): Actor {
   const actor = script ? (context.getStore() ?? script) : lastEntered
   if (actor) return actor
   throw new Error('simulated code runs outside of any simulated process')
@@ -113,7 +113,7 @@ class Timer {
   #cancel: () => void = () => {}
 
   constructor(run: Callback, args: readonly unknown[], delayMs: number, repeats = false) {
-    const { timers } = current()
+    const { timers } = currentActor()
     this.#start = () => {
       this.#cancel = timers.after(delayMs, () => {
         if (repeats) this.#start()

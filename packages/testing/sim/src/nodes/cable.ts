@@ -2,6 +2,7 @@
 import type { Way } from '@base-kv/rpc/internal'
 import type { Prng } from '../prng.ts'
 import type { World } from '../stores/world.ts'
+import { CongestionWindow } from './congestion-window.ts'
 
 /** The retransmission delay of a lost segment. */
 const RESENT_MS = 200
@@ -15,6 +16,7 @@ export class Cable implements Way {
   readonly #link: Link
   readonly #arrive: (run: () => void) => void
   readonly #inFlight: { readonly deliver: () => void; readonly bytes: number; readonly sentMs: number }[] = []
+  readonly #window = new CongestionWindow()
   #isMoving = false
   /** When the link had carried the messages that have arrived. */
   #carriedMs = 0
@@ -27,7 +29,11 @@ export class Cable implements Way {
   }
 
   carry(deliver: () => void, bytes = 0): void {
-    this.#inFlight.push({ deliver, bytes, sentMs: this.#world.heap.now })
+    const { network, heap, machines } = this.#world
+    const writtenMs = (this.#link && machines[this.#link[0]]?.blockedUntilMs) ?? heap.now
+    const { slowStart, delayMs = 0 } = (this.#link && network.degradationOf(...this.#link)) ?? {}
+    const sentMs = slowStart ? this.#window.send(bytes, writtenMs, 2 * delayMs) : writtenMs
+    this.#inFlight.push({ deliver, bytes, sentMs })
     if (!this.#isMoving) this.#deliverAfter(this.#latencyMs())
   }
 
@@ -69,6 +75,6 @@ export class Cable implements Way {
     const isResent = !isCalm && this.#prng.chance(plan.lossShare)
     if (isResent) coverage.add('loss')
     const cloggedMs = this.#link ? network.cloggedMs(...this.#link) : 0
-    return plan.latencyMs * (0.5 + this.#prng.gap(0.5)) + (isResent ? RESENT_MS : 0) + cloggedMs
+    return plan.latencyMs * (plan.isSteady ? 1 : 0.5 + this.#prng.gap(0.5)) + (isResent ? RESENT_MS : 0) + cloggedMs
   }
 }

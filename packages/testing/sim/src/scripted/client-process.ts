@@ -6,7 +6,7 @@ import type { NodeCluster } from './node-cluster.ts'
 
 const started = new WeakMap<NodeCluster, number>()
 
-/** A process beside the cluster, such as one run of the CLI. Unlike the script's own clients, it can be killed. */
+/** A process beside the cluster, such as one run of the CLI. Unlike the script's own clients, it can be killed or frozen. */
 export class ClientProcess implements Actor, Caller {
   readonly name: string
   readonly machine = null
@@ -31,9 +31,14 @@ export class ClientProcess implements Actor, Caller {
     return { clock, random, timers, openChannel: (address) => this.#wiring.openChannel(this, address) }
   }
 
-  /** Runs code in the process, which then owns the timers that the code sets. Does nothing after `kill`. */
+  /** Runs code in the process, which then owns the timers that the code sets. Does nothing after `kill` or `freeze`. */
   enter(run: () => void): void {
     if (this.#isAlive) runAs(this, run)
+  }
+
+  /** As a SIGSTOP that never ends: its connections stay open. */
+  freeze(): void {
+    this.#isAlive = false
   }
 
   /** As SIGKILL: its timers never fire and its calls never return. Requests already sent still arrive. */

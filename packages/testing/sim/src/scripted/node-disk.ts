@@ -64,6 +64,11 @@ export class NodeDisk {
     this.#machine.writeLimit = bytesPerSecond
   }
 
+  /** Its tables take as long to scan or verify as if they had this size. Zero ends that. */
+  enlargeTables(bytes: number): void {
+    this.#machine.tableBytes = bytes
+  }
+
   /** The store reports this much free space above its low-space threshold. */
   spare(bytes: number): void {
     this.#machine.spareBytes = bytes

@@ -2,6 +2,7 @@ import { assert, type Clock, type Timers } from '@base-kv/base/internal'
 import type { Range } from '@base-kv/range/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { Prng } from '../prng.ts'
+import { type Limits, setLimits } from '../stores/limits.ts'
 import { drawPlan, type Plan } from '../stores/plan.ts'
 import type { Stage } from '../stores/stage.ts'
 import { checkChoice } from './check-choice.ts'
@@ -9,13 +10,17 @@ import type { SimNode } from './sim-node.ts'
 import { currentSimulation } from './simulation.ts'
 
 const NODES_MAX = 32
-const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = ['latencyMs', 'syncMs', 'mayDiverge']
+const SHARED_OPTIONS: readonly (keyof SimClusterOptions)[] = ['latencyMs', 'syncMs', 'isSteady', 'limits', 'mayDiverge']
 
 export interface SimClusterOptions {
   /** Mean one-way latency. Default: 0.5. */
   readonly latencyMs?: number
   /** Mean duration of a synced write. Default: 1. */
   readonly syncMs?: number
+  /** Connections and syncs always take their mean time, so that measurements depend little on the seed. */
+  readonly isSteady?: boolean
+  /** Replaces limits of the product, for the whole simulation. */
+  readonly limits?: Limits
   /**
    * After every event, the simulator checks log matching, one leader per term, equal applied entries and that ranges tile
    * the key space. Set this to turn the checks off, if the script breaks one of these invariants on purpose.
@@ -42,6 +47,7 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
     for (const name of Object.keys(options)) checkChoice('option', name, [...SHARED_OPTIONS, ...ownOptions])
     const simulation = currentSimulation()
     this.stage = simulation.addStage(faultFreePlan(options, electionTimeoutMs))
+    if (options.limits) simulation.defer(() => setLimits({}))
     this.clock = simulation.guest.clock
     this.timers = simulation.guest.timers
     this.random = simulation.guest.random
@@ -132,7 +138,7 @@ export abstract class SimCluster<Node extends SimNode = SimNode> {
 
 /** Only the script injects faults, so the fields for the nemesis and its workload are unused. */
 function faultFreePlan(
-  { latencyMs = 0.5, syncMs = 1, mayDiverge = false }: SimClusterOptions,
+  { latencyMs = 0.5, syncMs = 1, isSteady = false, limits = {}, mayDiverge = false }: SimClusterOptions,
   electionTimeoutMs: number,
 ): Plan {
   return {
@@ -147,6 +153,8 @@ function faultFreePlan(
     dataSlowness: 1,
     drift: 0,
     raft: { electionTimeoutMs, heartbeatIntervalMs: electionTimeoutMs / 6, hibernate: true },
+    isSteady,
+    limits,
     mayDiverge,
   }
 }

@@ -105,13 +105,17 @@ export const nodeSituations = [
   'decommissionRefused',
   'majorityLost',
   'rangeRecovered',
+  'recoveredLargeTables',
   'keysRecreated',
 ] as const
 
 /** Counted, but too rare to expect in a short search. */
 type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway'
 
-export type Counted = Fault | StoreSituation | (typeof nodeSituations)[number] | RareSituation
+/** Beside the changes that runs with faults make too. */
+type PlannedChange = 'join' | 'decommission' | 'upgrade'
+
+export type Counted = PlannedChange | Fault | StoreSituation | (typeof nodeSituations)[number] | RareSituation
 
 /** What a sweep of store runs must cover. */
 export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]

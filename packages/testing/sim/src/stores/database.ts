@@ -17,6 +17,7 @@ import {
 } from '@base-kv/storage/internal'
 import type { Prng } from '../prng.ts'
 import type { StorageCall } from './storage-failures.ts'
+import type { TableReads } from './table-reads.ts'
 
 export interface DatabaseDeps {
   readonly prng: Prng
@@ -25,6 +26,8 @@ export interface DatabaseDeps {
   /** The duration of a synced write that starts now. */
   syncMs(): number
   readMs(): number
+  /** Null for a database that is never large. */
+  readonly tables: TableReads | null
   /** Whether this write should fail. */
   fails(): boolean
   /**
@@ -125,6 +128,7 @@ export class SimDatabase {
 
   open(deps: DatabaseDeps): Engine & LogEngine {
     const before = (call: StorageCall): void => void (this.readsAtOnce || deps.beforeCall(call))
+    const slowTables = (): TableReads | null => (deps.tables?.takeTime && !this.readsAtOnce ? deps.tables : null)
     return {
       get: (key) => (before('get'), valueOf(this.#pairs, key)),
       entries: (logId, wanted) => (before('entries'), entriesOf(this.#pairs, logId, wanted)),
@@ -137,11 +141,15 @@ export class SimDatabase {
         before('readView')
         this.#isShared = true
         const read = (run: () => void): void => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run))
-        return new FailingView(this.#pairs, read, before)
+        return new FailingView(this.#pairs, read, before, slowTables)
       },
       compactRange: async () => before('compactRange'),
       approximateSize: async (start, end) => (before('approximateSize'), sizeBetween(this.#pairs, start, end)),
-      checkFiles: async () => before('checkFiles'),
+      checkFiles: async (slices, pace) => {
+        before('checkFiles')
+        const tables = slowTables()
+        if (tables) await tables.verify(this.#pairs, slices, pace)
+      },
       close: async () => {
         await this.#inFlight?.ended
         before('close')
@@ -195,10 +203,19 @@ export class SimDatabase {
 
 class FailingView extends PairsView {
   readonly #before: DatabaseDeps['beforeCall']
+  readonly #pairs: Pairs
+  readonly #slowTables: () => TableReads | null
 
-  constructor(pairs: Pairs, read: (run: () => void) => void, before: DatabaseDeps['beforeCall']) {
+  constructor(
+    pairs: Pairs,
+    read: (run: () => void) => void,
+    before: DatabaseDeps['beforeCall'],
+    slowTables: () => TableReads | null,
+  ) {
     super(pairs, read)
+    this.#pairs = pairs
     this.#before = before
+    this.#slowTables = slowTables
   }
 
   override get(key: Uint8Array): Uint8Array | undefined {
@@ -209,7 +226,17 @@ class FailingView extends PairsView {
   override iterate(options: Parameters<LogView['iterate']>[0]): ReturnType<LogView['iterate']> {
     const iterator = super.iterate(options)
     const next = iterator.next.bind(iterator)
-    iterator.next = async (step) => (this.#before('scan'), next(step))
+    iterator.next = async (step) => {
+      this.#before('scan')
+      const tables = this.#slowTables()
+      if (!tables) return next(step)
+      const page = await next(step)
+      await tables.scan(
+        this.#pairs,
+        page.reduce((bytes, [, value]) => bytes + value.length, 0),
+      )
+      return page
+    }
     return iterator
   }
 }

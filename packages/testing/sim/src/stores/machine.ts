@@ -25,6 +25,7 @@ import { SimDatabase } from './database.ts'
 import { exitIfInjected, type StorageCall, StorageFailures } from './storage-failures.ts'
 import { idOf } from './store-names.ts'
 import type { SharedWorld } from './shared-world.ts'
+import { TableReads } from './table-reads.ts'
 
 /** The wall-clock time at which every run starts. */
 export const BEGINNING_MS = 1_800_000_000_000
@@ -105,8 +106,12 @@ export class Machine implements StoreFiles {
   writeLimit = Infinity
   /** Each part of a snapshot takes this long to reach the machine. It stands for a large range. */
   snapshotPartMs = 0
+  /** The tables of its first store take as long to scan or verify as if they had this size. */
+  tableBytes = 0
   wallSkewMs: number
   effectsUntilCrash = 0
+  /** Its event loop is blocked until then. */
+  blockedUntilMs: number | null = null
   #isPaused = false
   #held: (() => void)[] = []
   #starts = 0
@@ -238,9 +243,22 @@ export class Machine implements StoreFiles {
   resume(): void {
     if (!this.#isPaused) return
     this.#isPaused = false
-    const held = this.#held
-    this.#held = []
-    for (const run of held) this.world.heap.after(0, run)
+    this.#release()
+  }
+
+  #release(): void {
+    for (const run of this.#held.splice(0)) this.world.heap.after(0, run)
+  }
+
+  /** Delays the process's next events and what it sends to other nodes, as work that takes this long does. */
+  block(durationMs: number): void {
+    const { heap } = this.world
+    const untilMs = (this.blockedUntilMs = (this.blockedUntilMs ?? heap.now) + durationMs)
+    heap.after(untilMs - heap.now, () => {
+      if (this.blockedUntilMs !== untilMs) return
+      this.blockedUntilMs = null
+      this.#release()
+    })
   }
 
   hold(run: () => void): void {
@@ -323,7 +341,7 @@ export class Process implements Actor {
 
   enter(run: () => void): void {
     if (!this.isAlive) return
-    if (this.machine.isPaused) {
+    if (this.machine.isPaused || this.machine.blockedUntilMs !== null) {
       this.machine.hold(() => this.enter(run))
       return
     }
@@ -425,10 +443,11 @@ export class Process implements Actor {
       prng: this.random,
       later: (delayMs, run) => this.later(delayMs, run),
       syncMs: () =>
-        this.random.gap(slowness * machine.syncMs) +
+        (machine.world.plan.isSteady ? slowness * machine.syncMs : this.random.gap(slowness * machine.syncMs)) +
         machine.syncDelayMs +
         Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
+      tables: database === machine.data ? new TableReads(machine, (delayMs, run) => this.later(delayMs, run)) : null,
       fails: () => {
         if (--machine.writesUntilFailure >= 0) return machine.isFull
         machine.writesUntilFailure = Infinity

@@ -2,6 +2,7 @@
 import type { LinkOptions } from '../network.ts'
 import { Prng } from '../prng.ts'
 import { type Fault, storeFaults } from './coverage.ts'
+import type { Limits } from './limits.ts'
 
 export interface Plan extends LinkOptions {
   /** The number of stores that start as voters of the first range. The others are empty. */
@@ -53,6 +54,10 @@ export interface Plan extends LinkOptions {
   /** For complete nodes: the rules of those names, if they are not the defaults. */
   readonly votersPerRange?: number
   readonly learnersPerRange?: number
+  /** Every message between nodes takes `latencyMs`, and every sync `syncMs`. */
+  readonly isSteady?: boolean
+  /** The limits that differ from those of the product. */
+  readonly limits?: Limits
   /** A script makes replicas diverge on purpose, so the checks that compare them are off. */
   readonly mayDiverge?: boolean
 }

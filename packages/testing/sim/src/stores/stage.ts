@@ -14,6 +14,7 @@ import type { SeedOutcome } from '../seed-report.ts'
 import { Trace } from '../trace.ts'
 import { explain } from '../explain.ts'
 import { StoreCoverage } from './coverage.ts'
+import { drawLimits, setLimits } from './limits.ts'
 import { Machine, type MachineDeps } from './machine.ts'
 import { Ownership } from './ownership.ts'
 import type { Plan } from './plan.ts'
@@ -56,7 +57,10 @@ export class Stage {
     this.#eventsMax = eventsMax
     this.#recoveryMsMax = recoveryMsMax
     this.prng = new Prng(seed)
-    const plan = draw(seed, this.prng.fork())
+    const drawn = draw(seed, this.prng.fork())
+    // A script chooses its own limits.
+    const plan = { ...drawn, limits: drawn.limits ?? drawLimits(seed) }
+    setLimits(plan.limits)
     const coverage = new StoreCoverage()
     const machines: Machine[] = []
     const network = new Network<Packet>(plan, {

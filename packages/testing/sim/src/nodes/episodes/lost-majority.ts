@@ -30,6 +30,8 @@ const OUTAGE_MS_MAX = 5_000
 const POLL_MS = 100
 const ATTEMPTS_MAX = 4
 const SETTLED_WITHIN_MS = 60_000
+/** A recovery verifies the survivor's tables. That takes 41 s for the larger size. */
+const TABLE_SIZES = [0, 0, 5 * 2 ** 30]
 
 const counterOf = (letter: string): string => `${letter}/counter`
 
@@ -115,7 +117,11 @@ export async function recoverAndCheck(lost: readonly Machine[], rig: Rig): Promi
   world.trace.add('surviving', JSON.stringify([...floors]), text())
   // If the survivors were wiped too, the feature level is lost with the data, and increments wait for `cluster upgrade`.
   const isEmpty = replicasOf(rig).length === 0
+  const tableBytes = prng.pick(TABLE_SIZES)
+  if (tableBytes > 0) world.coverage.add('recoveredLargeTables')
+  for (const machine of rig.machines) machine.tableBytes = tableBytes
   const outcome = await recover(lost, rig)
+  for (const machine of rig.machines) machine.tableBytes = 0
   if (outcome === 'nothing left' || isEmpty) return
 
   const client = await rig.complete('opening a client', async () => rig.openClient({ timeoutMs: 30_000 }))
