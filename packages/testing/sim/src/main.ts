@@ -23,6 +23,10 @@ await endWith(async () => {
   }
   if (mutant) installMutant(mutant)
   // Import only now, after the hook, and only what this mode needs: each of the many mutants starts a process.
+  if (options.planned) {
+    const { plannedRunner } = await import('./planned/runner.ts')
+    return (await import('./stores/commands.ts')).runStoreSeeds(plannedRunner(), options, mutant)
+  }
   const { among = options.data ?? (options.nodes || options.brokers ? 'nodes' : options.stores ? 'stores' : null) } =
     mutant ?? {}
   if (among === null || among === 'liveness') return (await import('./commands.ts')).runCores(options, mutant)

@@ -13,6 +13,7 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
   npm run sim -- --liveness                 Raft core, with crashes that lose unflushed membership changes
   npm run sim -- --stores --liveness        the same for stores, with splits and merges
   npm run sim -- --nodes --seeds 20         complete nodes, with faults that stay and an operator who follows the tools
+  npm run sim -- --planned --seeds 20       complete nodes, with only planned changes; no call may fail
   npm run sim -- --brokers --seeds 20       MQTT services, checked against reference models
   npm run sim -- --data --seeds 20          transactions, watch, TTLs and locks under faults
   npm run sim -- --data-scenarios           the same features in scripted corner cases, one per seed
@@ -29,8 +30,8 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
   npm run sim -- --balance --seeds 2000     balancers, while stores join, fail, flap and stall
   npm run sim -- --workloads [NAME]         balancers on and off, under steady and changing load; one seed by default
 
-Options: --gossip, --quick, --balance, --workloads, --stores, --liveness, --nodes, --brokers, --data,
---data-scenarios, --hours H, --seeds N (default 200; 2000 with mutants),
+Options: --gossip, --quick, --balance, --workloads, --stores, --liveness, --nodes, --planned, --brokers,
+--data, --data-scenarios, --hours H, --seeds N (default 200; 2000 with mutants),
 --from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
 
 export class UsageError extends Error {}
@@ -39,6 +40,7 @@ export interface SimOptions {
   readonly stores: boolean
   readonly liveness: boolean
   readonly nodes: boolean
+  readonly planned: boolean
   readonly brokers: boolean
   readonly data: 'data' | 'data-scenarios' | null
   readonly hours: number
@@ -75,6 +77,7 @@ export function readOptions(): SimOptions {
         stores: { type: 'boolean' },
         liveness: { type: 'boolean' },
         nodes: { type: 'boolean' },
+        planned: { type: 'boolean' },
         brokers: { type: 'boolean' },
         data: { type: 'boolean' },
         'data-scenarios': { type: 'boolean' },
@@ -118,6 +121,7 @@ export function readOptions(): SimOptions {
     stores: values.stores ?? false,
     liveness: values.liveness ?? false,
     nodes: values.nodes ?? values.hours !== undefined,
+    planned: values.planned ?? false,
     brokers: values.brokers ?? false,
     data: values['data-scenarios'] ? 'data-scenarios' : values.data ? 'data' : null,
     hours: values.hours === undefined ? Infinity : wholeNumber('--hours', values.hours, 1),
@@ -141,6 +145,7 @@ const MODES: readonly (readonly string[])[] = [
   ['stores', 'liveness'],
   ['nodes', 'hours', 'brokers'],
   ['nodes', 'hours', 'data', 'data-scenarios'],
+  ['planned'],
   ['gossip'],
   ['balance'],
   ['workloads'],
