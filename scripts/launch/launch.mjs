@@ -43,6 +43,7 @@ const commands = {
   docs: { build: [], run: (args) => ['--no-warnings', '--conditions=source', 'scripts/tasks/docs.ts', ...args] },
   fuzz: { build: [], run: (args) => ['scripts/tasks/fuzz.mjs', ...args] },
   sim: { build: [], run: (args) => ['scripts/tasks/sim.mjs', ...args] },
+  scenarios: { build: [], run: (args) => ['--no-warnings', '--conditions=source', 'test/scenarios/main.ts', ...args] },
   bench: {
     // Itself too: some of the processes that it measures are compiled.
     build: [cli, bench],

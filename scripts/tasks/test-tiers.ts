@@ -98,7 +98,9 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
   ...filesIn('test/e2e', ['kill-points', 'chaos', 'machines'], '.long'),
-  ...filesIn('packages/testing/sim/test', ['nodes'], '.long'),
+  ...filesIn('packages/testing/sim/test', ['nodes', 'planned'], '.long'),
+  // Ordinary use.
+  ...filesIn('test/scenarios', ['scenarios'], '.long'),
   // Third-party clients.
   ...filesIn('test/e2e', ['grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
 ]

@@ -6,6 +6,7 @@ import { type BrokerOptions, defaultHooks, type StartServices } from '../../../s
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'
 import { MqttServer, type ServerDeps } from '../src/server/mqtt-server.ts'
 import type { Permissions, ServerEvents, ServerOptions } from '../src/server/server-types.ts'
+import { allowEverything, ignoreEvents } from './server-defaults.ts'
 
 export { publish, subscribe } from '../../../services/mqtt-engine/test/test-client.ts'
 
@@ -33,26 +34,9 @@ export async function startServices(level = 3) {
   async function broker(options: Partial<ServerOptions> = {}, given?: Permissions) {
     const { state, mq, faults, calls } = stores.access()
     const [errors, discarded]: [string[], number[]] = [[], []]
-    const permissions: Permissions = given ?? {
-      authenticate: async () => {},
-      mayPublish: () => true,
-      maySubscribe: () => true,
-      mayReceive: () => true,
-      principalOf: () => undefined,
-      rightsOf: () => null,
-      rulesVersion: () => 0,
-      rulesDigest: () => undefined,
-      onRulesChanged() {},
-    }
+    const permissions = given ?? allowEverything()
     const events: ServerEvents = {
-      connectArrived() {},
-      connackSent() {},
-      disconnected() {},
-      denied() {},
-      filterRefused() {},
-      skipped() {},
-      published() {},
-      delivered() {},
+      ...ignoreEvents(),
       connectionFailed: (_client, { message }) => void errors.push(message),
       callFailed: ({ message }) => void errors.push(message),
       discarded: (_client, reason) => void discarded.push(reason),

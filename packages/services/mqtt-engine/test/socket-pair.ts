@@ -3,7 +3,7 @@
  * coalesced, and what was written before `destroy` still arrives.
  */
 import { Duplex } from 'node:stream'
-import { currentSimulation } from '@base-kv/sim/stores'
+import { currentSimulation } from '../../../testing/sim/src/scripted/simulation.ts'
 
 const LATENCY_MS_MAX = 0.5
 

@@ -56,7 +56,9 @@ export class LoadedCluster extends ModelCluster {
     this.#streams = workload.streams(0)
     const { nodes, ranges } = workload
     for (let n = 1; n <= nodes; n++) this.addStore(n)
-    this.addRanges(ranges, (i) => [0, 1, 2].map((n) => 3 * Math.floor((i * nodes) / 3 / ranges) + ((i + n) % 3) + 1))
+    const triple = (i: number): number[] =>
+      [0, 1, 2].map((n) => 3 * Math.floor((i * nodes) / 3 / ranges) + ((i + n) % 3) + 1)
+    this.addRanges(ranges, (i) => triple(i).filter((n) => n <= nodes))
     for (const [i, range] of this.ranges.entries())
       Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges), level: 2 })
     for (const range of this.ranges) this.#measuredOf(range)
@@ -100,16 +102,30 @@ export class LoadedCluster extends ModelCluster {
   service(): Service {
     const key = `${this.#phase} ${[...this.stores.keys()]} ${[...this.#copying.keys()]} ${this.ranges.map(({ high, ver, leader }) => [high, ver, leader])}`
     if (this.#served?.key === key) return this.#served.service
+    const service = this.#serviceWith((n) => (this.#copying.has(n) ? COPY_SHARE : 0))
+    this.#served = { key, service }
+    return service
+  }
+
+  /** What clients get from this layout once its copies have ended. */
+  settledService(): Service {
+    return this.#copying.size === 0 ? this.service() : this.#serviceWith(() => 0)
+  }
+
+  #serviceWith(otherUsage: (node: number) => number): Service {
     const ranges = this.ranges.map((range) =>
       servedRange(this.#measuredOf(range).demands, range.leader, [...range.voters, ...range.learners]),
     )
-    const service = serviceOf(ranges, {
-      ...this.#workload,
-      nodes: [...this.stores.keys()],
-      otherUsage: (n) => (this.#copying.has(n) ? COPY_SHARE : 0),
-    })
-    this.#served = { key, service }
-    return service
+    return serviceOf(ranges, { ...this.#workload, nodes: [...this.stores.keys()], otherUsage })
+  }
+
+  /** Lets the nodes spend their share of this time on copies. */
+  copyFor(seconds: number): void {
+    const spent = seconds * COPY_SHARE * (this.#workload.capacity ?? WHOLE_CORE)
+    for (const [n, left] of this.#copying) {
+      if (left > spent) this.#copying.set(n, left - spent)
+      else this.#copying.delete(n)
+    }
   }
 
   observe(n: number, landscape: Landscape): void {
@@ -124,13 +140,10 @@ export class LoadedCluster extends ModelCluster {
       this.#streams = this.#workload.streams(phase)
       for (const range of this.ranges) this.#measuredOf(range).demands = this.#demandsOf(range)
     }
-    const { noise = 0, capacity = WHOLE_CORE } = this.#workload
+    const { noise = 0 } = this.#workload
     const { share, usage, roundsPerSecond } = this.service()
     for (const [n, store] of this.stores) store.cpu = Math.round(20 * (usage.get(n) ?? 0)) / 20
-    for (const [n, left] of this.#copying) {
-      if (left > COPY_SHARE * capacity) this.#copying.set(n, left - COPY_SHARE * capacity)
-      else this.#copying.delete(n)
-    }
+    this.copyFor(1)
     const served = { share, roundsPerSecond }
     for (const range of this.ranges) {
       const { demands, reads, writes } = this.#measuredOf(range)

@@ -36,6 +36,8 @@ export interface WorkloadRunOptions {
   readonly say?: ((line: string) => void) | undefined
   /** Gets the controller of a live node after each step. */
   readonly inspect?: ((controller: Controller) => void) | undefined
+  /** Gets the cluster whenever it is measured. */
+  readonly observe?: (second: number, cluster: LoadedCluster) => void
 }
 
 /** A hot spot is handled once no node leads more than this multiple of the mean load for `HANDLED_FOR_S`. */
@@ -61,6 +63,7 @@ class WorkloadRun {
   readonly #workload: Workload
   readonly #balances: boolean
   readonly #say: WorkloadRunOptions['say']
+  readonly #observe: WorkloadRunOptions['observe']
   readonly #time = new VirtualTime(0)
   readonly #metrics: WorkloadMetrics = {
     transfers: 0,
@@ -86,11 +89,12 @@ class WorkloadRun {
   #period: number[] = []
   #hotSpot: { readonly sinceS: number; unevenS: number } | null = null
 
-  constructor(workload: Workload, { seed, balances, say }: WorkloadRunOptions) {
+  constructor(workload: Workload, { seed, balances, say, observe }: WorkloadRunOptions) {
     const random = seededRandom(seed)
     const time = this.#time
     this.#workload = workload
     this.#say = say
+    this.#observe = observe
     // Reports that arrive together need fewer evaluations, which keeps runs of hours short.
     const isLong = workload.seconds > LONG_S
     this.#reportOffsets = Array.from({ length: 16 }, () => (isLong ? 0 : random.below(WINDOW_S)))
@@ -156,6 +160,7 @@ class WorkloadRun {
       const stepS = isQuiet ? WINDOW_S : 1
       this.#measure(second + seconds, stepS)
       this.#nodes.pass(stepS * 1_000)
+      if (isQuiet) this.#cluster.copyFor(stepS)
       seconds += stepS
     } while (isQuiet && seconds < windows * WINDOW_S && this.#commands === commands)
     this.#second += seconds
@@ -172,6 +177,7 @@ class WorkloadRun {
   }
 
   #measure(second: number, seconds: number): void {
+    this.#observe?.(second, this.#cluster)
     this.#metrics.busiest += Math.max(...this.#cluster.loads()) * seconds
     const { keysPerSecond, latencyMs } = this.#cluster.service()
     this.#metrics.served += keysPerSecond * seconds

@@ -113,7 +113,7 @@ const saturated = (name: string, about: string, writeShare: number, changes: Par
 })
 
 /** Equally many, of which the puts cost more. */
-const getsAndPuts = (): Stream[] => [
+export const getsAndPuts = (): Stream[] => [
   uniform(50_000, [0, 1], { writeShare: 0, costPerKey: 1.08 }),
   uniform(50_000, [0, 1], { writeShare: 1, costPerKey: 1.45 }),
 ]

@@ -1,0 +1,79 @@
+/** The faults that the scenarios show and that are not fixed yet. A fix removes its entry. */
+import type { KnownFailure } from './judge.ts'
+
+export const knownFailures: readonly KnownFailure[] = [
+  {
+    fault:
+      'The turn of a transaction with over eight keys covers the gaps between them, so such orders run one at a time.',
+    rows: [
+      'orders/32-callers/12-keys',
+      'orders/64-callers/12-keys',
+      'orders/32-callers/100-keys',
+      'orders/64-callers/100-keys',
+      'orders/id-allocator',
+    ],
+    excuses: ['rateMin', 'slowestMsMax'],
+  },
+  {
+    fault: 'A turn covers the unread rest of a limited scan, so other callers wait for a paged job.',
+    rows: ['jobs/paged'],
+    excuses: ['slowestMsMax'],
+  },
+  {
+    fault: 'A frozen client delays others by one turn for each of its waiting calls.',
+    rows: ['jobs/frozen-client'],
+    excuses: ['slowestMsMax'],
+  },
+  {
+    fault: 'A slow subscriber slows down its publishers, so other subscribers get their messages late or never.',
+    rows: ['sensors/slow-phone'],
+    excuses: ['slowestMsMax', /^the archive lost a message$/],
+  },
+  {
+    fault: 'A subscriber that drains a backlog delays the live messages of others.',
+    rows: ['sensors/backlog'],
+    excuses: ['slowestMsMax'],
+  },
+  {
+    fault: 'The balancers make ranges and leaders that cost more than the further nodes gain.',
+    rows: [
+      'growth/13MB/64/3-to-4',
+      ...['3-to-4', '4-to-6', '6-to-9'].flatMap((step) =>
+        ['400MB', '2GiB', '50GiB'].map((size) => `growth/${size}/64/${step}`),
+      ),
+      'growth/2GiB/64/9-to-3',
+      'growth/50GiB/64/9-to-3',
+      'growth/50GiB/512/3-to-4',
+    ],
+    excuses: ['rateMin'],
+  },
+  {
+    fault: 'A merged range cannot deduplicate the retries of writes that were in flight during the merge.',
+    rows: ['planned/merges-on-slow-nodes'],
+    excuses: [/older than the range's deduplication window/],
+  },
+  {
+    fault: 'A merge copies a whole request table at once, which blocks a slow node until its leader is deposed.',
+    rows: ['planned/merges-on-slow-nodes'],
+    excuses: [/^grpc .*: (?:TryLater|OutcomeUnknown)/, /within 5000 ms/],
+  },
+  {
+    fault: 'A unary write with an idempotency key is refused instead of delayed while its range is merged.',
+    rows: ['planned/merges'],
+    excuses: [/^grpc increment with an idempotency key: TryLater/],
+    isRare: true,
+  },
+  {
+    fault: 'On a long link, heartbeats wait behind a large write, which deposes the leader.',
+    rows: ['regions/150ms/values', 'regions/150ms/import'],
+    excuses: [
+      /^the leader was deposed$/,
+      /^(?:a put of|a small put|the import).*(?:OutcomeUnknown|OUTCOME_UNKNOWN|TryLater|TRY_LATER)/,
+    ],
+  },
+  {
+    fault: '`cluster recover` reports a failure after 30 s, while the survivor is still verifying its tables.',
+    rows: ['bad-day/recovery'],
+    excuses: [/^cluster recover: .*did not answer within/],
+  },
+]

@@ -1,0 +1,163 @@
+/** Sensors and a bridge publish over MQTT. The bystander is an archive that answers at once, and must get every message and will. */
+import { openBrokerState } from '@base-kv/broker-state/internal'
+import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { loadBrokerConfig } from '@base-kv/mqtt-broker/internal'
+import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
+import { until } from '@base-kv/test-kit/internal'
+import { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
+import { allowEverything, ignoreEvents } from '../../packages/app/mqtt-broker/test/server-defaults.ts'
+import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
+import { MqttClient, type MqttOptions } from './mqtt-client.ts'
+import { Calls, type Case, type Measured, simulated, sleep, startCluster, times } from './scenario.ts'
+import { connectTo } from './simulated-rpc.ts'
+
+const STORES = ['kv.store', 'dist.worker', 'inbox.store', 'retain.store']
+const SENSORS = 50
+const SENSOR_INTERVAL_MS = 5_000
+/** The default `max_queued_messages` of a mosquitto bridge. */
+const BRIDGE_QUEUE = 1_000
+const BRIDGE_PER_SECOND = 80
+const TICK_MS = 250
+/** A message that has not arrived after this long without any arrival is lost. */
+const SILENCE_MS = 6_000
+
+async function startBroker(cluster: NodeCluster, id: string): Promise<MqttServer> {
+  const endpoints = cluster.nodes.map(({ address }) => address)
+  const config = loadBrokerConfig({ env: {}, overrides: { endpoints, 'mqtt.id': id } })
+  connectTo((address) => cluster.clientDeps.openChannel(address, {}))
+  const unset = { inFlightMax: IN_FLIGHT_DEFAULT, expirySeconds: 0, keepAliveMaxSeconds: 0, disconnectOnRefusal: false }
+  const server = new MqttServer(
+    { ...unset, ...config },
+    {
+      state: openBrokerState({ endpoints }, cluster.clientDeps),
+      emitter: new ClusterEmitter({ endpoints, tenant: config.tenant }),
+      permissions: allowEverything(),
+      events: ignoreEvents(),
+    },
+  )
+  await server.start()
+  return server
+}
+
+/** Publishers connect to one broker, and subscribers to another. */
+class Site {
+  readonly calls = new Calls()
+  /** The time at which each payload was published. */
+  readonly #publishedMs = new Map<string, number>()
+  readonly #brokers: readonly MqttServer[]
+  #archive!: MqttClient
+  #bridge!: MqttClient
+  #sensors!: MqttClient[]
+
+  private constructor(brokers: readonly MqttServer[]) {
+    this.#brokers = brokers
+  }
+
+  static async start(): Promise<Site> {
+    const cluster = await startCluster(3, { settings: { stores: STORES } })
+    const site = new Site([await startBroker(cluster, 'b1'), await startBroker(cluster, 'b2')])
+    site.#archive = await site.subscriber('archive', 'site/#')
+    site.#bridge = await site.#publisher('bridge', { queueMax: BRIDGE_QUEUE })
+    site.#sensors = await Promise.all(times(SENSORS, (at) => site.#publisher(`sensor-${at}`)))
+    return site
+  }
+
+  async subscriber(id: string, filter: string, options?: MqttOptions): Promise<MqttClient> {
+    return (await MqttClient.connect(this.#brokers[1]!, id, options)).subscribe(filter, 2)
+  }
+
+  /** The bridge and the sensors publish at QoS 1. */
+  async publishFor(seconds: number): Promise<void> {
+    const ticksPerReading = SENSOR_INTERVAL_MS / TICK_MS
+    for (let tick = 0; tick < (1_000 * seconds) / TICK_MS; tick++, await sleep(TICK_MS)) {
+      times((BRIDGE_PER_SECOND * TICK_MS) / 1_000, () => this.#publish(this.#bridge, 'site/meter', 1))
+      for (const [at, sensor] of this.#sensors.entries())
+        if (at % ticksPerReading === tick % ticksPerReading) this.#publish(sensor, `site/sensor/${at}`, 1)
+    }
+  }
+
+  /** Every sensor publishes this many messages at once. */
+  burst(messages: number, qos: 1 | 2): void {
+    for (const [at, sensor] of this.#sensors.entries())
+      times(messages, () => this.#publish(sensor, `site/sensor/${at}`, qos))
+  }
+
+  /** Waits for the archive, and then for the will of a sensor that loses its connection. */
+  async finish(): Promise<Measured> {
+    const { arrivedMs } = this.#archive
+    await this.expectAll('the archive', () => arrivedMs.size)
+    const rate = (1_000 * arrivedMs.size) / (Math.max(...arrivedMs.values()) - Math.min(...this.#publishedMs.values()))
+    for (const [payload, atMs] of arrivedMs) this.calls.took(atMs - this.#publishedMs.get(payload)!)
+    this.calls.fail('the archive got a message twice at QoS 2', this.#archive.duplicates)
+    this.#sensors[0]!.vanish()
+    await this.calls.measure('a will', () => until('it arrives', () => arrivedMs.has('sensor-0')))
+    const { failures, slowestMs } = this.calls
+    return { failures, slowestMs, rate, unit: 'messages/s' }
+  }
+
+  /** Counts as lost what has not arrived once `count` no longer rises. */
+  async expectAll(who: string, count: () => number): Promise<void> {
+    for (let before = -1; count() > before && count() < this.#publishedMs.size;) {
+      before = count()
+      await until(() => count() > before, SILENCE_MS).catch(() => {})
+    }
+    this.calls.fail(`${who} lost a message`, this.#publishedMs.size - count())
+  }
+
+  #publisher(id: string, options?: MqttOptions): Promise<MqttClient> {
+    const will = { topic: 'site/offline', payload: Buffer.from(id), qos: 1 } as const
+    return MqttClient.connect(this.#brokers[0]!, id, { will, ...options })
+  }
+
+  #publish(client: MqttClient, topic: string, qos: 1 | 2): void {
+    const payload = String(this.#publishedMs.size)
+    this.#publishedMs.set(payload, performance.now())
+    client.publish(topic, payload, qos)
+  }
+}
+
+/** Live traffic must not wait for another subscriber. */
+const LIVE = { slowestMsMax: 1_000 }
+
+async function slowPhone(): Promise<Measured> {
+  const site = await Site.start()
+  const phone = await site.subscriber('phone', '#', { perSecond: 25 })
+  await site.publishFor(40)
+  phone.vanish()
+  return { ...(await site.finish()), ...LIVE }
+}
+
+async function returningSubscriber(): Promise<Measured> {
+  const site = await Site.start()
+  const before = await site.subscriber('laptop', 'site/#')
+  before.vanish()
+  await site.publishFor(8)
+  const laptop = await site.subscriber('laptop', 'site/#', { perSecond: 100 })
+  await site.publishFor(5)
+  await site.expectAll('the laptop', () => laptop.arrivedMs.size)
+  return { ...(await site.finish()), ...LIVE }
+}
+
+async function burst(): Promise<Measured> {
+  const site = await Site.start()
+  site.burst(40, 2)
+  return site.finish()
+}
+
+async function slowGroupMember(): Promise<Measured> {
+  const site = await Site.start()
+  const workers = [
+    await site.subscriber('fast', '$share/workers/site/#'),
+    await site.subscriber('slow', '$share/workers/site/#', { perSecond: 25 }),
+  ]
+  await site.publishFor(8)
+  await site.expectAll('the group', () => workers.reduce((sum, { arrivedMs }) => sum + arrivedMs.size, 0))
+  return { ...(await site.finish()), ...LIVE }
+}
+
+export const sensors: Case[] = [
+  simulated('sensors/slow-phone', slowPhone),
+  simulated('sensors/backlog', returningSubscriber),
+  simulated('sensors/qos-2-burst', burst),
+  simulated('sensors/slow-worker', slowGroupMember),
+]
