@@ -80,13 +80,11 @@ function workloadNamed(name: string): Workload {
 }
 
 function missedTargets(
-  { cycleS = Number.POSITIVE_INFINITY, events = [], capacity }: Workload,
+  { cycleS = Number.POSITIVE_INFINITY, capacity }: Workload,
   { on, off, best }: Pick<WorkloadResult, 'on' | 'off' | 'best'>,
 ): string[] {
-  // Without balancers, decommissioned nodes keep serving.
-  const isComparable = !events.some((event) => 'decommission' in event)
   const checks = [
-    [isComparable && on.served < SERVED_TO_OFF_MIN * off.served, 'served less than without balancers'],
+    [on.served < SERVED_TO_OFF_MIN * off.served, 'served less than without balancers'],
     [on.served < SERVED_TO_BEST_MIN * best.served, 'served much less than the best fixed layout'],
     [!capacity && on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > 0, 'copies after two cycles'],

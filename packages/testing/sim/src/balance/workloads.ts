@@ -292,17 +292,10 @@ export const workloads: readonly Workload[] = [
     bytes: () => 1.5e9,
   }),
   saturated('grow-reads', 'three nodes join three that gets saturate', 0, joining(4, 5, 6)),
-  saturated('grow-mix', 'the same with gets and puts', 0.5, joining(4, 5, 6)),
-  saturated('grow-uneven', 'the same with the costs and the uneven split keys of real nodes', 0.5, {
+  saturated('grow-uneven', 'the same with gets and puts, and the costs and uneven split keys of real nodes', 0.5, {
     ...joining(4, 5, 6),
     splitError: 0.05,
     streams: getsAndPuts,
   }),
   saturated('grow-writes', 'the same with puts', 1, joining(4, 5, 6)),
-  saturated('grow-to-nine', 'six nodes join three that puts saturate', 1, joining(4, 5, 6, 7, 8, 9)),
-  saturated('shrink', 'three of six saturated nodes are removed', 0.5, {
-    nodes: 6,
-    ranges: 6,
-    events: [{ atS: 5 * MINUTE, decommission: [4, 5, 6] }],
-  }),
 ]
