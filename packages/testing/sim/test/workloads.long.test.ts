@@ -7,20 +7,15 @@ const SKEWED = ['zipfian-6', 'bursts-skewed', 'large-values', 'growth', 'zone-ou
 /** Boundaries that no longer pay must not accumulate. */
 const RANGES_MAX: Record<string, number> = { wandering: 8, oversplit: 1, 'grow-reads': 6 }
 
-/** Whether these meet their targets depends on the random order of the first decisions. Most of five seeds must. */
-const VARIABLE = ['mixed-releases']
-
 test.each(workloads.map(({ name }) => name))(
   'balancers meet the targets under the workload %s',
   async (name) => {
-    const results = await workloadResults([name], VARIABLE.includes(name) ? 5 : 1)
-    const misses = results.map(({ missed, on, off }) => [
+    const [{ missed, on, off }] = await workloadResults([name])
+    expect([
       ...missed,
       ...(SKEWED.includes(name) && on.busiest >= 0.85 * off.busiest ? [`busiest node: ${on.busiest}`] : []),
       ...(on.ranges > (RANGES_MAX[name] ?? Infinity) ? [`ranges: ${on.ranges}`] : []),
-    ])
-    const median = misses.toSorted((a, b) => a.length - b.length)[Math.floor(misses.length / 2)]
-    expect(median).toEqual([])
+    ]).toEqual([])
   },
   900_000,
 )

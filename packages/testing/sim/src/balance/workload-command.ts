@@ -80,7 +80,7 @@ function workloadNamed(name: string): Workload {
 }
 
 function missedTargets(
-  { cycleS = Number.POSITIVE_INFINITY, capacity }: Workload,
+  { cycleS = Number.POSITIVE_INFINITY, capacity, hotSpotMaxS = HOT_SPOT_MAX_S }: Workload,
   { on, off, best }: Pick<WorkloadResult, 'on' | 'off' | 'best'>,
 ): string[] {
   const checks = [
@@ -89,7 +89,7 @@ function missedTargets(
     [!capacity && on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
     [on.lateCopies > 0, 'copies after two cycles'],
     [cycleS <= FAST_CYCLE_S && on.lateTransfers > FAST_CYCLE_TRANSFERS_MAX, `${on.lateTransfers} late transfers`],
-    [(on.hotSpotS ?? 0) > HOT_SPOT_MAX_S, 'a hot spot lasted over a minute'],
+    [(on.hotSpotS ?? 0) > hotSpotMaxS, `a hot spot lasted over ${hotSpotMaxS} s`],
   ] as const
   return checks.flatMap(([isMissed, target]) => (isMissed ? target : []))
 }

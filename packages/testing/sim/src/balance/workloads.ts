@@ -39,6 +39,8 @@ export interface Workload {
   readonly cycleS?: number
   /** Set if a lasting hot spot appears, with the times when one does. */
   readonly hotSpotsAtS?: readonly number[]
+  /** How long one may last; a minute by default. */
+  readonly hotSpotMaxS?: number
   /** Each measurement deviates from the true load by up to this share. */
   readonly noise?: number
   /** Split keys come from a sample. They leave this much more of the load on the left than intended. */
@@ -254,6 +256,8 @@ export const workloads: readonly Workload[] = [
     name: 'mixed-releases',
     about: 'a hot spot, with two nodes that report no load history',
     oldNodes: [1, 2],
+    // Old nodes split only into halves, so three equal shares take a further round of splits.
+    hotSpotMaxS: 2 * MINUTE,
     hotSpotsAtS: [0],
     streams: () => [uniform(900), uniform(6_000, part(0, 9))],
   },
