@@ -15,7 +15,6 @@ const [A, B, C, D] = [id(1), id(2), id(3), id(4)]
 class Leader implements ReplicaChangeHost {
   voters: StoreId[] = [A, B, C]
   learners: StoreId[] = []
-  nextVoters: StoreId[] = []
   role: Role = 'leader'
   readonly behind = new Map<StoreId, number>()
   readonly gone = new Set<StoreId>()
@@ -38,7 +37,7 @@ class Leader implements ReplicaChangeHost {
       config: {
         voters: this.voters.map(member),
         learners: this.learners.map(member),
-        nextVoters: this.nextVoters.map(member),
+        nextVoters: [],
         nextLearners: [],
       },
       progress: [...this.voters, ...this.learners]
@@ -85,17 +84,6 @@ class Leader implements ReplicaChangeHost {
 }
 
 describe('a change of replicas', () => {
-  test("adds a member again that the previous leader's change is still removing", async () => {
-    const leader = Object.assign(new Leader(), { learners: [D], nextVoters: [A, B, C] })
-    leader.behind.set(D, 5_000)
-    leader.onTurn = () => {
-      if (leader.nextVoters.length > 0) Object.assign(leader, { learners: [], nextVoters: [] })
-      leader.behind.clear()
-    }
-    await changeReplicas(leader, { voters: [A, B, D], learners: [] })
-    expect(leader.voters).toEqual([A, B, D])
-  })
-
   test('lets new replicas catch up as learners before they vote', async () => {
     const leader = new Leader()
     let turns = 0

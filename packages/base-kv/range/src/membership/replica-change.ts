@@ -143,8 +143,9 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
     }
   }
 
-  // A joint configuration still lists the members that the previous leader's change is removing.
-  if (isJoint(host.status())) await wait((status) => !isJoint(status), 'the previous change is complete')
+  // The previous leader's change may still be removing members, and Raft refuses another until it is committed.
+  const isStable = (status: RaftStatus): boolean => !isJoint(status) && settled(status)
+  if (!isStable(host.status())) await wait(isStable, 'the previous change is complete')
   const before = host.status()
   const present = storesOf([...before.config.voters, ...before.config.learners])
   const newStores = target.voters.filter((store) => !present.includes(store))
