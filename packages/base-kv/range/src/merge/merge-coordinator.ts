@@ -197,7 +197,8 @@ export class MergeCoordinator {
       else if (error?.applied === 'unknown') this.#answer(error)
       // Allow a retry. If the command took effect, the replicated state shows it.
       drive.proposed = false
-      drive.sentMs = Number.NEGATIVE_INFINITY
+      // A full queue refuses at once, so asking the mergee again at once would spin until the queue has room.
+      if (!error) drive.sentMs = Number.NEGATIVE_INFINITY
     }
     if (frozenAt) {
       this.#context.proposeRangeCommand(RangeCommand.merge, encodeCommitMerge({ task, frozenAt }), done)
