@@ -9,7 +9,7 @@ import { incrementPair, readPair, takeSeat } from './seats.ts'
 import { SnapshotAudit } from './snapshot.ts'
 import type { DataLoadDeps, DataLoadOptions, Workload } from './workload.ts'
 
-/** No fault justifies these. The history never fills up under this load. */
+/** No fault justifies these. A history of the real size never fills up under this load. */
 const UNEXPECTED: ReadonlySet<KvErrorCode> = new Set(['BadRequest', 'InternalError', 'HistoryLost'])
 const SETTLE_TIMEOUT_MS = 20_000
 const VIOLATIONS_MAX = 20

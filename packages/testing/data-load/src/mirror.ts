@@ -1,4 +1,5 @@
 /** A map rebuilt from a watch, which either stays open or keeps resuming from the cursor of an arbitrary event. */
+import { toKvError } from '@base-kv/base/internal'
 import type { WatchEvent } from '@base-kv/client/internal'
 import { ACCOUNT, parseAccount } from './bank.ts'
 import { EXPIRING } from './expiry.ts'
@@ -19,21 +20,38 @@ export class Mirror {
   /** Follows the watch for a random number of events. */
   async follow(signal: AbortSignal): Promise<void> {
     const { random } = this.#load
-    if (random.below(20) === 0) {
-      this.#cursor = undefined
-      this.#hasInitialKeys = false
-      this.#latest.clear()
-    }
-    await this.#watch(signal, () => random.below(60) === 0)
+    if (random.below(20) === 0) this.#clear()
+    await this.#fromHistory(() => this.#watch(signal, () => random.below(60) === 0))
   }
 
   /** Follows the watch until `signal` aborts. */
   stay(signal: AbortSignal): Promise<void> {
-    return this.#watch(signal, () => false)
+    return this.#fromHistory(() => this.#watch(signal, () => false))
   }
 
   /** Opens the watch again and reads its backlog. */
-  async catchUp(): Promise<void> {
+  catchUp(): Promise<void> {
+    return this.#fromHistory(() => this.#readBacklog())
+  }
+
+  /** Starts again from the existing keys whenever `read` loses its history, if the load allows that. */
+  async #fromHistory(read: () => Promise<void>): Promise<void> {
+    for (; ; this.#clear()) {
+      try {
+        return await read()
+      } catch (thrown) {
+        if (!this.#load.mayLoseHistory || toKvError(thrown).code !== 'HistoryLost') throw thrown
+      }
+    }
+  }
+
+  #clear(): void {
+    this.#cursor = undefined
+    this.#hasInitialKeys = false
+    this.#latest.clear()
+  }
+
+  async #readBacklog(): Promise<void> {
     const { client } = this.#load
     for await (const { events, caughtUp } of client
       .watch({}, { initial: true, cursor: this.#cursor, onStatus() {} })

@@ -10,6 +10,8 @@ export interface DataLoadOptions {
   readonly pauseMs: number
   /** How fast a node's clock may run; a TTL is shorter by this factor there. */
   readonly clockRateMax: number
+  /** The watch history is so short that a watcher can fall out of it, and must then start again. */
+  readonly mayLoseHistory?: boolean
 }
 
 export interface DataLoadDeps {

@@ -2,6 +2,7 @@ import { limits } from '@base-kv/base/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { Prng } from '../prng.ts'
 import { backlogs, degradations, type Fault, nodeFaults } from '../stores/coverage.ts'
+import { drawLimits } from '../stores/limits.ts'
 import { drawPlan, type Plan } from '../stores/plan.ts'
 
 /** Episodes lose the quorums, balancers move the replicas, and the network itself loses client traffic. */
@@ -47,7 +48,9 @@ const LONG_EVERY = 500
  */
 export function drawNodesPlan(seed: number, prng: Prng, lostMajorityShare: number = 0.25): Plan {
   const long = drawLongPlan(seed, prng)
-  const plan = { ...long, faults: new Set([...long.faults, ...backlogs.filter(() => prng.chance(0.3))]) }
+  // The episodes require that their load is served, so it must not fill a queue.
+  const limits = drawLimits(seed, { keepsQueues: true })
+  const plan = { ...long, limits, faults: new Set([...long.faults, ...backlogs.filter(() => prng.chance(0.3))]) }
   const losesMajority = prng.chance(lostMajorityShare)
   const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 4, 4, 5, 5, 6])
   const machines = prng.pick([0, 2, 2, 3])

@@ -85,7 +85,7 @@ export const brokers: StartWorkload = async (rig, pause) => {
 /** Transactions, watch, expiry and locks. */
 export const dataApi: StartWorkload = async (rig) => {
   const { clock, random, timers } = rig.guest
-  const { thinkMs, drift } = rig.world.plan
+  const { thinkMs, drift, limits } = rig.world.plan
   const client = rig.openClient({ timeoutMs: 20_000, unreachablePatienceMs: 20_000 })
   for (const key of ['c', 'f']) {
     // A node may crash meanwhile. If it had split the range, the next attempt finds the boundary and is refused.
@@ -97,7 +97,13 @@ export const dataApi: StartWorkload = async (rig) => {
     }
     await client.get(`${key}\0`)
   }
-  const options = { name: 'sim', letters: LETTERS, pauseMs: thinkMs, clockRateMax: 1 + drift }
+  const options = {
+    name: 'sim',
+    letters: LETTERS,
+    pauseMs: thinkMs,
+    clockRateMax: 1 + drift,
+    mayLoseHistory: limits?.watchHistoryBytes !== undefined,
+  }
   const load = new DataLoad(options, { client, clock, random, sleep: (delayMs) => sleep(timers, delayMs) })
   return {
     get operations() {

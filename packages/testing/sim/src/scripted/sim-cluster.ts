@@ -19,7 +19,7 @@ export interface SimClusterOptions {
   readonly syncMs?: number
   /** Connections and syncs always take their mean time, so that measurements depend little on the seed. */
   readonly isSteady?: boolean
-  /** Replaces limits of the product, for the whole simulation. */
+  /** Replaces limits of the product. The clusters of one simulation share them, and the last one created decides. */
   readonly limits?: Limits
   /**
    * After every event, the simulator checks log matching, one leader per term, equal applied entries and that ranges tile

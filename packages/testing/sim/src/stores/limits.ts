@@ -42,7 +42,6 @@ const QUEUE_SIZES: Partial<Record<Name, readonly number[]>> = {
   pendingCommandsMax: [2, 8],
   pendingReadsMax: [2, 8],
   readViewsMax: [1, 2],
-  scansMax: [2, 8],
   snapshotsMax: [2, 8],
 }
 
@@ -54,12 +53,12 @@ const drawSome = (sizes: typeof PART_SIZES, prng: Prng): Limits =>
 export const drawPartSizes = (prng: Prng): Limits => drawSome(PART_SIZES, prng)
 
 /** Half of the seeds keep the product's limits. The others draw theirs from a stream of their own, which no plan affects. */
-export function drawLimits(seed: number): Limits {
+export function drawLimits(seed: number, { keepsQueues = false } = {}): Limits {
   const prng = new Prng(seed ^ 0x5bd1e995)
   if (prng.chance(0.5)) return {}
   return {
     ...drawPartSizes(prng),
-    ...drawSome(QUEUE_SIZES, prng),
+    ...(!keepsQueues && drawSome(QUEUE_SIZES, prng)),
     ...(prng.chance(0.7) && requestTableOf(prng.pick([8, 32, 128]))),
     ...(prng.chance(0.7) && { watchHistoryBytes: prng.pick([4, 16, 64]) * 1_024 }),
   }
