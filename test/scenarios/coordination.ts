@@ -50,7 +50,10 @@ async function openWatches(clients: readonly CurrentClient[], failures: Callers)
       const watch = clients[at % clients.length]!.watch({ key: `config/${at % WATCHED_KEYS}` })
       await watch.ready
       const follow = async (): Promise<void> => {
-        for await (const { value } of watch) if (Number(decodeText(value)) === counts[at]! + 1) counts[at]!++
+        for await (const { value } of watch) {
+          if (Number(decodeText(value)) !== counts[at]! + 1) failures.fail('a watch repeated or skipped a change')
+          counts[at] = Number(decodeText(value))
+        }
       }
       follow().catch((thrown: unknown) => failures.fail(`a watch: ${String(thrown)}`))
     }),

@@ -30,6 +30,11 @@ test('a figure counts by the median of the runs, and a failed operation in any r
   })
 })
 
+test('one outlier in ten seeds does not widen a record', () => {
+  const runs = [20, ...Array<number>(9).fill(100)].map((rate) => run({ rate }))
+  expect(judge([run({ rate: 80 })], figuresOfRuns(runs), []).worse).toEqual(['rate'])
+})
+
 test('a rate that could not be measured is a fault', () => {
   expect(judge([run({ rate: Number.NaN })], recorded, []).faults).toHaveLength(1)
 })

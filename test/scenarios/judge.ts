@@ -17,8 +17,8 @@ export interface Row {
 
 const FIGURES = ['failed', 'rate', 'slowestMs'] as const
 export type Figure = (typeof FIGURES)[number]
-/** Over several seeds. */
-export type Spread = readonly [lowest: number, median: number, highest: number]
+/** Over several seeds, without the lowest and the highest tenth of them. */
+export type Spread = readonly [low: number, median: number, high: number]
 export type Figures = Readonly<Record<Figure, Spread>>
 
 export interface KnownFailure {
@@ -34,7 +34,7 @@ export interface Verdict {
   /** Accepting worse figures does not resolve these. */
   readonly faults: readonly string[]
   readonly known: readonly KnownFailure[]
-  /** Over a tenth worse than in the worst recorded run, or over a tenth better than in the best one. */
+  /** Over a tenth beyond the recorded spread. */
   readonly worse: readonly Figure[]
   readonly better: readonly Figure[]
 }
@@ -43,7 +43,8 @@ const TOLERANCE = 0.1
 
 function spreadOf(values: readonly number[]): Spread {
   const sorted = values.map((value) => Number(value.toPrecision(4))).sort((a, b) => a - b)
-  return [sorted[0]!, sorted[sorted.length >> 1]!, sorted.at(-1)!]
+  const outliers = Math.floor(sorted.length / 10)
+  return [sorted[outliers]!, sorted[sorted.length >> 1]!, sorted.at(-1 - outliers)!]
 }
 
 export const figuresOfRuns = (runs: readonly Row[]): Figures => ({

@@ -55,12 +55,12 @@ export const knownFailures: readonly KnownFailure[] = [
   {
     fault: 'A merge copies a whole request table at once, which blocks a slow node until its leader is deposed.',
     rows: ['planned/merges-on-slow-nodes'],
-    excuses: [/^grpc .*: (?:TryLater|OutcomeUnknown)/, /within 5000 ms/],
+    excuses: [/TryLater|OutcomeUnknown|DeadlineExceeded/],
   },
   {
     fault: 'A unary write with an idempotency key is refused instead of delayed while its range is merged.',
     rows: ['planned/merges'],
-    excuses: [/^grpc increment with an idempotency key: TryLater/],
+    excuses: [/^grpc \w+ with an idempotency key: TryLater/],
     isRare: true,
   },
   {

@@ -20,7 +20,7 @@ const usage = `Runs ordinary applications on simulated clusters, and compares th
 docs/internals/scenarios.md explains the table.`
 
 /** A case whose first run is out of line gets this many in all, because any change to the product reorders the events of a run. */
-const SEEDS_TO_JUDGE = 5
+const SEEDS_TO_JUDGE = 9
 const SEEDS_TO_RECORD = 10
 
 function readOptions() {
@@ -99,8 +99,10 @@ await endWith(async () => {
 
   const mayWrite = runs.errors.length === 0
   if (record && mayWrite) {
-    for (const { name, recorded, measured, verdict } of repeated.flatMap((one) => runs.resultsOf(one)))
-      runs.recorded[name] = recordAgain(recorded, measured, [...verdict.better, ...(accept ? verdict.worse : [])])
+    for (const { name, recorded, measured, verdict } of repeated.flatMap((one) => runs.resultsOf(one))) {
+      const accepted = accept && verdict.faults.length === 0 ? verdict.worse : []
+      runs.recorded[name] = recordAgain(recorded, measured, [...verdict.better, ...accepted])
+    }
     await writeFigures('recorded', runs.recorded)
   }
   const results = names.flatMap((name) => runs.resultsOf(name))

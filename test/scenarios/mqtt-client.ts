@@ -15,8 +15,7 @@ export interface MqttOptions extends Pick<IConnectPacket, 'will'> {
 export class MqttClient {
   /** The time at which each payload arrived first. */
   readonly arrivedMs = new Map<string, number>()
-  /** Of its own messages. */
-  acknowledged = 0
+  /** At QoS 2. */
   duplicates = 0
   readonly #socket: Duplex
   readonly #options: MqttOptions
@@ -74,7 +73,6 @@ export class MqttClient {
     if (cmd === 'pubrec') this.#send({ cmd: 'pubrel', messageId })
     else if (cmd === 'pubrel') this.#send({ cmd: 'pubcomp', messageId })
     else if (cmd === 'puback' || cmd === 'pubcomp') {
-      this.acknowledged++
       this.#inFlight--
       this.#sendQueued()
     } else if (packet.cmd === 'publish') {

@@ -151,7 +151,10 @@ async function slowGroupMember(): Promise<Measured> {
     await site.subscriber('slow', '$share/workers/site/#', { perSecond: 25 }),
   ]
   await site.publishFor(8)
-  await site.expectAll('the group', () => workers.reduce((sum, { arrivedMs }) => sum + arrivedMs.size, 0))
+  const [fast, slow] = workers.map(({ arrivedMs }) => arrivedMs) as [Map<string, number>, Map<string, number>]
+  const shared = (): number => [...slow.keys()].filter((payload) => fast.has(payload)).length
+  await site.expectAll('the group', () => fast.size + slow.size - shared())
+  site.calls.fail('both workers got the same job', shared())
   return { ...(await site.finish()), ...LIVE }
 }
 

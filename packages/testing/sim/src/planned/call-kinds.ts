@@ -58,7 +58,13 @@ export const libraryCalls: Kinds<CurrentClient> = {
   },
 }
 
-async function http(admin: NodeAdmin, method: string, path: string, body = '', isKeyed = false): Promise<string> {
+export async function http(
+  admin: NodeAdmin,
+  method: string,
+  path: string,
+  body = '',
+  isKeyed = false,
+): Promise<string> {
   const headers = isKeyed ? { 'idempotency-key': randomUUID() } : {}
   const response = await admin.request(path, { method, headers, body })
   if (response.status >= 300) throw new Error(`${method} returned ${response.status}: ${response.text}`)
@@ -93,6 +99,9 @@ const unary = (channel: RpcChannel, method: string, request: { finish(): Uint8Ar
     deadlineMs: TIMEOUT_MS,
     metadata: isKeyed ? { 'idempotency-key': randomUUID() } : {},
   })
+
+export const unaryPut = (channel: RpcChannel, key: string, isKeyed = false): Promise<unknown> =>
+  unary(channel, 'Put', v1.PutRequest.encode({ key: bytes(key), value: bytes('x') }), isKeyed)
 
 const unaryGet = async (channel: RpcChannel, key: Uint8Array): Promise<string | undefined> =>
   text(v1.GetReply.decode(await unary(channel, 'Get', v1.GetRequest.encode({ key }))).value ?? undefined)

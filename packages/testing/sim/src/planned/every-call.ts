@@ -6,7 +6,7 @@ import { Calls, showError } from '../scripted/calls.ts'
 import type { ClusterNode, NodeCluster } from '../scripted/node-cluster.ts'
 import { text } from '../scripted/requests.ts'
 import { sleep } from '../scripted/simulation.ts'
-import { httpCalls, libraryCalls, type Step, unaryCalls } from './call-kinds.ts'
+import { http, httpCalls, libraryCalls, type Step, unaryCalls, unaryPut } from './call-kinds.ts'
 
 /** The first letters of all keys. */
 export const LETTERS = 'abcdefgh'
@@ -56,16 +56,26 @@ export class EveryCall {
 
   /** Gives the range of that letter a past: this many further writes, `inFlight` at a time. */
   async age(letter: string, writes: number, inFlight: number): Promise<void> {
-    const put = (_: unknown, at: number): Promise<void> => this.#put(`${letter}/past/${at}`)
+    const put = (_: unknown, at: number): Promise<void> =>
+      this.#unmeasured('library put', () => this.client.put(`${letter}/past/${at}`, 'x'))
     for (let done = 0; done < writes; done += inFlight) await Promise.all(Array.from({ length: inFlight }, put))
   }
 
-  /** Keeps a put in flight for each letter while `change` runs, because a change can fail only the calls that it meets. */
+  /** Keeps writes of each transport in flight while `change` runs, because a change can fail only the calls that it meets. */
   async whileBusy(change: () => Promise<void>): Promise<void> {
     let isDone = false
-    const writers = Array.from(LETTERS, async (letter) => {
-      while (!isDone) await this.#put(`${letter}/busy`)
-    })
+    const repeat = async (what: string, write: () => Promise<unknown>): Promise<void> => {
+      while (!isDone) await this.#unmeasured(what, write)
+    }
+    const someKey = (): string => `${this.#cluster.random.pick(Array.from(LETTERS))}/busy`
+    const writers = [
+      ...Array.from(LETTERS, (letter) => repeat('library put', () => this.client.put(`${letter}/busy`, 'x'))),
+      repeat('http put', () => this.#atSomeNode(({ admin }) => http(admin, 'PUT', `/kv/${someKey()}`, 'x'))),
+      repeat('grpc put', () => this.#atSomeNode((_, channel) => unaryPut(channel, someKey()))),
+      repeat('grpc put with an idempotency key', () =>
+        this.#atSomeNode((_, channel) => unaryPut(channel, someKey(), true)),
+      ),
+    ]
     await change().finally(() => (isDone = true))
     await Promise.all(writers)
   }
@@ -75,8 +85,14 @@ export class EveryCall {
     await Promise.all(this.#running)
   }
 
-  #put(key: string): Promise<void> {
-    return this.client.put(key, 'x').catch((thrown: unknown) => this.calls.fail(`library put: ${showError(thrown)}`))
+  async #unmeasured(what: string, write: () => Promise<unknown>): Promise<void> {
+    try {
+      await write()
+    } catch (thrown) {
+      this.calls.fail(`${what}: ${showError(thrown)}`)
+      // A call that fails at once must not keep simulated time from passing.
+      await sleep(this.#pauseMs)
+    }
   }
 
   #repeat<Transport>(
@@ -97,7 +113,7 @@ export class EveryCall {
     this.#running.push(run())
   }
 
-  async #atSomeNode(call: (node: ClusterNode, channel: RpcChannel) => Promise<void>): Promise<void> {
+  async #atSomeNode(call: (node: ClusterNode, channel: RpcChannel) => Promise<unknown>): Promise<void> {
     const [node, target] = this.#cluster.random.pick([...this.#rotation])
     target.inFlight++
     await call(node, target.channel).finally(() => target.inFlight--)

@@ -1,8 +1,9 @@
 /** An operator who makes planned changes to a healthy cluster, as the manual says. Each call resolves when its change is complete. */
-import { assert } from '@base-kv/base/internal'
+import { assert, KvError, type KvErrorCode } from '@base-kv/base/internal'
 import type { RangeView } from '@base-kv/health/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { until } from '@base-kv/test-kit/internal'
+import { showError } from '../scripted/calls.ts'
 import { type ClusterNode, NodeCluster, type NodeClusterOptions } from '../scripted/node-cluster.ts'
 import { bytes } from '../scripted/requests.ts'
 import { sleep } from '../scripted/simulation.ts'
@@ -10,6 +11,8 @@ import type { EveryCall } from './every-call.ts'
 
 /** A real process needs time to start. */
 const RESTART_MS = 1_500
+/** The answers to a command for a range that has just changed. */
+const REFUSALS: ReadonlySet<KvErrorCode> = new Set(['TryLater', 'BadVersion', 'BadRequest', 'NotFound'])
 const DECOMMISSIONED_WITHIN_MS = 5 * 60_000
 
 /** Starts a cluster whose nodes support feature levels up to `level`, and waits until all of them serve. */
@@ -26,9 +29,9 @@ const untilReady = (node: ClusterNode): Promise<unknown> =>
 
 export class Operator {
   readonly #cluster: NodeCluster
-  readonly #load: Pick<EveryCall, 'client' | 'include' | 'exclude'>
+  readonly #load: EveryCall
 
-  constructor(cluster: NodeCluster, load: Pick<EveryCall, 'client' | 'include' | 'exclude'>) {
+  constructor(cluster: NodeCluster, load: EveryCall) {
     this.#cluster = cluster
     this.#load = load
   }
@@ -109,7 +112,7 @@ export class Operator {
     await this.#poll(`/node/progress?node=${name}`, 'done', DECOMMISSIONED_WITHIN_MS)
   }
 
-  /** The balancers change ranges too, so a refusal is repeated with the range as it is then. */
+  /** The balancers change ranges too, so a command is repeated with the range as it is then. Any error but a refusal also counts as a failure. */
   async #change(
     what: string,
     key: string,
@@ -120,7 +123,11 @@ export class Operator {
       const at = ranges.findLastIndex(({ startKey }) => !startKey || Buffer.compare(startKey, bytes(key)) <= 0)
       const range = ranges[at]
       assert(range !== undefined, 'a range holds each key')
-      await change(range, ranges[at - 1])
+      await change(range, ranges[at - 1]).catch((thrown: unknown) => {
+        if (!(thrown instanceof KvError && REFUSALS.has(thrown.code)))
+          this.#load.calls.fail(`${what}: ${showError(thrown)}`)
+        throw thrown
+      })
       return true
     })
   }
@@ -128,6 +135,7 @@ export class Operator {
   async #put(path: string, body: object): Promise<void> {
     await until(`PUT ${path}`, async () => {
       const { status, text } = await this.#admin.request(path, { method: 'PUT', body: JSON.stringify(body) })
+      if (status >= 300 && status !== 409 && status !== 503) this.#load.calls.fail(`PUT ${path}: ${text}`)
       if (status >= 300) throw new Error(text)
       return true
     })

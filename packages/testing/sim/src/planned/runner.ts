@@ -53,9 +53,13 @@ async function play(): Promise<number> {
       ...(random.chance(0.5) && { watchHistoryBytes: 128 * 1_024 }),
     },
   })
-  using _cost = chargeForRequestTables(random.pick([1, 1, 0.2, 0.05]))
+  const coreShare = random.pick([1, 1, 0.2, 0.05])
+  using _cost = chargeForRequestTables(coreShare)
   const { coverage, trace } = cluster.stage.world
   const load = new EveryCall(cluster, { callers: random.integer(1, 2), pauseMs: random.pick([30, 100]) })
+  const { latencyMs, syncMs, limits } = cluster.stage.plan
+  trace.add('plan', JSON.stringify({ nodes: cluster.nodes.length, coreShare, latencyMs, syncMs, limits }))
+  load.calls.onFailure = (what) => trace.add('failed', what)
   const operator = new Operator(cluster, load)
   const names: (keyof typeof changes)[] = Array.from({ length: CHANGES }, () => random.pick(DRAWN))
   if (isUpgraded) names[random.below(CHANGES)] = 'upgrade'

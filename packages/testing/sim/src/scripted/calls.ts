@@ -9,6 +9,7 @@ export class Calls {
   slowestMs = 0
   /** One line for each failed or lost operation. */
   readonly failures: string[] = []
+  onFailure: (what: string) => void = () => {}
 
   /** @returns whether the call succeeded */
   async measure(what: string, call: () => Promise<unknown>): Promise<boolean> {
@@ -31,5 +32,6 @@ export class Calls {
 
   fail(what: string, count = 1): void {
     for (let left = count; left > 0; left--) this.failures.push(what)
+    if (count > 0) this.onFailure(what)
   }
 }
