@@ -15,6 +15,7 @@ import { EMPTY, KV_STORE, KvQuery } from './kv-commands.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
 import type { LedRange } from './led-range.ts'
 import { LockQueues } from './locks/lock-queues.ts'
+import { lockPolicy, turnPolicy } from './locks/queue-policies.ts'
 import type { SnapshotStore } from './snapshots/snapshot-holder.ts'
 import { Snapshots } from './snapshots/snapshots.ts'
 import { overlaps } from './spans.ts'
@@ -115,8 +116,8 @@ export class KvRuntime implements KvReplicaDeps {
     this.timers = timers
     this.#log = log
     const queueDeps = { clock: clusterClock, timers, leads: (key: string) => Boolean(this.#rangeOf(key)) }
-    this.lockQueues = new LockQueues(queueDeps)
-    this.turnQueues = new LockQueues({ ...queueDeps, isForTurns: true })
+    this.lockQueues = new LockQueues(lockPolicy, queueDeps)
+    this.turnQueues = new LockQueues(turnPolicy, queueDeps)
     this.snapshots = new Snapshots({ memoryBytesMax: snapshotMemoryBytesMax }, this)
     this.#expirer = new Expirer(timersPerClassMax, { clock, clusterClock, rangeOf: (key) => this.#rangeOf(key) })
   }

@@ -8,6 +8,7 @@ import { KvCoprocessor as WorkingCoprocessor } from './kv-coprocessor.ts'
 import type { KvReplicaDeps } from './kv-replica.ts'
 import { kvService as workingService } from './kv-service.ts'
 import { LockQueues } from './locks/lock-queues.ts'
+import { lockPolicy, turnPolicy } from './locks/queue-policies.ts'
 import type { WatchStats } from './watch/watch-stats.ts'
 
 /** The wall clock stands at 0, so a TTL never runs down. */
@@ -32,8 +33,8 @@ export class KvCoprocessor extends WorkingCoprocessor {
       clusterClock,
       epoch: '',
       isStopped: false,
-      lockQueues: new LockQueues({ clock, timers, leads: () => true }),
-      turnQueues: new LockQueues({ clock, timers, leads: () => true, isForTurns: true }),
+      lockQueues: new LockQueues(lockPolicy, { clock, timers, leads: () => true }),
+      turnQueues: new LockQueues(turnPolicy, { clock, timers, leads: () => true }),
       opened() {},
       closed() {},
       lifetimeChanged() {},

@@ -6,7 +6,7 @@
  * A poll shows only that the serving node was alive when it began, and nothing about the client. So when a waiter ignores an
  * offer, all others must rejoin. Each keeps its place for `ABSENT_MAX_MS`, and the dead ones then lose theirs together.
  *
- * A second instance orders the turns of transactions at hot keys. Its first waiter is notified whether or not the key exists.
+ * An instance with `turnPolicy` orders the turns of transactions at hot keys.
  * A waiter for a turn may name a span. It is queued at the span's first key, and ordered by ticket with all waiters in the span.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
@@ -15,14 +15,14 @@ import type { RangeReader } from '@base-kv/range/internal'
 import { idleAnswers } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { EMPTY, outside } from '../kv-commands.ts'
-import { firstIndex, holds, overlaps, type Span, successor, toKey, toSpan } from '../spans.ts'
+import { firstIndex, holds, overlaps, type Span, successor, toKey } from '../spans.ts'
 import type { Answer } from '../waiters.ts'
+import type { QueuePolicy, TurnRole, WaitTerms } from './queue-policies.ts'
 
 const POLL_TIMEOUT_MS = 2_000
 /** A waiter loses its place if it takes this long to poll again, or to acquire a lock that it was offered. */
 const ABSENT_MAX_MS = 1_000
-/** While waiters with tickets from an earlier leader keep arriving, an earlier one may still be on its way. */
-const SETTLE_MS = 300
+/** A queue that is older than this no longer waits for tickets from an earlier leader. */
 const SETTLE_MAX_MS = 1_000
 const TICK_MS = 100
 /** Each commit is compared with every waiter for a span. Further ones wait at the first key of their span only. */
@@ -32,15 +32,7 @@ export interface LockQueuesDeps {
   readonly clock: Clock
   readonly timers: Timers
   leads(key: string): boolean
-  /** The queues are for turns, not for locks. */
-  readonly isForTurns?: boolean
 }
-
-/**
- * What a waiter for a turn does with its keys. A waiter that does not say, as in release 0.4.0, may read its key or a span
- * that starts there.
- */
-export type TurnRole = 'reads' | 'onlyWrites' | 'unknown'
 
 /** A waiter's span is the key of its queue, or the part of the requested span that lies in the range. */
 interface Waiter extends Span {
@@ -73,6 +65,7 @@ interface Queue {
 }
 
 export class LockQueues {
+  readonly #policy: QueuePolicy
   readonly #deps: LockQueuesDeps
   readonly #queues = new Map<string, Queue>()
   /** The waiters for more than one key. */
@@ -81,7 +74,8 @@ export class LockQueues {
   #size = 0
   #cancelTick: (() => void) | null = null
 
-  constructor(deps: LockQueuesDeps) {
+  constructor(policy: QueuePolicy, deps: LockQueuesDeps) {
+    this.#policy = policy
     this.#deps = deps
   }
 
@@ -112,7 +106,7 @@ export class LockQueues {
     if (!holds(span, key)) throw outside()
     if (request.leave) return this.#leave(key, request.waiter)
     const queue = this.#queueOf(key)
-    queue.isHeld = !this.#deps.isForTurns && reader.get(key) !== undefined
+    queue.isHeld = this.#policy.isHeld(reader, key)
     const known = queue.byId.get(request.waiter)
     const waiter = known ?? this.#join(queue, request, span)
     this.#answer(waiter, false)
@@ -166,14 +160,13 @@ export class LockQueues {
     // queues are compared, so callers that arrive in the same millisecond need different tickets.
     this.#clockTicket = Math.max(this.#clockTicket + 1, Math.floor(clock.wallMs()) * 1000)
     const ticket = request.ticket || Math.max((queue.waiters.at(-1)?.ticket ?? 0) + 1, this.#clockTicket)
-    if (request.ticket > 0 && !this.#deps.isForTurns)
-      queue.settledMs = Math.min(nowMs + SETTLE_MS, queue.createdMs + SETTLE_MAX_MS)
-    const holdMs = this.#deps.isForTurns ? Math.min(request.holdMs, limits.turnHoldMsMax) : 0
+    if (request.ticket > 0) queue.settledMs = Math.min(nowMs + this.#policy.settleMs, queue.createdMs + SETTLE_MAX_MS)
+    const terms = this.#policy.termsOf(request)
     const waiter = {
-      ...this.#placeOf(request, range),
+      ...this.#placeOf(toKey(request.key), terms, range),
       id: request.waiter,
       ticket,
-      holdMs,
+      holdMs: terms.holdMs,
       sinceMs: nowMs,
       poll: null,
       isOffered: false,
@@ -192,11 +185,14 @@ export class LockQueues {
     return waiter
   }
 
-  #placeOf({ key, span, onlyWrites }: v1.LockPoll, range: Span): Pick<Waiter, 'start' | 'end' | 'role' | 'rest'> {
-    const start = toKey(key)
-    if (!span || !this.#deps.isForTurns || this.#spanWaiters.size >= SPAN_WAITERS_MAX)
+  #placeOf(
+    start: string,
+    { span, onlyWrites }: WaitTerms,
+    range: Span,
+  ): Pick<Waiter, 'start' | 'end' | 'role' | 'rest'> {
+    if (!span || this.#spanWaiters.size >= SPAN_WAITERS_MAX)
       return { start, end: successor(start), role: onlyWrites ? 'onlyWrites' : 'unknown', rest: null }
-    const { end } = toSpan(span)
+    const { end } = span
     const rest = end > range.end ? keyBytes(range.end) : null
     return { start, end: rest ? range.end : end, role: 'reads', rest }
   }
@@ -239,7 +235,7 @@ export class LockQueues {
   /** Waiters that only write do not conflict with each other, so those at the head of the queue share one turn. */
   #offer({ isHeld, settledMs, waiters }: Queue): void {
     if (isHeld || this.#deps.clock.monotonicMs() < settledMs) return
-    const isShared = this.#deps.isForTurns && waiters[0]?.role === 'onlyWrites'
+    const isShared = waiters[0]?.role === 'onlyWrites'
     for (const waiter of waiters) {
       if (waiter !== waiters[0] && !(isShared && waiter.role === 'onlyWrites')) return
       if (!waiter.poll || waiter.mustRejoin) continue
