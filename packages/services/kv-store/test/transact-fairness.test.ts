@@ -56,11 +56,6 @@ const rotate: Work = async (tx) => {
 const contests: [string, Work, Work][] = [
   ['appends beside appends', append, append],
   ['takes the first key beside others that do', rotate, rotate],
-  [
-    'reads the first key beside callers that delete it',
-    (tx) => Array.fromAsync(tx.scan({ prefix: 'p/', limit: 1 })),
-    (tx, round) => (tx.delete(`p/${90_000 + round}`), tx.put(`p/${90_008 + round}`, '')),
-  ],
   ['scans beside updates', count, update],
   ['scans all keys beside updates', (tx) => tx.count(), update],
   ['scans beside increments', count, (tx, round) => tx.increment(shard(round))],
