@@ -12,6 +12,8 @@ export class Validity {
   #sent = 0
   /** The latest renewal that was confirmed, with the TTL that the cluster reported. */
   #confirmed: Renewal
+  /** The holder's latest confirmed choice of a TTL. It trusts no longer one, because the client that set that can take it back. */
+  #requested: Renewal
   /**
    * The changes of the TTL that may be applied after `#confirmed`, each with the number of the last renewal that was sent
    * before its answer came. A change that was never answered can be applied at any time, so it stays.
@@ -22,6 +24,7 @@ export class Validity {
 
   constructor(sentMs: number, ttlMs: number) {
     this.#confirmed = { number: 0, sentMs, ttlMs }
+    this.#requested = this.#confirmed
   }
 
   /** The shortest TTL that the key may have. */
@@ -42,6 +45,7 @@ export class Validity {
 
   confirmed(renewal: Renewal, ttlMs: number): void {
     if (this.#changes.has(renewal)) this.#changes.set(renewal, this.#sent)
+    if (renewal.ttlMs < Infinity && renewal.number > this.#requested.number) this.#requested = renewal
     if (renewal.number < this.#confirmed.number) return
     this.#confirmed = { ...renewal, ttlMs }
     for (const [change, last] of this.#changes) if (last < renewal.number) this.#changes.delete(change)
@@ -56,6 +60,6 @@ export class Validity {
   }
 
   #least(of: (renewal: Renewal) => number): number {
-    return Math.min(of(this.#confirmed), ...Array.from(this.#changes.keys(), of))
+    return Math.min(of(this.#confirmed), of(this.#requested), ...Array.from(this.#changes.keys(), of))
   }
 }

@@ -60,3 +60,27 @@ test('a holder adopts the TTL that another client has set, at its next renewal',
   await sleep(20_000)
   expect([lock.signal.aborted, await cluster.client.tryLock('lock')]).toEqual([false, undefined])
 })
+
+test('a holder keeps its own TTL while another client lengthens and restores it', async () => {
+  const cluster = await start()
+  const { client } = cluster
+  const own = { ttlMs: 3_000 }
+  const shortened = await client.lock('shortened', { ttlMs: 3_600_000 })
+  await shortened.renew(own)
+  const held = [
+    shortened,
+    await client.lock('lock', own),
+    await client.lease(own),
+    await client.elect('leader', own).campaign(),
+  ]
+  const operator = cluster.openClient({})
+  for (const ttlMs of [3_600_000, own.ttlMs]) {
+    for (const { key, revision } of held) await operator.renew({ key, revision }, { ttlMs })
+    await sleep(6_000)
+    for (const { key, revision, validForMs } of held) {
+      expect(validForMs).toBeGreaterThan(0)
+      expect(validForMs).toBeLessThanOrEqual(own.ttlMs)
+      expect((await client.getEntry(key))?.revision).toBe(revision)
+    }
+  }
+})
