@@ -3,23 +3,6 @@ import type { KnownFailure } from './judge.ts'
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    fault:
-      'The turn of a transaction with over eight keys covers the gaps between them, so such orders run one at a time.',
-    rows: [
-      'orders/32-callers/12-keys',
-      'orders/64-callers/12-keys',
-      'orders/32-callers/100-keys',
-      'orders/64-callers/100-keys',
-      'orders/id-allocator',
-    ],
-    excuses: ['rateMin', 'slowestMsMax'],
-  },
-  {
-    fault: 'A turn covers the unread rest of a limited scan, so other callers wait for a paged job.',
-    rows: ['jobs/paged'],
-    excuses: ['slowestMsMax'],
-  },
-  {
     fault: 'A frozen client delays others by one turn for each of its waiting calls.',
     rows: ['jobs/frozen-client'],
     excuses: ['slowestMsMax'],

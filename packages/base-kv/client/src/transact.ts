@@ -164,14 +164,9 @@ class Transact<T> {
     return outcome
   }
 
-  async #awaitTurn(
-    { checks, reads, requested }: Run<T>,
-    conflict: Reply['conflict'],
-    attemptMs: number,
-  ): Promise<boolean> {
+  async #awaitTurn({ checks, reads }: Run<T>, conflict: Reply['conflict'], attemptMs: number): Promise<boolean> {
     const { key, hasWaiters } = conflict ?? {}
-    if (!key || !(await this.#deps.turn.await({ key, hasWaiters: Boolean(hasWaiters), reads, requested, attemptMs })))
-      return false
+    if (!key || !(await this.#deps.turn.await({ key, hasWaiters: Boolean(hasWaiters), reads, attemptMs }))) return false
     // Commits from before this caller queued may still be in the log. A check is applied after them, but a read is not.
     if (!hasWaiters) await this.#send({ checks }).catch(() => {})
     return true

@@ -27,8 +27,8 @@ export interface Place {
   readonly onlyWrites?: boolean
 }
 
-/** A turn does not cover further ranges. */
-const CALLS_MAX = 64
+/** The most calls that a turn makes for the parts of its spans that lie beyond their first range. */
+const REST_CALLS_MAX = 64
 /** A node answers every two seconds. */
 const SILENCE_TIMEOUT_MS = 5_000
 
@@ -39,6 +39,7 @@ export class TurnCalls {
   readonly #ended = new AbortController()
   /** The key of each call. A second call at one key would replace the first. */
   readonly #keys = new Set<string>()
+  #restCalls = 0
 
   constructor(options: TurnCallsOptions, deps: TurnDeps) {
     this.ticket = options.ticket
@@ -91,7 +92,7 @@ export class TurnCalls {
   #restOf(span: ReadSpan, start: Uint8Array): Place[] {
     let key = start
     while (this.#keys.has(idOf(key))) key = keyAfter(key)
-    if (this.#keys.size >= CALLS_MAX || !contains(span, key)) return []
+    if (!contains(span, key) || ++this.#restCalls > REST_CALLS_MAX) return []
     this.#keys.add(idOf(key))
     return [{ key, span: { start: key, end: span.end } }]
   }

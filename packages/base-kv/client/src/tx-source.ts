@@ -8,8 +8,8 @@ import type { Bytes, CallOptions } from './options.ts'
 import { intervalOf, type KeySpan, type KeyValue, type ScanRange } from './scan.ts'
 import type { Snapshot, SnapshotOptions } from './snapshot.ts'
 import {
-  coverSpans,
   enclosingPrefix,
+  extentOf,
   idOf,
   isOneKey,
   type ReadSpan,
@@ -56,7 +56,7 @@ export class TxSource {
       const holders = snapshotHolders.get(this.#client) ?? new Set<TxSource>()
       if (holders.size >= SNAPSHOTS_MAX) return 'busy'
       snapshotHolders.set(this.#client, holders.add(this))
-      const [extent] = coverSpans(spans, 1) as [ReadSpan]
+      const extent = extentOf(spans)
       const span = isWide ? enclosingPrefix(extent) : extent
       try {
         this.#pinned = { span, snapshot: await this.#client.snapshot(toKeySpan(span), this.#snapshotCall) }

@@ -47,12 +47,10 @@ export function joinSpans(spans: readonly ReadSpan[]): ReadSpan[] {
   return joined
 }
 
-/** Covers `spans` with at most `countMax` spans. It keeps the gaps between the keys with the shortest common prefixes. */
-export function coverSpans(spans: readonly ReadSpan[], countMax: number): ReadSpan[] {
+/** The smallest span that covers all of `spans`, of which there must be at least one. */
+export function extentOf(spans: readonly ReadSpan[]): ReadSpan {
   const joined = joinSpans(spans)
-  const gaps = joined.slice(1).map(({ start }, at) => ({ start: (joined[at] as ReadSpan).start, end: start }))
-  gaps.sort((a, b) => commonLength(a) - commonLength(b))
-  return joinSpans([...joined, ...gaps.slice(countMax - 1)])
+  return { start: (joined[0] as ReadSpan).start, end: (joined.at(-1) as ReadSpan).end }
 }
 
 /** The span of the longest prefix that all keys of `span` have. */

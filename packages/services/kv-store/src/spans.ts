@@ -20,6 +20,12 @@ export const toKey = (bytes: Uint8Array | null | undefined): string => (bytes ? 
 
 export const successor = (key: string): string => `${key}\0`
 
+/** A position that sorts before `end`, and not before any smaller key. It serves only for comparisons. */
+export function justBefore(end: string): string {
+  const last = end.charCodeAt(end.length - 1)
+  return end.slice(0, -1) + (last > 0 ? String.fromCharCode(last - 1) + END : '')
+}
+
 export const byKey = (a: { readonly key: string }, b: { readonly key: string }): number => compareText(a.key, b.key)
 
 export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
@@ -37,6 +43,17 @@ export function clip<T extends Span>(spans: readonly T[], within: Span): T[] {
     const end = span.end < within.end ? span.end : within.end
     return start < end ? { ...span, start, end } : []
   })
+}
+
+/** Sorts spans, and joins those that overlap. */
+export function joinOverlapping(spans: readonly Span[]): Span[] {
+  const joined: { start: string; end: string }[] = []
+  for (const { start, end } of spans.toSorted((a, b) => compareText(a.start, b.start))) {
+    const last = joined.at(-1)
+    if (!last || last.end <= start) joined.push({ start, end })
+    else if (last.end < end) last.end = end
+  }
+  return joined
 }
 
 /** Overwrites the span of `mark`, and joins equal neighbours. */

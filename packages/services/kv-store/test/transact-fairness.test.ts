@@ -278,3 +278,29 @@ test('a slow caller that loses a turn for a key to plain writes soon gets anothe
   await beside(1, write, () => client.transact(work))
   expect(runs).toBeLessThanOrEqual(5)
 })
+
+test.each([false, true])('a slow caller takes keys beside fast ones from a scan with reverse: %s', async (reverse) => {
+  const { client } = await start()
+  await client.batch(Array.from({ length: 1_000 }, (_, at) => ({ put: { key: `p/${1_000 + at}`, value: '' } })))
+  const take = (workMs: number) => async (tx: SpanTx) => {
+    for await (const { key } of tx.scan({ prefix: 'p/', limit: 1, reverse })) tx.delete(key)
+    await sleep(workMs)
+  }
+  await beside(
+    4,
+    () => client.transact(take(0)),
+    () => client.transact(take(100), { attemptsMax: 6 }),
+  )
+})
+
+test.each([30, 200])('a slow caller of %i keys commits although callers keep arriving for each', async (keys) => {
+  const { client, random } = await start()
+  const updates: Promise<void>[] = []
+  const arrive = (_: number, key = `p/${random.below(keys)}`): Promise<void> => {
+    updates.push(client.transact((tx) => add(tx, key)))
+    return sleep(100)
+  }
+  const work = (tx: SpanTx): Promise<void> => times(keys, (at) => add(tx, `p/${at}`)).then(() => sleep(1_000))
+  await beside(1, arrive, () => client.transact(work, { attemptsMax: 6 }))
+  await Promise.all(updates)
+})

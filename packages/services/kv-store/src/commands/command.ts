@@ -6,7 +6,7 @@ import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/inte
 import { keyBytes } from '@base-kv/storage/internal'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
 import type { TurnRole } from '../locks/queue-policies.ts'
-import { holds, type Span, toKey } from '../spans.ts'
+import { holds, justBefore, type Span, toKey } from '../spans.ts'
 import type { KvState } from '../state/kv-state.ts'
 import type { TxnId } from '../txn/txn-table.ts'
 import { type Txn, writtenKeys } from '../txn/txn.ts'
@@ -143,9 +143,11 @@ export function yieldedTurn(
   const written = writtenKeys(txn)
   let key = leader.earlierTurnAt(written, ticket, turn.writeOnlyTicket == null ? ['reads', 'unknown'] : ['reads'])
   for (const span of txn.spans) {
-    // The span of a scan with a limit grows as its first keys are deleted, so a waiter's span can be too short by now.
-    const isChanged = written.some((one) => holds(span, one))
-    key ??= leader.earlierTurnAt([span.start], ticket, isChanged ? ['reads', 'unknown'] : ['unknown'])
+    // A scan with a limit reaches further as its keys are deleted, so a waiter's span may share only one edge with this one.
+    const edge = written.some((one) => holds(span, one))
+      ? leader.earlierTurnAt([span.start, justBefore(span.end)], ticket, ['reads', 'unknown'])
+      : leader.earlierTurnAt([span.start], ticket, ['unknown'])
+    if (edge !== undefined) key ??= span.start
   }
   return key === undefined ? turn : { yieldsAt: keyBytes(key) }
 }
