@@ -3,11 +3,6 @@ import type { KnownFailure } from './judge.ts'
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    fault: 'A frozen client delays others by one turn for each of its waiting calls.',
-    rows: ['jobs/frozen-client'],
-    excuses: ['slowestMsMax'],
-  },
-  {
     fault: 'A slow subscriber slows down its publishers, so other subscribers get their messages late or never.',
     rows: ['sensors/slow-phone'],
     excuses: ['slowestMsMax', /^the archive lost a message$/],

@@ -4,7 +4,8 @@
  * new leader. A wrong queue can affect only the order of holders, because a transaction acquires the lock.
  *
  * A poll shows only that the serving node was alive when it began, and nothing about the client. So when a waiter ignores an
- * offer, all others must rejoin. Each keeps its place for `ABSENT_MAX_MS`, and the dead ones then lose theirs together.
+ * offer, all that may be waiting for it must rejoin. Each keeps its place for `ABSENT_MAX_MS`, and the dead ones then lose
+ * theirs together.
  *
  * An instance with `turnPolicy` orders the turns of transactions at hot keys.
  * A waiter for a turn may name a span. It is queued at the span's first key, and ordered by ticket with all waiters in the span.
@@ -15,7 +16,7 @@ import type { RangeReader } from '@base-kv/range/internal'
 import { idleAnswers } from '@base-kv/server/internal'
 import { keyBytes } from '@base-kv/storage/internal'
 import { EMPTY, outside } from '../kv-commands.ts'
-import { firstIndex, holds, overlaps, type Span, successor, toKey } from '../spans.ts'
+import { firstIndex, holds, joinOverlapping, overlaps, type Span, successor, toKey } from '../spans.ts'
 import type { Answer } from '../waiters.ts'
 import type { QueuePolicy, TurnRole, WaitTerms } from './queue-policies.ts'
 
@@ -254,6 +255,18 @@ export class LockQueues {
     waiter.sinceMs = this.#deps.clock.monotonicMs()
   }
 
+  /** The queues that share a key with one of these waiters, directly or through a chain of waiters for spans. */
+  #queuesLinkedTo(waiters: readonly Waiter[]): Queue[] {
+    if (waiters.length === 0) return []
+    const chains = joinOverlapping([...waiters, ...this.#spanWaiters])
+    const chainAt = (key: string): Span | undefined => chains[firstIndex(chains, ({ end }) => end > key)]
+    const linked = new Set(waiters.map(({ start }) => chainAt(start)))
+    return [...this.#queues].flatMap(([key, queue]) => {
+      const chain = chainAt(key)
+      return chain && linked.has(chain) && holds(chain, key) ? queue : []
+    })
+  }
+
   #requireRejoin({ waiters }: Queue): void {
     for (const waiter of waiters) {
       waiter.mustRejoin = true
@@ -270,6 +283,7 @@ export class LockQueues {
 
   #tick(): void {
     const nowMs = this.#deps.clock.monotonicMs()
+    const ignoring: Waiter[] = []
     for (const [key, queue] of this.#queues) {
       if (queue.waiters.length === 0 || !this.#deps.leads(key)) {
         this.#drop(key, queue)
@@ -283,9 +297,10 @@ export class LockQueues {
         if (waiter.poll) this.#answer(waiter, false)
         else this.#remove(queue, waiter)
       }
-      if (late.some(({ isOffered }) => isOffered)) this.#requireRejoin(queue)
-      this.#offer(queue)
+      ignoring.push(...late.filter(({ isOffered }) => isOffered))
     }
+    for (const queue of this.#queuesLinkedTo(ignoring)) this.#requireRejoin(queue)
+    for (const queue of this.#queues.values()) this.#offer(queue)
     this.#cancelTick = this.#queues.size > 0 ? this.#deps.timers.after(TICK_MS, () => this.#tick()) : null
   }
 }

@@ -191,8 +191,8 @@ export const coordinationMutants: readonly Mutant[] = [
       {
         package: 'kv-store',
         file: 'locks/lock-queues.ts',
-        find: 'late.some(({ isOffered }) => isOffered)',
-        replace: 'false',
+        find: 'this.#queuesLinkedTo(ignoring)',
+        replace: '[]',
       },
     ],
     seed: 67,
