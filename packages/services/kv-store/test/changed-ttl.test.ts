@@ -84,3 +84,22 @@ test('a holder keeps its own TTL while another client lengthens and restores it'
     }
   }
 })
+
+test('under random changes by its holder and an operator, a lock never reports more time than its key has', async () => {
+  const cluster = await start()
+  const { client, random } = cluster
+  const operator = cluster.openClient({})
+  let ownMs = 2_000
+  const lock = await client.lock('lock', { ttlMs: ownMs })
+  const steps = [
+    () => Promise.all([lock.renew({ ttlMs: (ownMs = 1_000 + random.below(5_000)) }), lock.renew()]),
+    () => operator.renew({ key: 'lock', revision: lock.token }, { ttlMs: ownMs * (1 + random.below(10)) }),
+    () => sleep(random.below(ownMs)),
+  ]
+  for (let step = 0; step < 60; step++) {
+    await steps[random.below(steps.length)]!()
+    const entry = await operator.getEntry('lock')
+    expect(lock.validForMs).toBeGreaterThan(0)
+    expect(lock.validForMs).toBeLessThanOrEqual(entry!.ttlMs!)
+  }
+})
