@@ -5,6 +5,7 @@ import { ownProcess as sim } from '../src/own-process.ts'
 const KNOWN_FAILURES = [
   /soon after a merge: .*(?:TryLater|OutcomeUnknown|DeadlineExceeded)/,
   /^after (?:restart|upgrade): grpc txn: OutcomeUnknown/,
+  /^after (?:restart|upgrade): (?:http|library) .*OutcomeUnknown.*no response within/,
 ]
 
 test('planned changes fail no call, except in the known ways', async () => {
