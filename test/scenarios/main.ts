@@ -95,6 +95,7 @@ await endWith(async () => {
   const isOutOfLine = (result: Result): boolean =>
     problemsOf(result).length > 0 || Boolean(record && result.verdict.better.length > 0)
   const repeated = names.filter((name) => release || runs.resultsOf(name).some(isOutOfLine))
+  if (repeated.length > 0 && !release) console.error(`Running further seeds of ${repeated.join(', ')}`)
   await runs.add(repeated, Number(from) + 1, (record || release ? SEEDS_TO_RECORD : SEEDS_TO_JUDGE) - 1)
 
   const mayWrite = runs.errors.length === 0
@@ -121,7 +122,10 @@ await endWith(async () => {
   const failed = results.filter((result) => problemsOf(result).length > 0).length + errors.length
   const known = results.filter((result) => result.verdict.known.length > 0).length
   const { version } = PREVIOUS_RELEASE
-  console.log([tableOf(results, version, readFigures(version)), '', ...findingsOf(results), ...errors].join('\n'))
+  const legend = `The figures of ${version} are medians of ${SEEDS_TO_RECORD} seeds, from which a single run can differ by chance.`
+  console.log(
+    [tableOf(results, version, readFigures(version)), '', legend, ...findingsOf(results), ...errors].join('\n'),
+  )
   console.log(`${results.length} rows: ${failed} failed, ${known} with a known failure`)
   return failed === 0 ? 0 : 1
 })
