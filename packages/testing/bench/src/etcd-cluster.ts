@@ -16,9 +16,18 @@ interface Status {
   readonly leader?: string
 }
 
+export const ETCD_SOURCES = "etcd 3.5 is in Debian 13's etcd-server, and at https://github.com/etcd-io/etcd/releases"
+
+export function warningForVersion(version: string): string | undefined {
+  if (version.localeCompare('3.5', 'en', { numeric: true }) >= 0) return undefined
+  return `warning: etcd ${version} reads far more slowly than 3.5, so the ratios favour base-kv; ${ETCD_SOURCES}`
+}
+
 export async function startEtcd(children: Children, count = 3): Promise<System> {
   const version =
     /etcd Version: (\S+)/.exec(execFileSync('etcd', ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown'
+  const warning = warningForVersion(version)
+  if (warning) process.stderr.write(`${warning}\n`)
   const ports = await freePorts(2 * count)
   const members = Array.from({ length: count }, (_, at) => ({
     name: `etcd${at + 1}`,

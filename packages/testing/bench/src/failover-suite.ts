@@ -9,7 +9,7 @@ import type { Machine } from './machine.ts'
 import type { BenchOptions } from './options.ts'
 import { startOurs } from './our-cluster.ts'
 import { placeLeaders, splitAndSpread } from './range-layout.ts'
-import { count, ourLabel, ratio, type Table } from './report.ts'
+import { count, ourLabel, roughRatio, type Table } from './report.ts'
 import type { BenchDeps } from './run-bench.ts'
 import { median } from './statistics.ts'
 import { beginRun, checkCheckout, CLONE, versionOf } from './suite-run.ts'
@@ -200,7 +200,7 @@ export function failoverTable({ outages }: FailoverResults, hasSpread = true): T
       const all = bySystem[label] ?? []
       const spread = hasSpread ? ` (${count(Math.min(...all))} to ${count(Math.max(...all))})` : ''
       const cell = `${count(median(all))}${spread}`
-      return hasRatio(label) ? [cell, ratio(median(bySystem['etcd'] ?? []), median(all))] : [cell]
+      return hasRatio(label) ? [cell, roughRatio(median(bySystem['etcd'] ?? []), median(all))] : [cell]
     }),
   ])
   return [

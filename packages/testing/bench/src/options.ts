@@ -143,7 +143,7 @@ Examples
   npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
-Needs etcd (Debian package etcd-server) unless --only ours. --suite admin needs h2load (nghttp2-client).
+Needs etcd 3.5 (etcd-server in Debian 13) unless --only ours. --suite admin needs h2load (nghttp2-client).
 Exit codes: 0 measured (targets reached or missed) or skipped, 1 something failed, 2 wrong usage, 130 interrupted.`
 
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */

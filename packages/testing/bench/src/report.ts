@@ -17,6 +17,12 @@ export const ourLabel = (ranges: number): string => `base-kv, ${rangesText(range
 export const ratio = (value: number | undefined, base: number | undefined): string =>
   value === undefined || base === undefined ? '-' : (value / base).toFixed(2)
 
+/** A ratio between two systems. It has two significant digits, because a third would differ in every run. */
+export function roughRatio(value: number | undefined, base: number | undefined): string {
+  if (value === undefined || base === undefined) return '-'
+  return (value / base).toLocaleString('en-US', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 })
+}
+
 export const WORK_HEADER: readonly string[] = ['Frames', 'Syncs', 'Log entries', 'Ready cycles']
 export const workCells = (work: Work | undefined): string[] =>
   [work?.frames, work?.syncs, work?.entries, work?.readyCycles].map((value) =>
@@ -77,7 +83,7 @@ export function throughputTable(points: readonly PointResult[]): Table {
       point.etcd ? count(point.etcd.perSecond) : '-',
       ...counts.flatMap((ranges) => {
         const perSecond = clustersOf(point).find((one) => one.ranges === ranges)?.ours.perSecond
-        return [perSecond === undefined ? '-' : count(perSecond), ratio(perSecond, point.etcd?.perSecond)]
+        return [perSecond === undefined ? '-' : count(perSecond), roughRatio(perSecond, point.etcd?.perSecond)]
       }),
     ]),
   ]

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { KvError } from '@base-kv/base/internal'
 import { measureAdmin } from './admin-suite.ts'
 import type { Child, Children } from './children.ts'
-import { startEtcd } from './etcd-cluster.ts'
+import { ETCD_SOURCES, startEtcd } from './etcd-cluster.ts'
 import { DEFAULT_KEYS } from './load/data-set.ts'
 import type { Machine } from './machine.ts'
 import { fillAndWarmUp, measurePoint, type Subject } from './measure.ts'
@@ -259,7 +259,7 @@ function withoutMissingEtcd(sides: readonly Side[], say: (line: string) => void)
     return sides
   } catch (thrown) {
     if (!sides.includes('ours')) throw thrown
-    say('etcd is not installed (Debian package etcd-server): base-kv alone is measured, without ratios')
+    say(`etcd is not installed: base-kv alone is measured, without ratios; ${ETCD_SOURCES}`)
     return sides.filter((side) => side !== 'etcd')
   }
 }

@@ -11,7 +11,7 @@ test('the outage is the longest gap that ends after the fault', () => {
 test('the table compares medians with etcd', () => {
   const outages = { Killed: { etcd: [1_000, 1_200, 2_000], ours: [900, 30, 40] } }
   expect(failoverTable({ outages } as unknown as FailoverResults).slice(1)).toEqual([
-    ['Killed', '1,200 (1,000 to 2,000)', '40 (30 to 900)', '30.00'],
+    ['Killed', '1,200 (1,000 to 2,000)', '40 (30 to 900)', '30'],
   ])
 })
 

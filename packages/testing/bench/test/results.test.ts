@@ -37,7 +37,7 @@ describe('results', () => {
     ]
     expect(throughputTable(summaries)).toEqual([
       ['Workload, ops/s', 'etcd', 'base-kv, 1 range', 'Ratio', 'base-kv, 32 ranges', 'Ratio'],
-      ['Put, 64 in flight', '100', '150', '1.50', '120', '1.20'],
+      ['Put, 64 in flight', '100', '150', '1.5', '120', '1.2'],
     ])
     expect(latencyTable(summaries).map((row) => row[1])).toEqual(['Ranges', '1', '32'])
   })
