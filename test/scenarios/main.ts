@@ -19,8 +19,8 @@ const usage = `Runs ordinary applications on simulated clusters, and compares th
 
 docs/internals/scenarios.md explains the table.`
 
-/** A case whose first run is out of line gets this many in all, because any change to the product reorders the events of a run. */
-const SEEDS_TO_JUDGE = 9
+/** While a case is out of line, it gets the next number of runs, because any change to the product reorders the events of a run. */
+const SEEDS_TO_JUDGE = [3, 9]
 const SEEDS_TO_RECORD = 10
 
 function readOptions() {
@@ -94,9 +94,14 @@ await endWith(async () => {
   await runs.add(names, Number(from), 1)
   const isOutOfLine = (result: Result): boolean =>
     problemsOf(result).length > 0 || Boolean(record && result.verdict.better.length > 0)
-  const repeated = names.filter((name) => release || runs.resultsOf(name).some(isOutOfLine))
-  if (repeated.length > 0 && !release) console.error(`Running further seeds of ${repeated.join(', ')}`)
-  await runs.add(repeated, Number(from) + 1, (record || release ? SEEDS_TO_RECORD : SEEDS_TO_JUDGE) - 1)
+  let repeated = names
+  let seedsRun = 1
+  for (const seeds of record || release ? [SEEDS_TO_RECORD] : SEEDS_TO_JUDGE) {
+    repeated = repeated.filter((name) => release || runs.resultsOf(name).some(isOutOfLine))
+    if (repeated.length > 0 && !release) console.error(`Running ${seeds} seeds of ${repeated.join(', ')}`)
+    await runs.add(repeated, Number(from) + seedsRun, seeds - seedsRun)
+    seedsRun = seeds
+  }
 
   const mayWrite = runs.errors.length === 0
   if (record && mayWrite) {
