@@ -14,9 +14,9 @@ export const OUT_OF_TURN: v1.TxnTurn.$Properties = { ticket: 1 }
 
 /**
  * A turn costs one call for each read that it covers, so at first it covers only the reads that have conflicted. It covers all of
- * them once the caller has spent this long per read in turns that covered too little.
+ * them once the caller has had this many turns that covered too little, or has spent this long per read in them.
  */
-const WASTED_MS_PER_READ = 10
+const WASTED_MAX = { turns: 8, msPerRead: 10 } as const
 /** A stray put, a new leader or an earlier caller that was queued elsewhere can make a caller lose a turn. */
 const FREE_LOSSES = 3
 /** Each loss beyond `FREE_LOSSES` is followed by this many attempts without a turn. */
@@ -40,8 +40,8 @@ export class Turn {
   #ticket = 0
   /** The calls stay open during the attempt, so that the next caller is not notified yet. */
   #calls: TurnCalls | null = null
-  /** The time spent in turns that failed on a read which they did not cover. */
-  #wastedMs = 0
+  /** The turns that failed on a read which they did not cover, and their total time. */
+  readonly #wasted = { turns: 0, ms: 0 }
   #losses = 0
   #skipsLeft = 0
   /** A node has refused a queue, so this caller cannot take turns. */
@@ -70,14 +70,16 @@ export class Turn {
       return false
     }
     const wasCovered = (read: ReadSpan): boolean => this.#covered.some((span) => intersect(span, read))
-    const coversAll = (): boolean => this.#wastedMs >= WASTED_MS_PER_READ * reads.length
+    const coversAll = (): boolean =>
+      this.#wasted.turns >= WASTED_MAX.turns || this.#wasted.ms >= WASTED_MAX.msPerRead * reads.length
     if (this.#calls && !hasWaiters) {
       // The write that changed the keys did not wait for the turn, so holding up the other callers would not help.
       if (coversAll() || reads.filter((read) => contains(read, key)).every(wasCovered)) {
         if (++this.#losses > FREE_LOSSES) this.#skipsLeft = ATTEMPTS_WITHOUT_TURN
         return false
       }
-      this.#wastedMs += attemptMs
+      this.#wasted.turns++
+      this.#wasted.ms += attemptMs
     }
     this.#covered = joinSpans(reads.filter((read) => coversAll() || contains(read, key) || wasCovered(read)))
     return this.#queue(placesOf(key, this.#covered), Math.min(limits.turnHoldMsMax, Math.ceil(2 * attemptMs)))

@@ -293,14 +293,21 @@ test.each([false, true])('a slow caller takes keys beside fast ones from a scan 
   )
 })
 
-test.each([30, 200])('a slow caller of %i keys commits although callers keep arriving for each', async (keys) => {
-  const { client, random } = await start()
-  const updates: Promise<void>[] = []
-  const arrive = (_: number, key = `p/${random.below(keys)}`): Promise<void> => {
-    updates.push(client.transact((tx) => add(tx, key)))
-    return sleep(100)
-  }
-  const work = (tx: SpanTx): Promise<void> => times(keys, (at) => add(tx, `p/${at}`)).then(() => sleep(1_000))
-  await beside(1, arrive, () => client.transact(work, { attemptsMax: 6 }))
-  await Promise.all(updates)
-})
+test.each([
+  [30, 1_000, 6],
+  [200, 1_000, 6],
+  [200, 10, 12],
+])(
+  'a caller of %i keys and %i ms commits although callers keep arriving for each key',
+  async (keys, workMs, attemptsMax) => {
+    const { client, random } = await start()
+    const updates: Promise<void>[] = []
+    const arrive = (_: number, key = `p/${random.below(keys)}`): Promise<void> => {
+      updates.push(client.transact((tx) => add(tx, key)))
+      return sleep(workMs / 10)
+    }
+    const work = (tx: SpanTx): Promise<void> => times(keys, (at) => add(tx, `p/${at}`)).then(() => sleep(workMs))
+    await beside(1, arrive, () => client.transact(work, { attemptsMax }))
+    await Promise.all(updates)
+  },
+)

@@ -94,3 +94,18 @@ test('a frozen client costs one turn if each of its spans overlaps only the next
   expect(waitMs).toBeGreaterThan(100)
   expect(waitMs).toBeLessThan(3_000)
 })
+
+test('a caller that counts a log and deletes its oldest entry does not wait for the turn of an appender', async () => {
+  const cluster = await start()
+  const { client } = cluster
+  const waitsMs: number[] = []
+  const trim = (tx: SpanTx): Promise<void> => tx.count({ prefix: 'p/' }).then(() => tx.delete(row(waitsMs.length)))
+  await client.transact(async (tx) => {
+    await Array.fromAsync(tx.scan({ prefix: 'p/', reverse: true, limit: 1 }))
+    if (waitsMs.length < 2) await client.put(row(39), '')
+    waitsMs.push(await msOf(cluster, () => client.transact(trim)))
+    tx.put(row(40), '')
+  })
+  expect(waitsMs).toHaveLength(3)
+  expect(Math.max(...waitsMs)).toBeLessThan(50)
+})

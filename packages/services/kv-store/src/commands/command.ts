@@ -143,11 +143,12 @@ export function yieldedTurn(
   const written = writtenKeys(txn)
   let key = leader.earlierTurnAt(written, ticket, turn.writeOnlyTicket == null ? ['reads', 'unknown'] : ['reads'])
   for (const span of txn.spans) {
-    // A scan with a limit reaches further as its keys are deleted, so a waiter's span may share only one edge with this one.
-    const edge = written.some((one) => holds(span, one))
-      ? leader.earlierTurnAt([span.start, justBefore(span.end)], ticket, ['reads', 'unknown'])
-      : leader.earlierTurnAt([span.start], ticket, ['unknown'])
-    if (edge !== undefined) key ??= span.start
+    // A scan with a limit reaches further as its keys are deleted, so a waiter's span may share only the edge at which the
+    // scan begins. That is the end for a reverse scan, whose span starts at the last key that it has taken.
+    const edges = written.includes(span.start) ? [span.start, justBefore(span.end)] : [span.start]
+    const isChanged = written.some((one) => holds(span, one))
+    if (leader.earlierTurnAt(edges, ticket, isChanged ? ['reads', 'unknown'] : ['unknown']) !== undefined)
+      key ??= span.start
   }
   return key === undefined ? turn : { yieldsAt: keyBytes(key) }
 }
