@@ -3,16 +3,6 @@ import type { KnownFailure } from './judge.ts'
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    fault: 'A slow subscriber slows down its publishers, so other subscribers get their messages late or never.',
-    rows: ['sensors/slow-phone'],
-    excuses: ['slowestMsMax', /^the archive lost a message$/],
-  },
-  {
-    fault: 'A subscriber that drains a backlog delays the live messages of others.',
-    rows: ['sensors/backlog'],
-    excuses: ['slowestMsMax'],
-  },
-  {
     fault: 'The balancers make ranges and leaders that cost more than the further nodes gain.',
     rows: [
       'growth/13MB/64/3-to-4',

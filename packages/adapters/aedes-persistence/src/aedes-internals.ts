@@ -293,7 +293,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
   })
   wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
-    handlers.accept(new AedesLink(client, handlers.inFlightMax, (packet.keepalive ?? 0) * 1_000))
+    handlers.accept(new AedesLink(client, handlers.inFlightMax))
     own(client, packet, (error, success) => {
       if (error || success !== true) {
         done(error, success)
@@ -391,13 +391,11 @@ export function hostOf(given: AedesBroker): Host {
 class AedesLink implements Link {
   readonly requestedSession = null
   readonly receiveMax: number
-  readonly keepAliveMs: number
   readonly #client: PrivateClient
   /** Completes the SUBSCRIBE in progress, because aedes does not call back once the client has closed. */
   #completeClosed: (() => Promise<void>) | null = null
 
-  constructor(client: AedesClient, receiveMax: number, keepAliveMs: number) {
-    this.keepAliveMs = keepAliveMs
+  constructor(client: AedesClient, receiveMax: number) {
     this.receiveMax = receiveMax
     this.#client = client as PrivateClient
   }

@@ -15,7 +15,7 @@ const BURST_MAX = 10
 const TOPICS = ['a/1', 'a/2']
 const EXPIRY_SECONDS = 6
 const SETTLE_MS = 250
-/** No step starts this close to an expiry. Backpressure can delay a publisher by a second. */
+/** No step starts this close to an expiry. */
 const MARGIN_MS = 2_000
 /** The jobs of an offline member are passed on within this time. */
 const SCAN_MS = 5 * HEARTBEAT_MS
@@ -146,7 +146,9 @@ class History {
     }
     source.received.length = 0
     source.send(...burst.map((one) => ({ cmd: 'publish', ...one, properties: { messageExpiryInterval: seconds } })))
+    const startMs = Date.now()
     if (qos > 0) await source.expect(qos === 1 ? 'puback' : 'pubcomp', burst.length)
+    assert.ok(Date.now() - startMs < SETTLE_MS, 'the publisher waited for the subscriber')
   }
 
   async #changeRules(): Promise<void> {

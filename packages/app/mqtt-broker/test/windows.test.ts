@@ -1,4 +1,4 @@
-/** What waits for a subscriber's window: its publishers and its backlog, but not QoS 0. */
+/** What waits for a subscriber's window: its backlog, but not QoS 0. */
 import { describe, expect } from '@jest/globals'
 import { currentSimulation, sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
@@ -16,8 +16,8 @@ const WINDOW_OF_ONE = { protocolVersion: 5, properties: { sessionExpiryInterval:
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at))
 
-/** Acknowledges one QoS 1 message at each interval. @returns a function that stops it */
-function acknowledgeEvery(intervalMs: number, client: TestClient): () => void {
+/** Acknowledges one QoS 1 message at each interval. */
+function acknowledgeEvery(intervalMs: number, client: TestClient): void {
   let count = 0
   const timer = setInterval(() => {
     const next = client.all('publish')[count]
@@ -26,171 +26,16 @@ function acknowledgeEvery(intervalMs: number, client: TestClient): () => void {
     client.send({ cmd: 'puback', messageId: next.messageId })
   }, intervalMs)
   currentSimulation().defer(() => clearInterval(timer))
-  return () => clearInterval(timer)
 }
 
-/** Publishes ten messages at a time. @returns the simulated time that it took */
-async function stream(broker: FailingBroker, payloads: readonly string[], qos = 1): Promise<number> {
-  const [client, startMs] = [await broker.connect('source'), Date.now()]
+/** Publishes ten messages at a time. */
+async function stream(broker: FailingBroker, payloads: readonly string[], qos = 1): Promise<void> {
+  const client = await broker.connect('source')
   for (let at = 0; at < payloads.length; at += 10) {
     client.send(...payloads.slice(at, at + 10).map((payload) => publish(payload, qos)))
     while (client.all(qos === 1 ? 'puback' : 'pubcomp').length < at + 10) await sleep(2)
   }
-  return Date.now() - startMs
 }
-
-describe('backpressure', () => {
-  test.each([
-    ['a/b', false],
-    ['a/b', true],
-    ['$share/g/a/b', false],
-  ])('the queue of a prompt QoS 2 subscriber of %s does not overflow (dropOldest: %s)', async (filter, dropOldest) => {
-    const cluster = await startCluster()
-    const [one, two] = await cluster.brokers({ queueMax: 150, dropOldest })
-    const client = await (await two.connect('c')).subscribe(filter, 2)
-    // Slower than what counts as progress, but the client is not to blame.
-    two.faults.around = (_call, run) => sleep(600).then(run)
-    await stream(one, numbers(300), 2)
-    expect(await client.payloadsUpTo('299')).toEqual(numbers(300))
-    expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
-  })
-
-  test('a publisher with many messages in flight does not outrun a subscriber that takes 25 a second', async () => {
-    const cluster = await startCluster()
-    const [one, two] = await cluster.brokers({ queueMax: 1_500 })
-    const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1)
-    acknowledgeEvery(40, client)
-    ;(await one.connect('source')).send(...numbers(2_500).map((payload) => publish(payload)))
-    await sleep(60_000)
-    expect(client.payloads.length).toBeGreaterThan(1_400)
-    expect((await cluster.session('c'))?.qos12?.dropped).toBe(0)
-  })
-
-  test.each([900, 3_000])('a held publisher with %i messages in flight gets PINGRESP in time', async (count) => {
-    const [one, two] = await (await startCluster()).brokers()
-    acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))
-    const source = await one.connect('source', { keepalive: 10 })
-    source.send(...numbers(count).map((payload) => publish(payload)))
-    await sleep(1_000)
-    source.send({ cmd: 'pingreq' })
-    await sleep(3_000)
-    expect(source.all('pingresp')).toHaveLength(1)
-  })
-
-  test('a held publisher that falls silent is disconnected after its keep-alive', async () => {
-    const one = await (await startCluster()).broker({ queueMax: 100 })
-    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1))
-    const source = await one.connect('source', { keepalive: 2 })
-    source.send(...numbers(250).map((payload) => publish(payload)))
-    await sleep(500)
-    source.send(...numbers(20).map((payload) => publish(payload)))
-    await sleep(3_500)
-    expect(source.socket.destroyed).toBe(true)
-  })
-
-  test('a clean subscriber that makes progress is not disconnected for its backlog', async () => {
-    const one = await (await startCluster()).broker()
-    const client = await (await one.connect('c', { clean: true }, ['publish'])).subscribe('a/b', 1)
-    acknowledgeEvery(40, client)
-    await stream(one, Array<string>(200).fill('x'.repeat(256 * 1024)))
-    expect(one.errors).toEqual([])
-    await client.expect('publish', 200)
-  })
-
-  test.each([
-    ['stalls', 2_500],
-    ['trickles', 2_500],
-    ['disconnects', 1_500],
-    ['loses its broker', 6_500],
-  ])('a subscriber that %s lets its publisher go on', async (what, withinMs) => {
-    const [one, two] = await (await startCluster()).brokers({ queueMax: 100 })
-    const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1)
-    const stop = acknowledgeEvery(40, client)
-    const streamed = stream(one, numbers(400))
-    await sleep(3_000)
-    stop()
-    if (what === 'trickles') acknowledgeEvery(200, client)
-    if (what === 'disconnects') client.socket.destroy()
-    if (what === 'loses its broker') two.kill()
-    expect(await streamed).toBeGreaterThan(3_000)
-    expect(await streamed).toBeLessThan(3_000 + withinMs)
-  })
-
-  test.each([false, true])('a held publisher still receives its own subscriptions (clean: %s)', async (clean) => {
-    const one = await (await startCluster()).broker({ queueMax: 100 })
-    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
-    const bridge = await (await one.connect('bridge', { clean })).subscribe('a/b', 1)
-    bridge.send(...numbers(1_800).map((payload) => publish(payload, 1, { topic: 'up' })))
-    await sleep(500)
-    await stream(one, numbers(50))
-    await sleep(3_000)
-    expect(bridge.payloads).toHaveLength(50)
-  })
-
-  test('a hold is suspended before the publisher counts as a stalled subscriber', async () => {
-    const one = await (await startCluster()).broker({ queueMax: 200 })
-    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
-    const bridge = await (await one.connect('bridge')).subscribe('a/b', 1)
-    bridge.send(...numbers(200).map((payload) => publish(payload, 1, { topic: 'up' })))
-    await sleep(50)
-    bridge.send(...numbers(10).map(() => publish(Buffer.alloc(500_000), 1, { topic: 'other' })))
-    await sleep(50)
-    await stream(one, numbers(50))
-    await sleep(700)
-    expect(bridge.payloads).toHaveLength(50)
-  })
-
-  test.each([
-    ['DISCONNECT', { cmd: 'disconnect' }, []],
-    ['an invalid packet', publish('x', 1, { topic: '#' }), ['protocol error: the topic has a wildcard']],
-  ])('a hold ends with %s, although the socket stays open', async (_what, last, errors) => {
-    const one = await (await startCluster()).broker({ queueMax: 100 })
-    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1))
-    const source = await one.connect('source', { keepalive: 1 })
-    source.send(...numbers(200).map((payload) => publish(payload)))
-    await sleep(200)
-    source.send(...numbers(10).map((payload) => publish(payload)))
-    await sleep(10)
-    source.send(last)
-    await sleep(100)
-    expect([source.all('puback').length, source.socket.destroyed]).toEqual([210, true])
-    expect(one.errors).toEqual(errors)
-  })
-
-  test.each([
-    ['jobs without a Receive Maximum', '$share/g/a/b', 5, 0],
-    ['a burst long after another message', 'a/b', 4, 1_500],
-  ])('a publisher whose acknowledgements are unread can take %s', async (_what, filter, protocolVersion, pauseMs) => {
-    const one = await (await startCluster()).broker({ queueMax: 200 })
-    acknowledgeEvery(40, await (await one.connect('c', {}, ['publish'])).subscribe('up', 1))
-    const bridge = await (await one.connect('bridge', { clean: true, protocolVersion })).subscribe(filter, 1)
-    const large = 'x'.repeat(500_000)
-    bridge.send(...numbers(250).map((payload) => publish(payload, 1, { topic: 'up' })))
-    await sleep(50)
-    bridge.send(...numbers(12).map(() => publish(large, 1, { topic: 'other' })))
-    await sleep(50)
-    ;(await one.connect('first')).send(publish('first'))
-    await sleep(pauseMs)
-    await stream(one, Array<string>(100).fill(large))
-    expect(one.errors).toEqual([])
-    await bridge.expect('publish', 101)
-  })
-
-  test('a held publisher delays neither other publishers nor its own successor', async () => {
-    const [one, two] = await (await startCluster()).brokers()
-    acknowledgeEvery(40, await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1))
-    const [held, other] = [await one.connect('held'), await one.connect('other')]
-    held.send(...numbers(800).map((payload) => publish(payload)))
-    await sleep(500)
-    held.send(publish('last'))
-    other.send(publish('x', 1, { topic: 'x' }))
-    await sleep(500)
-    expect([held.all('puback').length <= 800, other.all('puback').length]).toEqual([true, 1])
-    const startMs = Date.now()
-    await one.connect('held')
-    expect(Date.now() - startMs).toBeLessThan(300)
-  })
-})
 
 test.each([
   [0, 'returns at once'],

@@ -1,6 +1,5 @@
 /** Puts the engine of one broker together. docs/internals/mqtt.md describes the path of a message. */
 import type { BrokerState } from '@base-kv/broker-state/internal'
-import { Backpressure } from './publishing/backpressure.ts'
 import { BatchGate } from './publishing/batch-gate.ts'
 import { Connections } from './sessions/connections.ts'
 import { Departures } from './groups/departures.ts'
@@ -80,7 +79,6 @@ export class Engine {
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
-      backpressure: new Backpressure(broker),
       throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),

@@ -115,8 +115,6 @@ export interface Link {
   write(packet: LinkPacket, done?: () => void): void
   /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It must store the change and call back on a closed connection too. */
   changeSubscriptions(packet: Packet, done: Done): void
-  /** The client's keep-alive interval; 0 if it has none. */
-  readonly keepAliveMs: number
   refreshKeepAlive(): void
   /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */
   refreshDrainTimeout(): void

@@ -65,7 +65,6 @@ export class ClientLink implements Link, ServerClient {
   readonly #reader: PacketReader
   #encoder = new PacketEncoder(0)
   #handlers: LinkHandlers | null = null
-  keepAliveMs = 0
   #keepAliveTimer: NodeJS.Timeout | undefined
   /** The client's topic aliases. */
   readonly #topics: (string | undefined)[] = []
@@ -120,7 +119,6 @@ export class ClientLink implements Link, ServerClient {
 
   startKeepAlive(seconds: number): void {
     if (seconds === 0 || this.closed) return
-    this.keepAliveMs = seconds * 1_000
     const timeOut = (): void => this.fail(reasonError(Reason.keepAliveTimeout, 'keep alive timeout'))
     // [MQTT-3.1.2-24]
     this.#keepAliveTimer = setTimeout(timeOut, seconds * 1_500 + 1)

@@ -7,7 +7,6 @@ import {
   type SeenTokens,
 } from '@base-kv/broker-state/internal'
 import { checkAcknowledgement } from '../packets/acknowledgements.ts'
-import type { Backpressure } from '../publishing/backpressure.ts'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
@@ -21,21 +20,17 @@ import { RetainedVersions } from '../retained/retained-versions.ts'
 import { type Backlog, SendBuffer } from './send-buffer.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
 import type { StoredQueue } from './stored-queue.ts'
-import { SubscriberPace } from './subscriber-pace.ts'
 import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
 /** Publishers whose live QoS 2 messages are deduplicated. */
 const PUBLISHERS_MAX = 1_024
 /** Above this, no live message is accepted for the client. The queue and retained messages have windows instead. */
 export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
-/** Above this, the client lags. The rest is for the batches that its publishers have in flight. */
-const LAGGING_BYTES = UNSENT_BYTES_MAX / 4
 /** Topics whose retained version a persistent session remembers. */
 const SESSION_TOPICS = 2_048
 
 export interface OutboundDeps {
   readonly broker: Host
-  readonly backpressure: Backpressure
   readonly jobs: JobHandover
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
@@ -59,7 +54,6 @@ export class Outbound {
   readonly #deps: OutboundDeps
   readonly #link: Link
   readonly #buffer: SendBuffer
-  readonly #pace: SubscriberPace
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
@@ -88,11 +82,6 @@ export class Outbound {
       allWritten: () => this.sender?.roomGrew(),
       grantedQos,
     }))
-    this.#pace = new SubscriberPace({
-      backpressure: deps.backpressure,
-      isLagging: () => this.#isLagging,
-      isIdle: () => buffer.backlog.inFlight === 0,
-    })
     this.sender =
       stored &&
       new QueueSender({
@@ -106,7 +95,6 @@ export class Outbound {
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
-        waited: (ms) => this.#pace.credit(ms),
         sendUnqueued: (packet) => this.#sendOverflowed(packet),
       })
     this.retained = new RetainedSender({
@@ -123,17 +111,6 @@ export class Outbound {
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
     return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
-  }
-
-  /** Whether messages for the client, or their publishers, wait until it acknowledges earlier ones. */
-  get awaitsAcknowledgements(): boolean {
-    const { inFlight, buffered } = this.backlog
-    return inFlight > 0 && (buffered > 0 || this.#isLagging || Boolean(this.sender?.hasBacklog))
-  }
-
-  /** See `SubscriberPace.credit`. */
-  credit(ms: number): void {
-    this.#pace.credit(ms)
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -167,7 +144,6 @@ export class Outbound {
   }
 
   close(): void {
-    this.#pace.release()
     const held = (this.#held?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
     this.#held = null
     this.unfinishedJobs = [...this.#buffer.close(), ...held, ...this.unfinishedJobs]
@@ -219,7 +195,6 @@ export class Outbound {
     const isQueued = this.sender?.acknowledge(messageId, isFinal)
     if (isFinal) this.#buffer.completed(messageId)
     else this.#buffer.received(messageId)
-    if (isFinal && sent) this.#pace.completed()
     if (isQueued) return null
     if (isFinal) {
       this.sender?.roomGrew()
@@ -231,10 +206,6 @@ export class Outbound {
       this.sender.releaseUnqueued(messageId)
     }
     return null
-  }
-
-  get #isLagging(): boolean {
-    return this.#buffer.bytes > LAGGING_BYTES || Boolean(this.sender?.isHalfFull)
   }
 
   get #isFull(): boolean {
@@ -254,7 +225,6 @@ export class Outbound {
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
       if (qos > 0 && this.sender) return this.#announce(packet, this.sender)
-      if (qos > 0 && !(this.#isLagging && this.#isDenied(packet))) this.#pace.arrived(packet)
       if (this.#isRetransmission(packet)) return
     }
     if (this.#isFull) return this.#refuse(packet, qos)
@@ -270,7 +240,6 @@ export class Outbound {
     const isQueued = !hasOverflowed(packet, this.#link.client.id)
     // The host only counts it. It must not take the memory of allowed messages.
     if (!isQueued && this.#isDenied(packet)) return void this.#authorize(packet, 0, null)
-    this.#pace.arrived(packet)
     sender.published(isQueued ? null : packet)
   }
 

@@ -9,7 +9,7 @@
 import { isMembersTopic } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
-import { Overflow, OVERFLOW_BYTES_MAX } from './overflow.ts'
+import { Overflow } from './overflow.ts'
 import type { Packet } from '../packets/packet.ts'
 import { needsNoWrite, ReadAhead } from './read-ahead.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
@@ -46,8 +46,6 @@ export interface QueueSenderDeps {
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
-  /** The client's next packets have waited this long for the cluster. */
-  waited(ms: number): void
 }
 
 interface InFlight extends QueueEntry {
@@ -104,12 +102,6 @@ export class QueueSender {
   /** Whether the client lags: the queue holds more than the last round or the window could take. */
   get hasBacklog(): boolean {
     return !this.#hasReadAll || (this.#mayHaveMore && this.#room === 0)
-  }
-
-  /** Whether the unsent messages take half of the queue, or half of the memory for those outside it. */
-  get isHalfFull(): boolean {
-    const { count, bytes } = this.#overflow
-    return 2 * (this.#end - this.#next + count) > this.#deps.attached.capacity || 2 * bytes > OVERFLOW_BYTES_MAX
   }
 
   /** The number of messages that wait in memory because they are not in the queue. */
@@ -309,10 +301,8 @@ export class QueueSender {
   async #run(): Promise<void> {
     // Lets the rest of a frame of live messages, or of a socket read, join this round.
     await Promise.resolve()
-    const [startMs, isAwaited] = [performance.now(), this.#limit > 0 || this.#release.size > 0]
     try {
       await this.#advance()
-      if (isAwaited) this.#deps.waited(performance.now() - startMs)
       if (this.#hasDeliveredAll) void this.#deps.record.saveUnmarkedEnd(0)
     } catch (thrown) {
       this.#fail(thrown)

@@ -136,7 +136,6 @@ export class GroupPublisher {
     const { forwarded, expirySeconds, refusedBy } = properties ?? {}
     if (forwarded ?? expirySeconds) packet.properties = { forwarded, expirySeconds }
     if (qos > 0 && brokerOf(member)) packet.properties = { ...packet.properties, membership: member.incarnation ?? 0 }
-    if (qos > 0 && original.clientId) packet.properties = { ...packet.properties, publisher: original.clientId }
     if (refusedBy) packet.properties = { ...packet.properties, refusedBy }
     if (messageExpiry) packet.messageExpiry = messageExpiry
     const isQueued = qos > 0 && brokerOf(member) === ''

@@ -49,8 +49,6 @@ export interface LivePacket extends Packet {
     readonly connection?: { readonly openedMs: number; readonly isClean: boolean }
     /** In the copy for a clean group member: the incarnation of its route. */
     readonly membership?: number
-    /** In the copy for a group member, which has no `clientId`: the publisher. */
-    readonly publisher?: string
     /** In a job: the members that could not be sent it although they subscribe. It does not return to them. */
     readonly refusedBy?: readonly string[]
   }

@@ -3,7 +3,6 @@
  * request runs alone. A message is acknowledged only after it is stored for all its persistent subscribers.
  */
 import type { Host, Link } from '../host.ts'
-import { type Backpressure, KEEP_ALIVE_MS } from './backpressure.ts'
 import type { BatchGate } from './batch-gate.ts'
 import { checkMessage, sizeOf, takeBatch } from '../packets/message-limits.ts'
 import { type Done, type LinkPacket, type Packet, publishIds } from '../packets/packet.ts'
@@ -23,16 +22,11 @@ export interface InboundSession {
   verify(isRequired: boolean): Promise<void>
   changeSubscriptions(packet: Packet): Promise<void>
   disconnect(): Promise<void>
-  /** Whether messages for the client, or their publishers, wait until it acknowledges earlier ones. */
-  awaitsAcknowledgements(): boolean
-  /** A hold leaves the client's acknowledgements unread for this long, which must not count as a stall. */
-  credit(ms: number): void
 }
 
 export interface InboundDeps {
   readonly broker: Host
   readonly publishGate: BatchGate
-  readonly backpressure: Backpressure
 }
 
 interface Request {
@@ -55,19 +49,14 @@ export class Inbound {
   readonly #broker: Host
   readonly #link: Link
   readonly #gate: BatchGate
-  readonly #backpressure: Backpressure
   readonly #waiting: Request[] = []
   #waitingBytes = 0
   readonly #unreleased = new Set<number>()
   #session: InboundSession | null = null
   #running: Promise<void> | null = null
-  #hasEnded = false
-  /** A ping may have been waiting in the socket since this time. */
-  #unansweredSinceMs = 0
 
-  constructor(link: Link, { broker, publishGate, backpressure }: InboundDeps) {
+  constructor(link: Link, { broker, publishGate }: InboundDeps) {
     this.#gate = publishGate
-    this.#backpressure = backpressure
     this.#broker = broker
     this.#link = link
   }
@@ -87,12 +76,6 @@ export class Inbound {
     this.#schedule()
   }
 
-  /** Call it when no more requests can follow. It ends a hold, because the will and a successor wait for the last batches. */
-  end(): void {
-    this.#hasEnded = true
-    this.#backpressure.wake(this.#link.client.id)
-  }
-
   /** Requests that arrived before the connection closed still take effect. */
   async idle(): Promise<void> {
     await this.#running
@@ -102,14 +85,6 @@ export class Inbound {
     return this.#waiting.length > WAITING_PACKETS || this.#waitingBytes > WAITING_BYTES
   }
 
-  /** Backpressure applies only if a QoS 1 or 2 message waits. */
-  get #isHeld(): boolean {
-    if (this.#hasEnded || !this.#backpressure.isHeld(this.#link)) return false
-    // The acknowledgements are in the unread socket, so a hold would make the client's own queue overflow.
-    if (this.#isFull && this.#session?.awaitsAcknowledgements()) return false
-    return this.#waiting.some((one) => isPublish(one) && one.reply)
-  }
-
   #schedule(): void {
     const session = this.#session
     // Deferred so that all packets of one socket read join the batch.
@@ -117,15 +92,8 @@ export class Inbound {
   }
 
   async #run(session: InboundSession): Promise<void> {
-    this.#unansweredSinceMs = performance.now()
     try {
       for (let first; (first = this.#waiting[0]);) {
-        if (isBatched(first) && this.#isHeld)
-          await this.#backpressure.wait(
-            this.#link,
-            () => this.#isHeld,
-            () => this.#keepAlive(),
-          )
         let batch = isBatched(first) ? [] : this.#waiting.splice(0, 1)
         if (isBatched(first)) await this.#gate.run(() => this.#publish((batch = this.#nextBatch()), session))
         else if (first.packet.cmd === 'disconnect') await session.disconnect()
@@ -144,25 +112,11 @@ export class Inbound {
     this.#running = null
   }
 
-  /** A held client's ping can be behind more messages than the broker reads. Without an answer, the client would disconnect. */
-  #keepAlive(): void {
-    const link = this.#link
-    if (!this.#isFull) return
-    this.#session?.credit(KEEP_ALIVE_MS)
-    link.refreshKeepAlive()
-    if (link.isFull || link.keepAliveMs === 0) return
-    if (performance.now() - this.#unansweredSinceMs < link.keepAliveMs / 4) return
-    this.#unansweredSinceMs = performance.now()
-    link.write({ cmd: 'pingresp' })
-  }
-
-  /** Has at most one step of each QoS 2 handshake, and one QoS 1 or 2 message of a held client. */
+  /** Has at most one step of each QoS 2 handshake. */
   #nextBatch(): Request[] {
     const ids = new Set<number>()
-    let messagesLeft = this.#isHeld ? 1 : Infinity
     return takeBatch(this.#waiting, (one) => {
       if (!isBatched(one) || ids.has(one.messageId)) return false
-      if (isPublish(one) && one.reply && messagesLeft-- === 0) return false
       if (one.reply === 'pubrec' || one.reply === 'pubcomp') ids.add(one.messageId)
       return true
     })

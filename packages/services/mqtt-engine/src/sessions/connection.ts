@@ -71,7 +71,6 @@ export class Connection {
       malformed: (error) => this.#refuse(error),
       closed: (will) => {
         this.#outbound?.close()
-        this.#inbound.end()
         this.#closed.resolve(this.#hasWill ? will : null)
       },
     })
@@ -136,8 +135,6 @@ export class Connection {
       receipts: session.isClean ? new LocalReceipts() : new StoredReceipts(session.owned, this.#deps.inboxes),
       verify: (isRequired) => this.#verify(isRequired).catch(this.#throwUnlessLeftEarly),
       changeSubscriptions: (packet) => this.#changeSubscriptions(packet, outbound).catch(this.#throwUnlessLeftEarly),
-      awaitsAcknowledgements: () => outbound.awaitsAcknowledgements,
-      credit: (ms) => outbound.credit(ms),
       disconnect: async () => {
         await outbound.finish()
         this.link.close()
@@ -208,7 +205,6 @@ export class Connection {
       case 'disconnect':
         // A message that is taken from the queue now would count as sent.
         this.#outbound?.sender?.pause()
-        this.#inbound.end()
         return this.#inbound.add(packet)
       case 'puback':
       case 'pubrec':
@@ -233,7 +229,6 @@ export class Connection {
   /** Earlier messages are acknowledged first, or the client would retransmit them on every attempt. */
   #refuse(error: Error): void {
     this.link.pause()
-    this.#inbound.end()
     if (this.#early?.length) this.#earlyViolation = error
     else void this.#inbound.idle().then(() => this.link.fail(error))
   }
