@@ -18,8 +18,6 @@ interface Known {
   readonly name: string
   readonly account: Account
   readonly digest: string
-  /** This broker has run with other rules for the account. */
-  readonly hasChanged: boolean
 }
 
 /** Belongs to one version of the users file. */
@@ -39,9 +37,7 @@ export class Principals {
         0,
         DIGEST_CHARS,
       )
-      const before = previous && previous.#byName.get(name)
-      const hasChanged = previous !== null && (before?.digest !== digest || before.hasChanged)
-      const known: Known = { name, account, digest, hasChanged }
+      const known: Known = { name, account, digest }
       this.#byName.set(name, known)
       this.#byAccount.set(account, known)
     }
@@ -71,11 +67,7 @@ export class Principals {
       { user: user ?? undefined, clientId },
       known.flatMap(({ account }) => account.deny.subscribe),
     )
-    const rights: Rights = {
-      topics,
-      areAsAtLogin,
-      haveChanged: !areAsAtLogin || known.some((one) => one.hasChanged),
-    }
+    const rights: Rights = { topics, areAsAtLogin }
     if (this.#rights.size >= CACHED_MAX) this.#rights.clear()
     this.#rights.set(key, rights)
     return rights

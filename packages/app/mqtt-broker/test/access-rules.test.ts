@@ -1,4 +1,4 @@
-/** Access rules never cost a client its allowed messages. backlog.test.ts has random histories. */
+/** Denied messages stay out of queues, and a changed rule deletes nothing. backlog.test.ts has random histories. */
 import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
 import {
@@ -34,32 +34,24 @@ async function backlogAt(broker: FailingBroker, fields = {}): Promise<string[]> 
   return client.payloads
 }
 
-test.each([
-  ['a/+', false],
-  ['a/+', true],
-  [GROUP, false],
-])(
-  'a broker that restarts with a new denial makes room in the queue of %s (dropOldest: %s)',
-  async (filter, dropOldest) => {
-    const cluster = await startCluster()
-    const before = await ruledBroker(cluster, OPEN, { queueMax: 10, dropOldest })
-    await subscribeAndLeave(before, filter)
-    await send(before, ['alarm', ...times(9, 'raw')])
-    await before.server.close()
-    const after = await ruledBroker(cluster, NO_RAW, { id: before.id })
-    await send(after, [...times(20, 'raw'), ...times(9, 'alarm')])
-    expect(await backlogAt(after)).toEqual(times(10, 'alarm'))
-  },
-)
-
-test('a denial that is undone before the queue is needed discards nothing', async () => {
-  const one = await ruledBroker(await startCluster(), OPEN)
-  await subscribeAndLeave(one)
-  await send(one, ['raw'])
+test.each(['a/+', GROUP])('a denial that is undone deletes nothing from a full queue of %s', async (filter) => {
+  const one = await ruledBroker(await startCluster(), OPEN, { queueMax: 20 })
+  await subscribeAndLeave(one, filter)
+  await send(one, times(12, 'raw'))
   one.setRules(NO_RAW)
-  await send(one, ['raw', 'alarm'])
+  await send(one, [...times(7, 'raw'), 'alarm'])
+  await sleep(10 * HEARTBEAT_MS)
   one.setRules(OPEN)
-  expect(await backlogAt(one)).toEqual(['raw', 'raw', 'alarm'])
+  expect(await backlogAt(one)).toEqual([...times(19, 'raw'), 'alarm'])
+})
+
+test.each([false, true])('a new denial protects a queue after a reconnect (dropOldest: %s)', async (dropOldest) => {
+  const one = await ruledBroker(await startCluster(), OPEN, { queueMax: 10, dropOldest })
+  await subscribeAndLeave(one)
+  one.setRules(NO_RAW)
+  await (await one.connect('c')).disconnect()
+  await send(one, ['alarm', ...times(20, 'raw'), 'alarm'])
+  expect(await backlogAt(one)).toEqual(times(2, 'alarm'))
 })
 
 test('a session follows the rules of the user that resumed it last', async () => {
@@ -122,7 +114,7 @@ test.each(['offline', 'connected'])(
   },
 )
 
-test.each([true, false])('QoS 2 jobs that two brokers move at once run once (clean: %s)', async (clean) => {
+test.each([true, false])('QoS 2 jobs that two brokers deny at once run once (clean: %s)', async (clean) => {
   const cluster = await startCluster()
   const [one, two] = [await ruledBroker(cluster, OPEN, { queueMax: 40 }), await ruledBroker(cluster, OPEN)]
   for (const filter of [GROUP, 'b']) await subscribeAndLeave(one, filter)
@@ -206,15 +198,6 @@ test.each([
   if (state === 'stopped') await home.server.close()
   await send(one, times(15, 'raw'))
   expect(await backlogAt(await ruledBroker(cluster, OPEN))).toEqual(times(15, 'raw'))
-})
-
-test('a new denial discards nothing while the queue is at most half full', async () => {
-  const one = await ruledBroker(await startCluster(), OPEN, { queueMax: 40 })
-  await subscribeAndLeave(one)
-  one.setRules(NO_RAW)
-  for (const name of times(20, 'raw')) await send(one, [name])
-  one.setRules(OPEN)
-  expect(await backlogAt(one)).toEqual(times(20, 'raw'))
 })
 
 test('a stream of denied messages does not cost a read for each subscriber and message', async () => {

@@ -23,6 +23,9 @@ interface Waiting extends Message {
   qosMin: number
   /** The queue may have been full, so the message has no guarantees. */
   readonly mayOverflow: boolean
+  /** The rules of the client's login kept it out of the queue. */
+  readonly isWithheld: boolean
+  /** It was withheld, or denied while the client was connected, so the broker may have discarded it. */
   wasDenied: boolean
 }
 
@@ -39,6 +42,8 @@ export class SubscriberModel {
   #window = 0
   #qos: number | null = null
   #denied: readonly string[] = []
+  /** The denials at the last CONNECT or SUBSCRIBE. */
+  #deniedAtLogin: readonly string[] = []
 
   constructor(queueMax: number) {
     this.#queueMax = queueMax
@@ -53,6 +58,8 @@ export class SubscriberModel {
     if (isClean) this.#end()
     this.#session = isClean ? 'clean' : 'persistent'
     this.#window = window
+    this.#deniedAtLogin = this.#denied
+    this.deny(this.#denied)
   }
 
   disconnect(): void {
@@ -65,23 +72,27 @@ export class SubscriberModel {
 
   subscribe(qos: number): void {
     this.#qos = qos
+    this.#deniedAtLogin = this.#denied
     for (const one of this.#waiting) one.qosMin = Math.min(one.qosMin, qos)
   }
 
   deny(topics: readonly string[]): void {
     this.#denied = topics
+    if (this.#window === 0) return
     for (const one of [...this.#waiting, ...this.#toResend.values()]) one.wasDenied ||= !this.#allows(one.topic)
   }
 
   publish(message: Message): void {
     const qos = Math.min(message.qos, this.#qos ?? 0)
-    const wasDenied = !this.#allows(message.topic)
+    const isDenied = !this.#allows(message.topic)
+    const isWithheld = isDenied && String(this.#denied) === String(this.#deniedAtLogin)
+    const wasDenied = isWithheld || (isDenied && this.#window > 0)
     if (this.#qos === null || (qos === 0 && (this.#window === 0 || wasDenied))) return
-    // Neither a denied nor an expired message may take the place of this one.
-    const queued = this.#waiting.filter((one) => one.qos > 0 && this.#allows(one.topic) && one.expiresMs > Date.now())
+    // Neither a withheld nor an expired message may take the place of this one.
+    const queued = this.#waiting.filter((one) => one.qos > 0 && !one.isWithheld && one.expiresMs > Date.now())
     const isFull = queued.length + this.inFlight.size + this.#toResend.size >= this.#queueMax
     const mayOverflow = qos > 0 && this.#session === 'persistent' && (isFull || wasDenied)
-    this.#waiting.push({ ...message, qos, qosMin: qos, mayOverflow, wasDenied })
+    this.#waiting.push({ ...message, qos, qosMin: qos, mayOverflow, isWithheld, wasDenied })
   }
 
   /** Checks what holds for every PUBLISH. @returns whether it is the first for its message */

@@ -52,15 +52,9 @@ export class Engine {
     const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
     const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
     const dispatcher = new Dispatcher(broker, { tenant, state })
-    const groups = new GroupPublisher(broker, {
-      tenant,
-      state,
-      dispatcher,
-      members,
-      screen: (copies) => screen.apply(copies),
-    })
+    const screen = new QueueScreen({ broker, sessions, detector })
+    const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
     const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
-    const screen: QueueScreen = new QueueScreen({ broker, sessions, detector, jobs })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
     const life = new SessionLife(broker, { state, sessions, detector, jobs })

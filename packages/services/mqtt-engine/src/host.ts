@@ -22,8 +22,6 @@ export interface Rights {
   }
   /** The client had the same rules when its subscription was stored. */
   readonly areAsAtLogin: boolean
-  /** Messages may have been queued under other rules. */
-  readonly haveChanged: boolean
 }
 
 export interface AccessRules {

@@ -123,7 +123,7 @@ export class Departures implements GroupUpkeep {
     // A client that has just returned passes them on itself.
     if (!session.detachedMs && !detector.isDead(session.broker ?? '')) return false
     const owned = { tenant: sessions.options.tenant, client, version: session.version ?? null }
-    await jobs.clearDenied(owned, { isDenied: (topic) => isDenied(rights, shared, topic) })
+    await jobs.moveDenied(owned, (topic) => isDenied(rights, shared, topic))
     return false
   }
 

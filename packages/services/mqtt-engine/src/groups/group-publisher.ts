@@ -10,6 +10,7 @@ import { inOrderOfPreference, type Job, MemberChoice } from './member-choice.ts'
 import { type MemberStates, membershipOfRoute, Rank } from './member-states.ts'
 import { keptPacket } from '../packets/packet-bytes.ts'
 import type { LivePacket } from '../packets/packet.ts'
+import type { QueueScreen } from '../publishing/queue-screen.ts'
 import { publisherName } from '../publishing/receipts.ts'
 import { Reason, refusal } from '../packets/reasons.ts'
 import { isPermanent } from '../retry.ts'
@@ -37,8 +38,7 @@ export interface GroupPublisherDeps {
   readonly state: BrokerState
   readonly dispatcher: Dispatcher
   readonly members: MemberStates
-  /** See `QueueScreen.apply`. */
-  screen(copies: readonly Dispatched[]): Promise<void>
+  readonly screen: QueueScreen
 }
 
 interface GroupJob extends Job {
@@ -77,8 +77,8 @@ export class GroupPublisher {
         const member = await choice.take(job)
         if (member) copies.push(this.#copyFor(member, job, choice.optionsOf(member)))
       }
-      // The screen waits for the jobs that it passes on, so those must not wait for it.
-      await this.#deps.screen(copies.filter(({ job }) => !job.mustFit))
+      // A job that must fit has a member that may receive it.
+      await this.#deps.screen.apply(copies.filter(({ job }) => !job.mustFit))
       await this.#deps.dispatcher.store(copies)
       jobs = []
       for (const copy of copies) {

@@ -8,7 +8,6 @@ import {
   membershipOf,
   membersTopic,
   publishedTopic,
-  type PublishId,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
@@ -20,7 +19,6 @@ import { sizeOf } from '../packets/message-limits.ts'
 import { hasSameOwner, type OwnedSession, SessionLost } from '../sessions/owned-session.ts'
 import { fromBytes } from '../packets/packet-bytes.ts'
 import type { Client, LivePacket } from '../packets/packet.ts'
-import { publisherName } from '../publishing/receipts.ts'
 import { isPermanent, retryUnlessRejected } from '../retry.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
 
@@ -41,14 +39,8 @@ export interface JobHandoverDeps {
   isLeaving(client: string): boolean
 }
 
-export interface Denial {
-  /** @param topic as it is queued */
-  isDenied(topic: string, wasSent: boolean): boolean
-  /** Also removes the denied messages that no other member takes, and those that are not jobs. */
-  readonly discardsRest?: boolean
-  /** The sequence number after which to start. */
-  readonly after?: number | null
-}
+/** @param topic as it is queued */
+type IsDenied = (topic: string, wasSent: boolean) => boolean
 
 /** A QoS 2 message that may have been sent must be completed with its client [MQTT-4.8.2-5]. */
 const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePacket[] =>
@@ -58,13 +50,6 @@ const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePac
   })
 
 const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMembersTopic(topic ?? '')
-
-/**
- * Several brokers can move a denied job at once. With the same ID they prefer the same member, which drops the second copy.
- * A job gets a new origin whenever it is assigned, so a later move has another ID.
- */
-const moveId = (client: string, { qos, brokerId, brokerCounter = 0 }: LivePacket): PublishId | undefined =>
-  qos === 2 ? { publisher: publisherName(`moved ${brokerId} ${client}`), token: brokerCounter, floor: 0 } : undefined
 
 export class JobHandover {
   readonly #deps: JobHandoverDeps
@@ -122,30 +107,20 @@ export class JobHandover {
     return this.#passOn(client, [job], () => {})
   }
 
-  /**
-   * Moves the denied jobs of a queue to the members that can take them.
-   * @returns the last sequence number examined
-   */
-  async clearDenied(owned: OwnedSession, { isDenied, discardsRest, after = null }: Denial): Promise<number | null> {
-    let last = after
-    const isOwned = await this.#forPages(owned, after, async (messages) => {
-      const denied = removableOf(messages.filter(({ topic, messageId }) => isDenied(topic ?? '', messageId != null)))
-      const settle = async (one: LivePacket, isAssigned: boolean): Promise<void> => {
-        if (isAssigned || discardsRest) await this.#remove(owned, one)
-      }
-      await Promise.all(denied.filter((one) => !isJob(one)).map((one) => settle(one, false)))
-      await this.#passOn(owned.client, denied.filter(isJob), settle, {
-        mustFit: true,
-        isLastAttempt: Boolean(discardsRest),
-      })
-      last = messages.at(-1)?.sequence ?? last
+  /** Moves the denied jobs of a queue to the members that can take them. The others stay in the queue. */
+  async moveDenied(owned: OwnedSession, isDenied: IsDenied): Promise<void> {
+    const settle = async (job: LivePacket, isAssigned: boolean): Promise<void> => {
+      if (isAssigned) await this.#remove(owned, job)
+    }
+    await this.#forPages(owned, (messages) => {
+      const denied = messages.filter((one) => isJob(one) && isDenied(one.topic ?? '', one.messageId != null))
+      return this.#passOn(owned.client, removableOf(denied), settle, { mustFit: true })
     })
-    return isOwned ? last : after
   }
 
   /** @returns false if the session has another version */
   #emptyQueue(owned: OwnedSession): Promise<boolean> {
-    return this.#forPages(owned, null, (messages) =>
+    return this.#forPages(owned, (messages) =>
       this.#passOn(owned.client, removableOf(messages.filter(isJob)), (job) => this.#remove(owned, job)),
     )
   }
@@ -157,11 +132,15 @@ export class JobHandover {
   /** @returns false if the session has another version */
   async #forPages(
     owned: OwnedSession,
-    startAfter: number | null,
     visit: (messages: readonly v1.QueuedMessage.$Properties[]) => Promise<void>,
   ): Promise<boolean> {
-    for (let after = startAfter; ;) {
-      const page = await this.#deps.state.inboxes.fetch({ ...owned, after, limit: PAGE_JOBS, withExpired: true })
+    for (let after: number | null = null; ;) {
+      const page: v1.FetchReply.$Properties = await this.#deps.state.inboxes.fetch({
+        ...owned,
+        after,
+        limit: PAGE_JOBS,
+        withExpired: true,
+      })
       await visit(page.messages ?? [])
       if (page.isEnd) return page.result !== CONFLICT
       after = page.messages?.at(-1)?.sequence ?? 0
@@ -172,14 +151,13 @@ export class JobHandover {
    * A job whose group has no other member ends with the subscription.
    * @param passed called for each job that needs no retry
    * @param mustFit see `SharedMessage`
-   * @param isLastAttempt allows deduplication. A full queue also records the ID, and would drop a later attempt as a duplicate
    * @throws the first failure
    */
   async #passOn(
     client: string,
     jobs: readonly LivePacket[],
     passed: (job: LivePacket, isAssigned: boolean) => unknown,
-    { mustFit = false, isLastAttempt = false } = {},
+    { mustFit = false } = {},
   ): Promise<void> {
     const { tenant, state, groups } = this.#deps
     const match = topicMatcher(state, tenant)
@@ -190,8 +168,7 @@ export class JobHandover {
       const routes = isExpired(job) ? [] : this.#successors(client, job, matched[at] ?? [])
       const { isAssigned = false } = await new Promise<SharedMessage>((resolve, reject) => {
         const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve(message))
-        const id = isLastAttempt ? moveId(client, job) : undefined
-        const message: SharedMessage = { packet, id, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
+        const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
         groups.publish(message)
       })
       await passed(job, isAssigned)

@@ -38,10 +38,6 @@ export function isDenied(rights: Rights, subscriptions: Subscriptions, topic: st
 
 /** Whether the client may receive every message that matches the subscriptions. */
 export const allowsAll = ({ topics }: Rights, subscriptions: Subscriptions): boolean =>
-  filtersOf(subscriptions).every((filter) => topics.hasFilter(filter) && !topics.deniesPartOf(filter))
-
-export const allowsSome = ({ topics }: Rights, subscriptions: Subscriptions): boolean =>
-  filtersOf(subscriptions).some((filter) => topics.hasFilter(filter))
-
-const filtersOf = (subscriptions: Subscriptions): string[] =>
-  subscriptions.map(({ filter }) => publishedTopic(filter ?? ''))
+  subscriptions
+    .map(({ filter }) => publishedTopic(filter ?? ''))
+    .every((filter) => topics.hasFilter(filter) && !topics.deniesPartOf(filter))

@@ -118,7 +118,7 @@ export class Connection {
     const isDenied = (topic: string, wasSent: boolean): boolean =>
       broker.access?.mayReceive(this.link.client, publishedTopic(topic)) === false ||
       (!wasSent && filters.some((filter) => matches(filter.split('/'), topic.split('/'))))
-    if (this.#session) await jobs.clearDenied(this.#session.owned, { isDenied })
+    if (this.#session) await jobs.moveDenied(this.#session.owned, isDenied)
   }
 
   /** Called after CONNACK. Resolves when the first page of the backlog is sent. */
