@@ -293,7 +293,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
   })
   wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
-    handlers.accept(new AedesLink(client, handlers.inFlightMax))
+    handlers.accept(new AedesLink(client, packet.protocolVersion ?? 0, handlers.inFlightMax))
     own(client, packet, (error, success) => {
       if (error || success !== true) {
         done(error, success)
@@ -390,12 +390,14 @@ export function hostOf(given: AedesBroker): Host {
 /** One client's socket and its state in aedes. */
 class AedesLink implements Link {
   readonly requestedSession = null
+  readonly version: number
   readonly receiveMax: number
   readonly #client: PrivateClient
   /** Completes the SUBSCRIBE in progress, because aedes does not call back once the client has closed. */
   #completeClosed: (() => Promise<void>) | null = null
 
-  constructor(client: AedesClient, receiveMax: number) {
+  constructor(client: AedesClient, version: number, receiveMax: number) {
+    this.version = version
     this.receiveMax = receiveMax
     this.#client = client as PrivateClient
   }

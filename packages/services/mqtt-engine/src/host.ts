@@ -92,6 +92,8 @@ export interface LinkHandlers {
 /** One client's socket and subscriptions. */
 export interface Link {
   readonly client: Client
+  /** The protocol level: 3 for MQTT 3.1, 4 for 3.1.1, and 5 for MQTT 5. */
+  readonly version: number
   readonly requestedWill: Packet | null
   /** The client has hung up, and the connection stays open only to finish its handshake. */
   readonly isLingering?: boolean

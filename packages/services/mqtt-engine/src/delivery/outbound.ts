@@ -59,7 +59,7 @@ export class Outbound {
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
   readonly #seen = new Map<string, SeenTokens>()
   /** Live messages that wait while delivery is paused, as it is until CONNACK. */
-  #held: { readonly deliveries: (readonly [LivePacket, atQos0: boolean])[]; bytes: number } | null = {
+  #deferred: { readonly deliveries: (readonly [LivePacket, atQos0: boolean])[]; bytes: number } | null = {
     deliveries: [],
     bytes: 0,
   }
@@ -110,7 +110,7 @@ export class Outbound {
 
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
-    return { inFlight, buffered: buffered + (this.#held?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
+    return { inFlight, buffered: buffered + (this.#deferred?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -130,23 +130,23 @@ export class Outbound {
     await Promise.all([this.sender?.finish(), this.#record?.save()])
   }
 
-  /** Holds back everything except retained messages. */
+  /** Defers everything except retained messages. */
   pause(): void {
-    this.#held ??= { deliveries: [], bytes: 0 }
+    this.#deferred ??= { deliveries: [], bytes: 0 }
     this.sender?.pause()
   }
 
   resume(): void {
-    const held = this.#held?.deliveries ?? []
-    this.#held = null
-    for (const [packet, atQos0] of held) this.#deliver(packet, atQos0, true)
+    const deferred = this.#deferred?.deliveries ?? []
+    this.#deferred = null
+    for (const [packet, atQos0] of deferred) this.#deliver(packet, atQos0, true)
     this.sender?.resume()
   }
 
   close(): void {
-    const held = (this.#held?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
-    this.#held = null
-    this.unfinishedJobs = [...this.#buffer.close(), ...held, ...this.unfinishedJobs]
+    const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
+    this.#deferred = null
+    this.unfinishedJobs = [...this.#buffer.close(), ...deferred, ...this.unfinishedJobs]
   }
 
   /** Takes a message from the emitter, and leaves it unchanged for other clients. */
@@ -166,12 +166,12 @@ export class Outbound {
    */
   deliver(packet: LivePacket, atQos0: boolean, done?: () => void): void {
     // Retained messages have no origin.
-    const held = packet.brokerId || !this.#link.client.connackSent ? this.#held : null
-    if (!held) this.#deliver(packet, atQos0)
+    const deferred = packet.brokerId || !this.#link.client.connackSent ? this.#deferred : null
+    if (!deferred) this.#deliver(packet, atQos0)
     else if (this.#isFull) this.#refuse(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))
     else {
-      held.bytes += bufferedBytes(packet)
-      held.deliveries.push([packet, atQos0])
+      deferred.bytes += bufferedBytes(packet)
+      deferred.deliveries.push([packet, atQos0])
     }
     if (done) this.#buffer.afterDrain(done)
   }
@@ -209,14 +209,14 @@ export class Outbound {
   }
 
   get #isFull(): boolean {
-    return this.#buffer.bytes + (this.#held?.bytes ?? 0) > UNSENT_BYTES_MAX
+    return this.#buffer.bytes + (this.#deferred?.bytes ?? 0) > UNSENT_BYTES_MAX
   }
 
-  #deliver(packet: LivePacket, atQos0: boolean, isHeld = false): void {
+  #deliver(packet: LivePacket, atQos0: boolean, wasDeferred = false): void {
     const { brokerId, brokerCounter = 0 } = packet
     const { client } = this.#link
     const found = this.subscriptions.find(packet)
-    if (client.closed && this.#isJob(packet) && isHeld) this.unfinishedJobs.push(packet)
+    if (client.closed && this.#isJob(packet) && wasDeferred) this.unfinishedJobs.push(packet)
     if (client.closed || found === null) return
     const qos = qosOf(packet, found, atQos0)
     if (brokerId) {

@@ -1,4 +1,4 @@
-/** Holds a connected client's messages that are not in its queue, until the queued messages before them are sent. */
+/** Keeps a connected client's messages that are not in its queue, until the queued messages before them are sent. */
 import { bufferedBytes } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 
@@ -7,7 +7,7 @@ export const OVERFLOW_BYTES_MAX = 16 * 1024 * 1024
 
 export class Overflow {
   /** By origin broker, in publishing order. */
-  readonly #held = new Map<string | undefined, Packet[]>()
+  readonly #byBroker = new Map<string | undefined, Packet[]>()
   #count = 0
   #bytes = 0
 
@@ -21,25 +21,25 @@ export class Overflow {
 
   /** The newest message of each broker. */
   get newest(): Packet[] {
-    return [...this.#held.values()].flatMap((held) => held.slice(-1))
+    return [...this.#byBroker.values()].flatMap((packets) => packets.slice(-1))
   }
 
   add(packet: Packet): void {
     if (this.#bytes > OVERFLOW_BYTES_MAX) return
     this.#count++
     this.#bytes += bufferedBytes(packet)
-    const held = this.#held.get(packet.brokerId)
-    if (held) held.push(packet)
-    else this.#held.set(packet.brokerId, [packet])
+    const packets = this.#byBroker.get(packet.brokerId)
+    if (packets) packets.push(packet)
+    else this.#byBroker.set(packet.brokerId, [packet])
   }
 
   /** Removes the messages that the packet's broker has published up to that packet. */
   takeUpTo({ brokerId, brokerCounter = 0 }: Packet): Packet[] {
-    const held = this.#held.get(brokerId)
-    if (!held) return []
-    const later = held.findIndex((one) => (one.brokerCounter ?? 0) > brokerCounter)
-    if (later < 0) this.#held.delete(brokerId)
-    const taken = later < 0 ? held : held.splice(0, later)
+    const packets = this.#byBroker.get(brokerId)
+    if (!packets) return []
+    const later = packets.findIndex((one) => (one.brokerCounter ?? 0) > brokerCounter)
+    if (later < 0) this.#byBroker.delete(brokerId)
+    const taken = later < 0 ? packets : packets.splice(0, later)
     this.#count -= taken.length
     for (const packet of taken) this.#bytes -= bufferedBytes(packet)
     return taken

@@ -10,6 +10,7 @@ import { isMembersTopic } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
 import { Overflow } from './overflow.ts'
+import { MQTT_5 } from '../packets/packet-checks.ts'
 import type { Packet } from '../packets/packet.ts'
 import { needsNoWrite, ReadAhead } from './read-ahead.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
@@ -56,6 +57,25 @@ interface InFlight extends QueueEntry {
   isMarked: boolean
 }
 
+/**
+ * Whether messages may be sent. A sender starts `paused`, in which it still stores acknowledgements and sends PUBREL.
+ * `failed` is final, and starts no further round.
+ */
+type Flow = 'paused' | 'sending' | 'failed'
+
+/**
+ * What the queue may have beyond the messages that were sent. `new`: it may have grown since a round last reached its end.
+ * `backlog`: the last round that took messages did not reach its end.
+ */
+type Unsent = 'none' | 'new' | 'backlog'
+
+/** One write to the queue, and the sending of what it returns. At most one round runs at a time. */
+interface RunningRound {
+  readonly ended: Promise<void>
+  /** What it takes from the queue. Unless that is `none`, only this round may send queued messages, which keeps their order. */
+  takes: Unsent
+}
+
 export class QueueSender {
   readonly #deps: QueueSenderDeps
   readonly #inFlight = new Map<number, InFlight>()
@@ -71,15 +91,13 @@ export class QueueSender {
   #next: number
   /** The end of the queue, as estimated from the live messages. A round that reaches the end corrects it. */
   #end: number
-  #mayHaveMore = false
-  #hasReadAll = true
-  #isPaused = true
-  #areAcksDue = false
-  #ackTimer: NodeJS.Timeout | undefined
-  #round: Promise<void> | null = null
-  #hasFailed = false
-  /** The current round takes messages from the queue, so the read-ahead must not. */
-  #isTaking = false
+  #flow: Flow = 'paused'
+  /** A round that takes messages moves this to its `takes`, so that a message that arrives meanwhile causes another round. */
+  #unsent: Unsent = 'none'
+  #round: RunningRound | null = null
+  /** The timer while acknowledgements wait to share a write, and `due` once they need a round of their own. */
+  #ackWait: NodeJS.Timeout | 'due' | null = null
+  /** A microtask is about to send from the read-ahead. */
   #isSendingAhead = false
 
   constructor(deps: QueueSenderDeps) {
@@ -91,17 +109,18 @@ export class QueueSender {
 
   /** Resolves when the current round, if any, has ended. Never rejects. */
   async roundEnded(): Promise<void> {
-    await this.#round
+    await this.#round?.ended
   }
 
   /** Whether unsent messages may remain, including some that an earlier connection had in flight. */
   get isBehind(): boolean {
-    return this.#mayHaveMore || this.#round !== null
+    return this.#unsent !== 'none' || this.#round !== null
   }
 
   /** Whether the client lags: the queue holds more than the last round or the window could take. */
   get hasBacklog(): boolean {
-    return !this.#hasReadAll || (this.#mayHaveMore && this.#room === 0)
+    if (this.#unsent === 'backlog' || this.#round?.takes === 'backlog') return true
+    return this.#unsent === 'new' && this.#room === 0
   }
 
   /** The number of messages that wait in memory because they are not in the queue. */
@@ -114,7 +133,7 @@ export class QueueSender {
   }
 
   wake(): void {
-    this.#mayHaveMore = true
+    if (this.#unsent === 'none') this.#unsent = 'new'
     this.#schedule()
   }
 
@@ -124,11 +143,11 @@ export class QueueSender {
   }
 
   pause(): void {
-    this.#isPaused = true
+    if (this.#flow === 'sending') this.#flow = 'paused'
   }
 
   resume(): void {
-    this.#isPaused = false
+    if (this.#flow === 'paused') this.#flow = 'sending'
     this.wake()
   }
 
@@ -185,7 +204,7 @@ export class QueueSender {
   async finish(): Promise<void> {
     this.pause()
     if (this.#passing.size > 0) await Promise.all(this.#passing)
-    clearTimeout(this.#ackTimer)
+    this.#endAckWait()
     const remove = this.#remove.splice(0)
     const release = [...this.#release.values()].flatMap((one) => one ?? [])
     this.#release.clear()
@@ -205,7 +224,7 @@ export class QueueSender {
   get #hasDeliveredAll(): boolean {
     // A round that ends after the close does not note what the queue still holds.
     if (this.#deps.link.client.closed) return false
-    return !this.#mayHaveMore && this.#ahead.isIdle && this.#inFlight.size + this.#remove.length === 0
+    return this.#unsent === 'none' && this.#ahead.isIdle && this.#inFlight.size + this.#remove.length === 0
   }
 
   /** The number of messages that the client can be sent now. */
@@ -214,7 +233,7 @@ export class QueueSender {
   }
 
   #roomWith(freed: number): number {
-    if (!this.#mayHaveMore || this.#isPaused || this.#inFlightBytes >= WINDOW_BYTES) return 0
+    if (this.#unsent === 'none' || this.#flow !== 'sending' || this.#inFlightBytes >= WINDOW_BYTES) return 0
     return Math.max(
       0,
       Math.min(WINDOW_MESSAGES, this.#deps.receiveMax() + freed) - this.#inFlight.size - this.#passing.size,
@@ -243,24 +262,33 @@ export class QueueSender {
    */
   get #freedByRelease(): number[] {
     const { link, attached } = this.#deps
-    if (link.requestedSession || 4 * (this.#end - this.#next) <= attached.capacity) return []
+    if (link.version === MQTT_5 || 4 * (this.#end - this.#next) <= attached.capacity) return []
     return [...this.#release].flatMap(([messageId, one]) => (one && !one.isJob ? messageId : []))
   }
 
   #schedule(): void {
     const { link } = this.#deps
-    if (this.#hasFailed || link.client.closed) return
+    if (this.#flow === 'failed' || link.client.closed) return
     if (this.#readsAhead && !this.#isTaking) this.#ahead.fill(this.#end, link.receiveMax)
     if (!this.#isSendingAhead && this.#maySendAhead) void this.#sendAhead()
     if (this.#round) return
-    this.#areAcksDue ||= this.#remove.length >= ACK_BATCH
-    if (this.#limit > 0 || this.#release.size > 0 || this.#areAcksDue) this.#round = this.#run()
-    else if (this.#remove.length > 0) {
-      this.#ackTimer ??= setTimeout(() => {
-        this.#areAcksDue = true
+    if (this.#limit > 0 || this.#release.size > 0 || this.#ackWait === 'due' || this.#remove.length >= ACK_BATCH) {
+      this.#round = { ended: this.#run(), takes: 'none' }
+    } else if (this.#remove.length > 0) {
+      this.#ackWait ??= setTimeout(() => {
+        this.#ackWait = 'due'
         this.#schedule()
       }, ACK_DELAY_MS)
     }
+  }
+
+  #endAckWait(): void {
+    if (this.#ackWait && this.#ackWait !== 'due') clearTimeout(this.#ackWait)
+    this.#ackWait = null
+  }
+
+  get #isTaking(): boolean {
+    return this.#round !== null && this.#round.takes !== 'none'
   }
 
   /** A failure repeats the messages whose acknowledgements are not stored, so their number is bounded too. */
@@ -294,7 +322,7 @@ export class QueueSender {
   }
 
   readonly #fail = (thrown: unknown): void => {
-    this.#hasFailed = true
+    this.#flow = 'failed'
     this.#deps.link.fail(thrown)
   }
 
@@ -307,7 +335,6 @@ export class QueueSender {
     } catch (thrown) {
       this.#fail(thrown)
     }
-    this.#isTaking = false
     this.#round = null
     this.#schedule()
   }
@@ -319,14 +346,15 @@ export class QueueSender {
     const release = releases.flatMap(([, one]) => one ?? [])
     const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#limit }
     // The read-ahead has taken over since the round was scheduled.
-    if (round.limit + round.remove.length + releases.length === 0 && !this.#areAcksDue) return
-    const [overflowed, endBefore] = [this.#overflow.newest, this.#end]
+    if (round.limit + round.remove.length + releases.length === 0) return
+    const overflowed = this.#overflow.newest
+    const endBefore = this.#end
     this.#release.clear()
-    clearTimeout(this.#ackTimer)
-    this.#ackTimer = undefined
-    this.#areAcksDue = false
-    this.#isTaking = round.limit > 0
-    if (this.#isTaking) this.#mayHaveMore = false
+    this.#endAckWait()
+    if (this.#round && round.limit > 0) {
+      this.#round.takes = this.#unsent
+      this.#unsent = 'none'
+    }
     const recorded = release.length < releases.length ? record.save() : null
     const { deliveries, next, isEnd } = await retryWhileOpen(link.client, () => queue.advance(round))
     if (recorded) await recorded
@@ -342,14 +370,13 @@ export class QueueSender {
     if (round.limit === 0) return
     this.#deps.free(freed)
     this.#next = next ?? 0
-    this.#hasReadAll = Boolean(isEnd)
     if (isEnd) this.#end += this.#next - endBefore
     // Live messages were missed, so the backlog can have any size.
     else if (this.#end <= this.#next) this.#end = this.#next + fetched.length + 1
     this.#ahead.delivered(fetched, this.#next)
     for (const one of fetched) this.#send(one)
     if (isEnd) for (const last of overflowed) this.#sendOverflowUpTo(last)
-    else this.#mayHaveMore = true
+    else this.#unsent = 'backlog'
   }
 
   readonly #isAboveGrant = ({ stored, isResent }: Fetched): boolean =>

@@ -1,4 +1,4 @@
-/** Holds the next messages of a session's queue in memory. Reading them does not change the queue. */
+/** Prefetches the next messages of a session's queue. Reading them does not change the queue. */
 import { SlidingList } from '@base-kv/base/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from '../host.ts'
@@ -6,8 +6,8 @@ import { retryWhileOpen } from '../retry.ts'
 import type { Fetched, StoredQueue } from './stored-queue.ts'
 
 /** No further page is read while either is reached. */
-const HELD_MESSAGES = 500
-const HELD_BYTES = 2 * 1024 * 1024
+const PREFETCHED_MESSAGES = 500
+const PREFETCHED_BYTES = 2 * 1024 * 1024
 /** The record covers this many messages beyond a page, so that small pages do not cost a write each. */
 const RECORDED_BEYOND = 1_000
 
@@ -27,7 +27,7 @@ export const needsNoWrite = ({ stored }: Pick<Fetched, 'stored'>): boolean => st
 
 export class ReadAhead {
   readonly #deps: ReadAheadDeps
-  readonly #held = new SlidingList<Fetched>()
+  readonly #prefetched = new SlidingList<Fetched>()
   #bytes = 0
   /** The sequence number after the last message that was read or delivered. */
   #next = 0
@@ -39,23 +39,23 @@ export class ReadAhead {
     this.#deps = deps
   }
 
-  /** The next message of the queue, if it is held and can be sent without a write. */
+  /** The next message of the queue, if it is prefetched and can be sent without a write. */
   get first(): Fetched | undefined {
-    const first = this.#held.at(0)
+    const first = this.#prefetched.at(0)
     return first?.origin && needsNoWrite(first) ? first : undefined
   }
 
   /** Whether the next message of the queue is being read. */
   get isAwaited(): boolean {
-    return this.#isReading && this.#held.length === 0
+    return this.#isReading && this.#prefetched.length === 0
   }
 
   get isIdle(): boolean {
-    return !this.#isReading && this.#held.length === 0
+    return !this.#isReading && this.#prefetched.length === 0
   }
 
   removeFirst(): void {
-    this.#bytes -= this.#held.shift()?.bytes ?? 0
+    this.#bytes -= this.#prefetched.shift()?.bytes ?? 0
   }
 
   /**
@@ -63,7 +63,7 @@ export class ReadAhead {
    * @param next the sequence number after them
    */
   delivered(messages: readonly Fetched[], next: number): void {
-    while ((this.#held.at(0)?.sequence ?? next) < next) this.removeFirst()
+    while ((this.#prefetched.at(0)?.sequence ?? next) < next) this.removeFirst()
     this.#next = Math.max(this.#next, next)
     if (messages.length > 0) this.#isUseful = messages.every(needsNoWrite)
   }
@@ -73,8 +73,8 @@ export class ReadAhead {
    * @param end the estimated end of the queue
    */
   fill(end: number, window: number): void {
-    const { length } = this.#held
-    if (!this.#isUseful || this.#isReading || length >= HELD_MESSAGES || this.#bytes >= HELD_BYTES) return
+    const { length } = this.#prefetched
+    if (!this.#isUseful || this.#isReading || length >= PREFETCHED_MESSAGES || this.#bytes >= PREFETCHED_BYTES) return
     if (end - this.#next > window) this.#read().catch((thrown: unknown) => this.#deps.link.fail(thrown))
   }
 
@@ -91,7 +91,7 @@ export class ReadAhead {
     for (const one of page) {
       // A write may have delivered it meanwhile.
       if (one.sequence < this.#next) continue
-      this.#held.push(one)
+      this.#prefetched.push(one)
       this.#bytes += one.bytes
       this.#next = one.sequence + 1
     }

@@ -55,7 +55,7 @@ export class SendOrder {
   flush(): void {
     do this.#sendUnblocked()
     while (this.#sendWindowed())
-    for (let packet; !this.#deps.isSocketFull() && (packet = this.#untried.shift());) this.#sendOrHold(packet)
+    for (let packet; !this.#deps.isSocketFull() && (packet = this.#untried.shift());) this.#sendOrWait(packet)
   }
 
   /** @returns the removed packets, oldest first, without the QoS 0 messages that waited for their topic */
@@ -65,7 +65,7 @@ export class SendOrder {
     return packets
   }
 
-  #sendOrHold(packet: LinkPacket): void {
+  #sendOrWait(packet: LinkPacket): void {
     const { cmd, qos, topic = '' } = packet
     const isWindowed = cmd !== 'publish' || Boolean(qos)
     const followsTopic = !isWindowed || isRetained(packet)

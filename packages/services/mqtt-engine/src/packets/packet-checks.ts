@@ -14,7 +14,7 @@ export const CONNECT_BYTES_MAX = 12 + 5 * (2 + 65_535)
 
 export const MQTT_3_1 = 3
 const MQTT_3_1_1 = 4
-const MQTT_5 = 5
+export const MQTT_5 = 5
 /** Set in the protocol level by bridges, which mqtt-packet supports. */
 const BRIDGE_BIT = 0x80
 const PROTOCOLS = [

@@ -54,7 +54,7 @@ export class RetainedOrder {
   readonly #writer = randomBytes(9).toString('base64url')
   #lastTicket = 0
   /** This broker's tickets that are not released. */
-  readonly #held = new Map<number, Promise<void>>()
+  readonly #openTickets = new Map<number, Promise<void>>()
   /** By own ticket: ends the wait for another broker. */
   readonly #waiting = new Map<number, () => void>()
   #unsupportedUntilMs = 0
@@ -86,9 +86,9 @@ export class RetainedOrder {
     const { tenant, state } = this.#deps
     const number = ++this.#lastTicket
     const { promise, resolve } = withResolvers()
-    this.#held.set(number, promise)
+    this.#openTickets.set(number, promise)
     const release = (): void => {
-      this.#held.delete(number)
+      this.#openTickets.delete(number)
       resolve()
     }
     try {
@@ -105,14 +105,15 @@ export class RetainedOrder {
 
   #waitFor({ writer, number }: v1.RetainTicket.$Properties, successor: number): Promise<void> | null {
     const ticket = number ?? 0
-    if (writer === this.#writer) return this.#held.has(ticket) ? within(PREVIOUS_WAIT_MS, this.#released(ticket)) : null
+    if (writer === this.#writer)
+      return this.#openTickets.has(ticket) ? within(PREVIOUS_WAIT_MS, this.#released(ticket)) : null
     const answered = new Promise<void>((resolve) => this.#waiting.set(successor, resolve))
     this.#notify(writer ?? '', { ticket, successor, replyTo: this.#writer })
     return within(PREVIOUS_WAIT_MS, answered).then(() => void this.#waiting.delete(successor))
   }
 
   async #released(ticket: number): Promise<void> {
-    await this.#held.get(ticket)
+    await this.#openTickets.get(ticket)
   }
 
   /** A lost notice only prolongs the wait. */

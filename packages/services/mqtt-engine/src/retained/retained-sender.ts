@@ -5,6 +5,7 @@
 import { withResolvers } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Host, Link } from '../host.ts'
+import { MQTT_5 } from '../packets/packet-checks.ts'
 import { FilterList } from './filter-list.ts'
 import { fromBytes, keptPacket } from '../packets/packet-bytes.ts'
 import type { LinkPacket, LivePacket } from '../packets/packet.ts'
@@ -158,7 +159,7 @@ export class RetainedSender {
   ): void {
     const { link, send } = this.#deps
     // No Local [MQTT-3.8.3-3]. An MQTT 3 bridge has it too, but only for live messages.
-    const excludesOwn = request && link.requestedSession && link.subscriptions[filter]?.nl
+    const excludesOwn = request && link.version === MQTT_5 && link.subscriptions[filter]?.nl
     try {
       for (const { topic, packet, version } of messages) {
         if (!packet || (request && request.firstMatch(topic ?? '') !== filter)) continue
