@@ -122,6 +122,18 @@ describe('without users', () => {
     expect(await strict.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 0\n')
   })
 
+  test('a metric and a log line name the client whose queue is full', async () => {
+    const small = await startBroker(['tcp'], [], { BASE_KV_MQTT_QUEUE_MAX: '1' })
+    await small.ready()
+    const away = await small.connect({ clientId: 'away', clean: false })
+    await away.subscribeAsync('overflow', { qos: 1 })
+    await away.endAsync()
+    const source = await small.connect()
+    for (const payload of ['1', '2', '3']) await source.publishAsync('overflow', payload, { qos: 1 })
+    expect(await small.metrics()).toContain('base_kv_mqtt_overflows_total{client="away",limit="queue"} 2\n')
+    await until('the warning', () => /^(?=.*queue is full).*"client":"away"/m.test(small.cli.stdout))
+  })
+
   test('idle sockets make way for clients, and a CONNECT without end is cut off', async () => {
     const idle: Socket[] = []
     for (let i = 0; i < 4; i++) idle.push(await openSocket())

@@ -225,6 +225,10 @@ export class Broker {
         log.warn('refused a subscription', { ...this.#describe(client), error: message }),
       skipped: (client, topic) =>
         log.warn("skipped a message over the client's Maximum Packet Size", { ...this.#describe(client), topic }),
+      overflowed: (client, limit) => {
+        metrics.countOverflow(client, limit)
+        log.warn(limit === 'queue' ? "a client's queue is full" : 'dropped a message for a slow client', { client })
+      },
       published: () => metrics.published.inc(),
       delivered: () => metrics.delivered.inc(),
     }

@@ -10,7 +10,7 @@ type Fields = Readonly<Record<string, string | null | undefined>>
 
 export type ClientLog = Readonly<Record<'debug' | 'warn', (message: string, fields: Fields) => void>>
 
-const safeText = (text: string): string =>
+export const safeText = (text: string): string =>
   (text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text).replaceAll(
     CONTROLS,
     (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -1,7 +1,11 @@
-/** The broker's Prometheus metrics. docs/mqtt-broker.md lists them. No label holds text from a client. */
-import { Reason } from '@base-kv/mqtt-engine/internal'
+/** The broker's Prometheus metrics. docs/mqtt-broker.md lists them. Only the label `client` holds text from a client. */
+import { type OverflowedLimit, Reason } from '@base-kv/mqtt-engine/internal'
 import prometheus from 'prom-client'
 import { DROP_REASONS } from './admission.ts'
+import { safeText } from './client-log.ts'
+
+/** Bounds the number of time series. Further clients share an empty label. */
+const NAMED_CLIENTS_MAX = 1_000
 
 /** By CONNACK return code. */
 export const CONNECT_RESULTS = [
@@ -30,8 +34,20 @@ export function createMetrics() {
     for (const value of values) made.labels(value).inc(0)
     return made
   }
+  const overflows = new prometheus.Counter({
+    name: 'base_kv_mqtt_overflows_total',
+    help: "Messages that found no room in a client's queue or in the broker's memory",
+    labelNames: ['client', 'limit'],
+    registers: [registry],
+  })
+  for (const limit of ['queue', 'memory']) overflows.inc({ client: '', limit }, 0)
+  const named = new Set<string>()
   return {
     registry,
+    countOverflow(clientId: string, limit: OverflowedLimit): void {
+      if (named.size < NAMED_CLIENTS_MAX) named.add(clientId)
+      overflows.inc({ client: named.has(clientId) ? safeText(clientId) : '', limit })
+    },
     ready: gauge('base_kv_mqtt_ready', '1 if /readyz answers 200'),
     connections: gauge('base_kv_mqtt_connections', 'Open sockets on all listeners'),
     clients: gauge('base_kv_mqtt_clients', 'Connected MQTT clients'),

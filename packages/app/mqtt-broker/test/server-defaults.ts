@@ -18,6 +18,7 @@ export const ignoreEvents = (): ServerEvents => ({
   disconnected() {},
   denied() {},
   filterRefused() {},
+  overflowed() {},
   skipped() {},
   published() {},
   delivered() {},

@@ -9,6 +9,7 @@ import { GroupPublisher } from './groups/group-publisher.ts'
 import type { Host } from './host.ts'
 import { JobHandover } from './groups/job-handover.ts'
 import { MemberStates } from './groups/member-states.ts'
+import { POOL_BYTES } from './delivery/memory-budget.ts'
 import { OrphanScan } from './sessions/orphan-scan.ts'
 import type { Client, Done, Packet } from './packets/packet.ts'
 import { Publisher } from './publishing/publisher.ts'
@@ -73,6 +74,7 @@ export class Engine {
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
+      memory: { freeBytes: POOL_BYTES },
       throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),

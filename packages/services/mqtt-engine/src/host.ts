@@ -39,6 +39,9 @@ export interface AccessRules {
   mayReceive(client: Client, topic: string): boolean
 }
 
+/** What had no room for a message. After `queue`, a connected client can still get it from memory. After `memory`, it is lost. */
+export type OverflowedLimit = 'queue' | 'memory'
+
 export interface Host {
   readonly id: string
   readonly mq: Emitter
@@ -70,6 +73,8 @@ export interface Host {
   pinged?(packet: Packet, client: Client): void
   /** A message is over the client's Maximum Packet Size. */
   skipped?(packet: Packet, client: Client): void
+  /** Called for each message. The client may be offline, or connected to another broker. */
+  overflowed?(clientId: string, limit: OverflowedLimit): void
   discarded?(packet: Packet, client: Client, refusal: Error): void
 }
 

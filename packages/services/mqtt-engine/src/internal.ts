@@ -11,7 +11,7 @@ export {
   sizeOf,
   tooLarge,
 } from './packets/message-limits.ts'
-export { UNSENT_BYTES_MAX } from './delivery/outbound.ts'
+export { POOL_BYTES, UNSENT_BYTES_MAX } from './delivery/memory-budget.ts'
 export { type OwnedSession, SessionLost } from './sessions/owned-session.ts'
 export { fromBytes, keptPacket, toBytes } from './packets/packet-bytes.ts'
 export { checkConnect, CONNECT_BYTES_MAX, ConnectRefused } from './packets/packet-checks.ts'

@@ -190,6 +190,7 @@ export class MqttServer {
       },
       discardsRefused: (client) => linkOf(client).version === MQTT_5 || !this.#options.disconnectOnRefusal,
       discarded: (_packet, client, error) => events.discarded(linkOf(client), reasonOf(error), error),
+      overflowed: (clientId, limit) => events.overflowed(clientId, limit),
       skipped: ({ topic = '' }, client) => events.skipped(linkOf(client), topic),
       failed: (error) => events.callFailed(error as Error),
     }

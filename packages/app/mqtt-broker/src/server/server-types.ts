@@ -1,6 +1,6 @@
 /** The settings of an MQTT server, and what it asks of and tells the program around it. */
 import type { Duplex } from 'node:stream'
-import type { AccessRules, Client, Reason, SessionOptions } from '@base-kv/mqtt-engine/internal'
+import type { AccessRules, Client, OverflowedLimit, Reason, SessionOptions } from '@base-kv/mqtt-engine/internal'
 
 /** The emitter's matcher takes no more. */
 export const TOPIC_LEVELS_MAX = 100
@@ -76,6 +76,8 @@ export interface ServerEvents {
   filterRefused(client: ServerClient, error: Error): void
   /** A message is over the client's Maximum Packet Size. */
   skipped(client: ServerClient, topic: string): void
+  /** A message found no room. The client may be offline, or connected to another broker. */
+  overflowed(clientId: string, limit: OverflowedLimit): void
   published(): void
   delivered(): void
 }

@@ -12,6 +12,7 @@ import type { Host, Link } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
 import { bufferedBytes } from '../packets/message-limits.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
+import { MemoryBudget, type MemoryPool, UNSENT_BYTES_MAX } from './memory-budget.ts'
 import { QueueSender } from './queue-sender.ts'
 import { Reason, reasonError } from '../packets/reasons.ts'
 import type { RetainedMessages } from '../retained/retained-messages.ts'
@@ -24,13 +25,12 @@ import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
 /** Publishers whose live QoS 2 messages are deduplicated. */
 const PUBLISHERS_MAX = 1_024
-/** Above this, no live message is accepted for the client. The queue and retained messages have windows instead. */
-export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
 /** Topics whose retained version a persistent session remembers. */
 const SESSION_TOPICS = 2_048
 
 export interface OutboundDeps {
   readonly broker: Host
+  readonly memory: MemoryPool
   readonly jobs: JobHandover
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
@@ -54,6 +54,7 @@ export class Outbound {
   readonly #deps: OutboundDeps
   readonly #link: Link
   readonly #buffer: SendBuffer
+  readonly #budget: MemoryBudget
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
@@ -68,6 +69,7 @@ export class Outbound {
     const { broker } = deps
     this.#deps = deps
     this.#link = link
+    this.#budget = new MemoryBudget(deps.memory)
     this.subscriptions = new SubscriptionIndex(link)
     const record = (this.#record = stored?.record ?? null)
     this.#versions = stored ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
@@ -110,7 +112,10 @@ export class Outbound {
 
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
-    return { inFlight, buffered: buffered + (this.#deferred?.deliveries.length ?? 0) + (this.sender?.overflowed ?? 0) }
+    return {
+      inFlight,
+      buffered: buffered + (this.#deferred?.deliveries.length ?? 0) + (this.sender?.overflow.count ?? 0),
+    }
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -144,6 +149,7 @@ export class Outbound {
   }
 
   close(): void {
+    this.#budget.use(0)
     const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
     this.#deferred = null
     this.unfinishedJobs = [...this.#buffer.close(), ...deferred, ...this.unfinishedJobs]
@@ -168,8 +174,7 @@ export class Outbound {
     // Retained messages have no origin.
     const deferred = packet.brokerId || !this.#link.client.connackSent ? this.#deferred : null
     if (!deferred) this.#deliver(packet, atQos0)
-    else if (this.#isFull) this.#refuse(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))
-    else {
+    else if (this.#admit(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))) {
       deferred.bytes += bufferedBytes(packet)
       deferred.deliveries.push([packet, atQos0])
     }
@@ -195,6 +200,7 @@ export class Outbound {
     const isQueued = this.sender?.acknowledge(messageId, isFinal)
     if (isFinal) this.#buffer.completed(messageId)
     else this.#buffer.received(messageId)
+    this.#updateBudget()
     if (isQueued) return null
     if (isFinal) {
       this.sender?.roomGrew()
@@ -208,8 +214,12 @@ export class Outbound {
     return null
   }
 
-  get #isFull(): boolean {
-    return this.#buffer.bytes + (this.#deferred?.bytes ?? 0) > UNSENT_BYTES_MAX
+  get #bufferedBytes(): number {
+    return this.#buffer.bytes + (this.#deferred?.bytes ?? 0)
+  }
+
+  #updateBudget(): void {
+    if (!this.#link.client.closed) this.#budget.use(this.#bufferedBytes + (this.sender?.overflow.bytes ?? 0))
   }
 
   #deliver(packet: LivePacket, atQos0: boolean, wasDeferred = false): void {
@@ -224,10 +234,10 @@ export class Outbound {
       const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
-      if (qos > 0 && this.sender) return this.#announce(packet, this.sender)
+      if (qos > 0 && this.sender) return this.#announce(packet, qos, this.sender)
       if (this.#isRetransmission(packet)) return
     }
-    if (this.#isFull) return this.#refuse(packet, qos)
+    if (!this.#admit(packet, qos)) return
     this.#noteSent(packet)
     const job = this.#isJob(packet) ? { ...packet } : null
     const sent = this.#authorize(packet, qos, found)
@@ -236,11 +246,11 @@ export class Outbound {
   }
 
   /** Tells a persistent session's sender of a live message above QoS 0. */
-  #announce(packet: LivePacket, sender: QueueSender): void {
-    const isQueued = !hasOverflowed(packet, this.#link.client.id)
-    // The host only counts it. It must not take the memory of allowed messages.
-    if (!isQueued && this.#isDenied(packet)) return void this.#authorize(packet, 0, null)
-    sender.published(isQueued ? null : packet)
+  #announce(packet: LivePacket, qos: number, sender: QueueSender): void {
+    if (!hasOverflowed(packet, this.#link.client.id)) sender.published(null)
+    // The host only counts a denied message. It must not take the memory of allowed ones.
+    else if (this.#isDenied(packet)) this.#authorize(packet, 0, null)
+    else if (this.#admit(packet, qos)) sender.published(packet)
   }
 
   #isDenied({ topic = '' }: Packet): boolean {
@@ -263,11 +273,22 @@ export class Outbound {
     return !this.sender && Boolean(qos) && isMembersTopic(topic)
   }
 
+  /** Whether there is memory for a live message. Otherwise it drops the message. */
+  #admit(packet: LivePacket, qos: number): boolean {
+    this.#updateBudget()
+    const hasRoom = qos === 0 ? this.#bufferedBytes <= UNSENT_BYTES_MAX : this.#budget.hasRoom(this.backlog.buffered)
+    if (!hasRoom) this.#refuse(packet, qos)
+    return hasRoom
+  }
+
   /** Drops a live message. A clean session that loses one above QoS 0 is ended, so that the client knows. */
   #refuse(packet: LivePacket, qos: number): void {
+    const { id } = this.#link.client
+    const isQueued = qos > 0 && this.sender && packet.brokerId && !hasOverflowed(packet, id)
+    if (!isQueued) this.#deps.broker.overflowed?.(id, 'memory')
     if (qos === 0 || this.sender) return
     if (this.#isJob(packet)) this.unfinishedJobs.push(packet)
-    const message = `the client is too slow: over ${UNSENT_BYTES_MAX} bytes of messages are waiting for it`
+    const message = `the client is too slow: ${this.#bufferedBytes} bytes of messages are waiting for it`
     this.#link.fail(reasonError(Reason.quotaExceeded, message))
   }
 
@@ -285,7 +306,7 @@ export class Outbound {
 
   #sendOverflowed(packet: LinkPacket): void {
     if (isMembersTopic(packet.topic ?? '')) packet.memberTopic = packet.topic
-    if (!this.#isFull) this.#send(this.#prepareQueued(packet, false))
+    this.#send(this.#prepareQueued(packet, false))
   }
 
   #isRetransmission({ properties }: LivePacket): boolean {

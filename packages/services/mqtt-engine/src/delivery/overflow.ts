@@ -2,9 +2,6 @@
 import { bufferedBytes } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 
-/** Above this, further messages are dropped. */
-export const OVERFLOW_BYTES_MAX = 16 * 1024 * 1024
-
 export class Overflow {
   /** By origin broker, in publishing order. */
   readonly #byBroker = new Map<string | undefined, Packet[]>()
@@ -24,8 +21,8 @@ export class Overflow {
     return [...this.#byBroker.values()].flatMap((packets) => packets.slice(-1))
   }
 
+  /** The caller bounds the size. */
   add(packet: Packet): void {
-    if (this.#bytes > OVERFLOW_BYTES_MAX) return
     this.#count++
     this.#bytes += bufferedBytes(packet)
     const packets = this.#byBroker.get(packet.brokerId)

@@ -123,9 +123,9 @@ export class QueueSender {
     return this.#unsent === 'new' && this.#room === 0
   }
 
-  /** The number of messages that wait in memory because they are not in the queue. */
-  get overflowed(): number {
-    return this.#overflow.count
+  /** The messages that wait in memory because they are not in the queue. */
+  get overflow(): Pick<Overflow, 'count' | 'bytes'> {
+    return this.#overflow
   }
 
   isInFlight(messageId: number): boolean {

@@ -38,6 +38,7 @@ export class Dispatcher {
   }
 
   emit({ packet, id, bytes, overflowed, withheld = [] }: Dispatched, done: Done): void {
+    for (const client of overflowed) this.#broker.overflowed?.(client, 'queue')
     if (id || overflowed.length + withheld.length > 0) {
       let room = MESSAGE_BYTES_MAX - bytes
       const listed = [...overflowed, ...withheld].filter((name) => (room -= 2 * name.length + 4) >= 0)
