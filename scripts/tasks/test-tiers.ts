@@ -100,6 +100,7 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('test/e2e', ['kill-points', 'chaos', 'machines'], '.long'),
   ...filesIn('packages/testing/sim/test', ['nodes', 'planned'], '.long'),
   // Ordinary use.
+  ...filesIn('packages/app/mqtt-broker/test', ['bursts'], '.long'),
   ...filesIn('test/scenarios', ['scenarios'], '.long'),
   // Third-party clients.
   ...filesIn('test/e2e', ['grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),

@@ -347,7 +347,7 @@ export class QueueSender {
     const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#limit }
     // The read-ahead has taken over since the round was scheduled.
     if (round.limit + round.remove.length + releases.length === 0) return
-    const overflowed = this.#overflow.newest
+    const { arrivals } = this.#overflow
     const endBefore = this.#end
     this.#release.clear()
     this.#endAckWait()
@@ -375,7 +375,7 @@ export class QueueSender {
     else if (this.#end <= this.#next) this.#end = this.#next + fetched.length + 1
     this.#ahead.delivered(fetched, this.#next)
     for (const one of fetched) this.#send(one)
-    if (isEnd) for (const last of overflowed) this.#sendOverflowUpTo(last)
+    if (isEnd) this.#sendUnqueued(this.#overflow.takeArrived(arrivals))
     else this.#unsent = 'backlog'
   }
 
@@ -396,7 +396,7 @@ export class QueueSender {
     const isResent = isMarked || this.#mayLackMark(sequence, stored)
     // Possible only if the queue has dropped a message that was in flight.
     if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
-    this.#sendOverflowUpTo(stored)
+    this.#sendUnqueued(this.#overflow.takeBefore(stored))
     // `prepare` changes the message.
     const job = isMembersTopic(stored.topic ?? '') ? { ...stored } : null
     const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
@@ -431,7 +431,7 @@ export class QueueSender {
     return sequence < this.#deps.attached.unmarkedEnd && needsNoWrite({ stored })
   }
 
-  #sendOverflowUpTo(last: Packet): void {
-    for (const packet of this.#overflow.takeUpTo(last)) this.#deps.sendUnqueued(packet)
+  #sendUnqueued(packets: readonly Packet[]): void {
+    for (const packet of packets) this.#deps.sendUnqueued(packet)
   }
 }

@@ -39,6 +39,8 @@ export interface LivePacket extends Packet {
     readonly retainedVersion?: number | undefined
     /** Clients for which the message was not queued, because there was no room or the access rules deny it. */
     readonly overflowed?: readonly string[]
+    /** If a queue was full: the `brokerCounter` values of the later batches that began before this message's was stored. */
+    readonly concurrent?: { readonly first: number; readonly last: number }
     /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
     readonly detaches?: boolean
     /** In a heartbeat: the broker answers takeover notices, and reassigns the jobs of expired sessions. */

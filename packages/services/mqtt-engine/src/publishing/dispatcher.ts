@@ -20,6 +20,7 @@ export class Dispatcher {
   readonly #tenant: string
   readonly #state: BrokerState
   readonly #order: EmitOrder
+  #lastNumber = 0
 
   constructor(broker: Host, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
     this.#broker = broker
@@ -30,11 +31,20 @@ export class Dispatcher {
 
   /** Numbers and enqueues the messages, and sets `error` on those that fail. Emit the others as soon as it resolves. */
   store(batch: readonly Dispatched[]): Promise<void> {
-    for (const { packet } of batch) packet.brokerCounter = this.#broker.nextNumber()
-    const stored = enqueue(this.#state, this.#tenant, batch).catch((error: Error) => {
-      for (const one of batch) if (one.packet.qos) one.error = error
-    })
-    return this.#order.after(stored)
+    for (const { packet } of batch) packet.brokerCounter = this.#lastNumber = this.#broker.nextNumber()
+    return this.#order.after(this.#enqueue(batch))
+  }
+
+  async #enqueue(batch: readonly Dispatched[]): Promise<void> {
+    const first = this.#lastNumber + 1
+    try {
+      await enqueue(this.#state, this.#tenant, batch)
+    } catch (thrown) {
+      for (const one of batch) if (one.packet.qos) one.error = thrown as Error
+    }
+    const concurrent = { first, last: this.#lastNumber }
+    for (const { packet, overflowed } of batch)
+      if (overflowed.length > 0) packet.properties = { ...packet.properties, concurrent }
   }
 
   emit({ packet, id, bytes, overflowed, withheld = [] }: Dispatched, done: Done): void {
