@@ -16,6 +16,8 @@ export interface ServiceDeps {
   readonly clock: Clock
   /** Counted by `inbox.store`. */
   readonly dropped: DroppedMessages
+  /** Called by `inbox.store` when a full queue drops its oldest message. */
+  readonly droppedOldest?: (tenant: string, client: string) => void
   /** Shared by the replicas of `kv.store`. */
   readonly kv: KvRuntime
 }

@@ -46,7 +46,15 @@ import { fetch } from './fetch.ts'
 import { clear, findGarbage } from './garbage-collection.ts'
 import { ClientKeys } from './inbox-keys.ts'
 import { getIncoming, getSession, getWill, listSessions, listWills } from './inbox-queries.ts'
-import { acknowledge, commit, type DroppedMessages, expire, insert, update } from './message-commands.ts'
+import {
+  acknowledge,
+  commit,
+  type DroppedMessages,
+  type DropReports,
+  expire,
+  insert,
+  update,
+} from './message-commands.ts'
 import { attach, detach, end, subscribe, unsubscribe } from './owner-commands.ts'
 import { deleteIncoming, putIncoming, putWill, takeWill } from './packet-commands.ts'
 import { receive } from './receive.ts'
@@ -157,24 +165,25 @@ export interface InboxDeps {
   readonly clock: Clock
   /** Counters shared by all ranges that this node leads. */
   readonly dropped?: DroppedMessages
+  readonly droppedOldest?: DropReports['droppedOldest']
 }
 
 export class InboxCoprocessor implements Coprocessor {
   readonly #limits: TopicLimits
   readonly #defaults: Uint8Array
   readonly #clock: Clock
-  readonly #dropped: DroppedMessages
+  readonly #reports: DropReports
   #insert: CheckedInsert = { callerMs: 0, bytes: 0 }
 
   constructor(
     { topics, queueMax, subscriptionsMax, incomingMax }: InboxOptions,
-    { clock, dropped = { oldest: 0, newest: 0 } }: InboxDeps,
+    { clock, dropped = { oldest: 0, newest: 0 }, droppedOldest = () => {} }: InboxDeps,
   ) {
     this.#limits = topics
     // `defaults` has the same field number in every request that carries it.
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
     this.#clock = clock
-    this.#dropped = dropped
+    this.#reports = { dropped, droppedOldest }
   }
 
   freesSpace(kind: number, body: Uint8Array): boolean {
@@ -216,7 +225,7 @@ export class InboxCoprocessor implements Coprocessor {
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     if (kind === InboxCommand.insert || kind === InboxCommand.insertOnce) {
       const once = kind === InboxCommand.insertOnce ? v1.InsertOnceRequest.decode(body) : null
-      const reply = insert(v1.RawInsertRequest.decode(once?.insert ?? body), state, this.#dropped, once?.ids)
+      const reply = insert(v1.RawInsertRequest.decode(once?.insert ?? body), state, this.#reports, once?.ids)
       return reply instanceof KvError ? reply : v1.InsertReply.encode(reply).finish()
     }
     const found = commands.get(kind)

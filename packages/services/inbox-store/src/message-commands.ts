@@ -23,19 +23,26 @@ export interface DroppedMessages {
   newest: number
 }
 
+export interface DropReports {
+  readonly dropped: DroppedMessages
+  /** A queue has dropped its oldest message, which no reply tells a broker. */
+  readonly droppedOldest: (tenant: string, client: string) => void
+}
+
 /**
- * Stores the messages without re-encoding them. Only the leader adds to `dropped`.
+ * Stores the messages without re-encoding them. Only the leader reports dropped messages.
  * @returns BadVersion if the first target is outside the range
  */
 export function insert(
   request: v1.RawInsertRequest,
   state: RangeWriter,
-  dropped: DroppedMessages,
+  { dropped, droppedOldest }: DropReports,
   ids: readonly v1.PublishId.$Properties[] = [],
 ): v1.InsertReply.$Properties | KvError {
   const counts: DroppedMessages = { oldest: 0, newest: 0 }
   const parsed = request.messages.map(parseHead)
-  const insertion = { request, parsed, state, dropped: counts, seen: new Deduplicator(state) }
+  const lostOldest = new Set<string>()
+  const insertion = { request, parsed, state, dropped: counts, lostOldest, seen: new Deduplicator(state) }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
   for (const target of request.targets) {
@@ -50,6 +57,7 @@ export function insert(
       if (!isLeader) return
       dropped.oldest += counts.oldest
       dropped.newest += counts.newest
+      for (const client of lostOldest) droppedOldest(request.tenant, client)
     })
   }
   return { results }
@@ -60,15 +68,17 @@ interface Insertion {
   readonly parsed: readonly EncodedMessage[]
   readonly state: RangeWriter
   readonly dropped: DroppedMessages
+  /** The clients whose oldest message was dropped. */
+  readonly lostOldest: Set<string>
   readonly seen: Deduplicator
 }
 
 const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dropped
 
 function insertOne(
-  { messages, filter }: v1.InsertTarget.$Properties,
+  { client, messages, filter }: v1.InsertTarget.$Properties,
   keys: ClientKeys,
-  { request, parsed, state, dropped, seen }: Insertion,
+  { request, parsed, state, dropped, lostOldest, seen }: Insertion,
   id: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
   const { nowMs, create } = request
@@ -91,6 +101,7 @@ function insertOne(
     if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, nowMs)) result = LIMIT_REACHED
   }
   dropped[session.dropOldest ? 'oldest' : 'newest'] += droppedOf(session) - before
+  if (session.dropOldest && droppedOf(session) > before) lostOldest.add(client ?? '')
   // Once a client has detached or reattached, only its own activity extends the session.
   if (session.version.mod === 0) touch(session, request)
   state.putLate(keys.session, open)

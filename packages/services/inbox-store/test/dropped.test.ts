@@ -27,3 +27,21 @@ test('only the leader counts dropped messages', async () => {
   const expected = cluster.nodes.map(({ name }) => [name, name === leader.name ? { oldest: 0, newest: 2 } : none])
   expect(Object.fromEntries(counts)).toEqual(Object.fromEntries(expected))
 })
+
+test('only the leader names the clients whose oldest message is dropped', async () => {
+  const named: string[] = []
+  const droppedOldest = (tenant: string, client: string): void => void named.push(`${tenant} ${client}`)
+  const options = { topics: defaultTopicLimits, ...inboxDefaults }
+  const { cluster, caller } = await startService(
+    'inbox.store',
+    ({ clock }) => new InboxCoprocessor(options, { clock, droppedOldest }),
+    3,
+  )
+  const inboxes = new Inboxes(caller)
+  for (const queueMax of [1, 2])
+    await inboxes.attach({ tenant: 't', client: `c${queueMax}`, queueMax, dropOldest: true })
+  const targets = ['c1', 'c2'].map((client) => ({ client, messages: [0, 1] }))
+  await inboxes.insert({ tenant: 't', messages: [{ topic: 'x' }, { topic: 'y' }], targets })
+  await converged(cluster)
+  expect(named).toEqual(['t c1'])
+})

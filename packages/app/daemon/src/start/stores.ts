@@ -5,6 +5,7 @@ import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
+import { throttledWarn } from '@base-kv/rpc/internal'
 import { MemoryBudget, type Storage } from '@base-kv/storage/internal'
 import { Store } from '@base-kv/store/internal'
 import { type CpuUsage, silenceFactor } from '../cpu/cpu-usage.ts'
@@ -29,6 +30,8 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
   const { stores, identity, clusterClock, kv } = core
   const storages = await openStorages(node)
   const dropped = { oldest: 0, newest: 0 }
+  const warn = throttledWarn(log)
+  const droppedOldest = (tenant: string, client: string): void => warn("a client's queue is full", { tenant, client })
   for (const [name, storage] of storages) {
     const store = new Store(storeOptions(node, name, core.cpu), {
       storage,
@@ -38,7 +41,8 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
       log: log.child({ store: name }),
       transport: core.peers,
       soon: (run) => void setImmediate(run),
-      makeCoprocessor: () => serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, kv }),
+      makeCoprocessor: () =>
+        serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, droppedOldest, kv }),
       knownEpoch: () => identity.epochOf(name),
       cpuUsage: () => core.cpu.share,
       loopBusyMs: realLoopBusyMs,
