@@ -11,7 +11,7 @@ export const EXEMPT_FILE = 'packages/testing/sim/test/nodes.test.ts'
 
 /** Unit test files that take more, and so run in CI instead. */
 export const slowUnitFiles: readonly string[] = [
-  ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'interruptions']),
+  ...filesIn('packages/adapters/aedes-persistence/test', ['conformance', 'flow-control', 'interruptions']),
   ...filesIn('packages/admin/history/test', ['planned-changes']),
   ...filesIn('packages/app/cli/test', [
     'balancer-control',
