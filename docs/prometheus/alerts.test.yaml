@@ -17,6 +17,28 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: up{job="base-kv", instance="n1"}
+        values: 1x14 0x15 stale
+      - series: up{job="base-kv", instance="n2"}
+        values: 0x30 stale
+      - series: up{job="base-kv-healthy", instance="n1"}
+        values: 1x30 stale
+      - series: up{job="base-kv-healthy", instance="n2", zone="west"}
+        values: 0x30 stale
+    alert_rule_test:
+      - alertname: BaseKvAllNodesDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: base-kv }
+            exp_annotations: { summary: No node of base-kv can be scraped }
+      - alertname: BaseKvAllNodesDown
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: No node of base-kv can be scraped }
+
+  - interval: 1m
+    input_series:
       - series: base_kv_ranges_unavailable{job="base-kv", instance="n1", store="kv.store"}
         values: 1x30
       - series: base_kv_ranges_unavailable{job="base-kv-healthy", instance="n1", store="kv.store"}

@@ -10,6 +10,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot be scraped'
 
+      # The other critical alerts need a node that reports. Service discovery may also drop the targets of stopped nodes.
+      - alert: BaseKvAllNodesDown
+        expr: max by (job) (up{job=~"base-kv.*"}) == 0 or absent(up{job=~"base-kv.*"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No node of {{ or $labels.job "base-kv" }} can be scraped'
+
       - alert: BaseKvNodeDegraded
         expr: max without (instance) (base_kv_member_degraded) > 0
         for: 2m
