@@ -246,6 +246,21 @@ test('the chart has the version of the package, which includes it', () => {
     )
   })
 
+  test.each([
+    {},
+    { zoneSpread: 'required', nodeSelector: { disk: 'fast' }, affinity: { nodeAffinity: { any: 'term' } } },
+    { zoneSpread: 'none', onePodPerMachine: false },
+  ])('the Jobs that create the volumes are placed like the nodes with %j', async (placement) => {
+    const values = { ...PLAIN, ...RESTORE, placement, restore: { ...RESTORE.restore, id: 1_798_580_000 } }
+    const objects = objectsIn(outputOf(await helm(['template', 'base-kv'], values)))
+    const placements = (wanted: string): string[] =>
+      objects
+        .filter(({ kind }) => kind === wanted)
+        .map(({ spec }) => spec.template.spec)
+        .map((pod) => JSON.stringify([pod.nodeSelector, pod.affinity, pod.topologySpreadConstraints]))
+    expect(placements('Job')).toEqual(Array(3).fill(placements('StatefulSet')[0]!.replaceAll('"node"', '"restore"')))
+  })
+
   test('a restore runs no nodes, brokers or backups', async () => {
     const { StatefulSet, CronJob, mqtt } = await render({ ...PLAIN, ...RESTORE, mqtt: MQTT })
     expect(mqtt.StatefulSet.spec.replicas).toBe(0)

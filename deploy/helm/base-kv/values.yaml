@@ -137,7 +137,8 @@ restore:
   # A directory in backup.claimName, such as base-kv/20260101T020000Z. While set, a Job restores it and no node runs.
   from: ''
   # The output of `date +%s`, run after the old cluster has stopped. With it, a Job for each pod restores that pod's share of the
-  # data. With 0, the first pod gets all of it.
+  # data. These Jobs are spread like the nodes, so every machine must be able to mount backup.claimName. With 0, the first pod
+  # gets all the data.
   id: 0
 
 # The backup, restore and scaling Jobs.

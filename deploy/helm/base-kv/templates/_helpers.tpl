@@ -49,8 +49,13 @@ metadata:
 spec:
   restartPolicy: Never
   {{- include "base-kv.podDefaults" (list $root $root.Values.placement) | nindent 2 }}
-  {{- with ($root.Values.placement.affinity).nodeAffinity }}
-  affinity: { nodeAffinity: {{ toJson . }} }
+  {{- $affinity := $root.Values.placement.affinity | default dict }}
+  {{- if and (eq (last .) "restore") $root.Values.restore.id }}
+  {{- /* A volume is created where its first pod runs. A podAffinity may select the nodes, none of which runs yet. */}}
+  {{- $placement := set (deepCopy $root.Values.placement) "affinity" (omit $affinity "podAffinity") }}
+  {{- include "base-kv.spread" (list (include "base-kv.selector" . | fromYaml) $placement) | nindent 2 }}
+  {{- else if $affinity.nodeAffinity }}
+  affinity: { nodeAffinity: {{ toJson $affinity.nodeAffinity }} }
   {{- end }}
 {{- end }}
 
@@ -80,7 +85,7 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The affinity and spreading of a StatefulSet's pods. Takes (list SELECTOR PLACEMENT). */}}
+{{/* The affinity and spreading of a group of pods. Takes (list SELECTOR PLACEMENT). */}}
 {{- define "base-kv.spread" -}}
 {{- $selector := dict "matchLabels" (first .) }}
 {{- $placement := last . }}
