@@ -17,7 +17,7 @@ import { Load } from './load.ts'
 import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { problemsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
-import { operationsMin, type RunFindings, type Work } from './run-context.ts'
+import { countDuringFaults, type RunFindings, type Work } from './run-context.ts'
 import { hasCompactionWorkload, type Need, needOf, planFaults } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.ts'
@@ -100,7 +100,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
 }
 
 async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<RunFindings> {
-  const { seed, schedule, around, starvation, note } = work
+  const { seconds, seed, schedule, around, starvation, note } = work
   const { endpoints, folder } = cluster
   if (schedule.some(({ kind }) => kind === 'wipe one')) await hastenReplacement(endpoints)
   const nemesis = new Nemesis(cluster, around, note)
@@ -113,7 +113,9 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     { client, clock: sharedClock, random: seededRandom(seed), sleep },
   )
   const progress = setInterval(() => note(progressOf(load, watch.leaderChanges)), PROGRESS_INTERVAL_MS)
-  await nemesis.execute(schedule)
+  const duringFaults = await countDuringFaults(schedule, nemesis.execute(schedule), () =>
+    load.reports.reduce((sum, { operations }) => sum + operations, 0),
+  )
 
   note('faults have stopped; waiting for the cluster to recover')
   const broken: string[] = []
@@ -167,8 +169,8 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     broken: [...broken, ...flaws],
     unavailable,
     availability,
-    operations,
-    operationsMin: operationsMin(work, OPERATIONS_PER_SECOND_MIN),
+    operations: duringFaults,
+    operationsMin: OPERATIONS_PER_SECOND_MIN * seconds,
     leaderChanges: watch.leaderChanges,
     undecided: undecided.length,
     faults: nemesis.counts,

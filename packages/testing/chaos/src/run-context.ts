@@ -17,6 +17,21 @@ export interface Work {
 
 export type RunFindings = Omit<Findings, 'leftOut' | 'starvedMs'>
 
-/** The operations that make a run conclusive. Time in which the machine starved the nodes requires a tenth as many. */
-export const operationsMin = ({ seconds, starvation }: Work, perSecond: number): number =>
-  Math.round(perSecond * (seconds - 0.9 * Math.min(seconds, starvation.totalMs / 1_000)))
+/**
+ * Counts the operations that complete between the start of the first fault and the end of the last. The others do not show
+ * that the cluster withstands faults.
+ * @param execution of the schedule, which has just begun
+ * @param completed the number of operations that have completed so far
+ */
+export async function countDuringFaults(
+  schedule: readonly PlannedFault[],
+  execution: Promise<void>,
+  completed: () => number,
+): Promise<number> {
+  const firstMs = schedule.reduce((first, { beginMs }) => Math.min(first, beginMs), schedule[0]?.beginMs ?? 0)
+  const [before] = await Promise.all([
+    new Promise((resolve) => setTimeout(resolve, firstMs)).then(completed),
+    execution,
+  ])
+  return completed() - before
+}

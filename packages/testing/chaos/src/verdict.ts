@@ -8,6 +8,7 @@ export interface Findings {
   readonly availability?: string
   /** For how long the machine kept a node from running. */
   readonly starvedMs?: number
+  /** The operations that completed during the faults. Those before and after are checked too. */
   readonly operations: number
   /** A run with fewer operations is inconclusive. */
   readonly operationsMin: number
@@ -85,7 +86,9 @@ const starvationOf = ({ starvedMs = 0 }: Findings): string[] =>
 function tooLittle({ operations, operationsMin, leaderChanges, undecided, gaps = [] }: Findings): string[] {
   return [
     ...(leaderChanges === 0 ? ['no leader change'] : []),
-    ...(operations < operationsMin ? [`${operations} operations, expected at least ${operationsMin}`] : []),
+    ...(operations < operationsMin
+      ? [`${operations} operations during the faults, expected at least ${operationsMin}`]
+      : []),
     ...(undecided > 0 ? [`on ${undecided} keys the history was too concurrent to check`] : []),
     ...gaps,
   ]

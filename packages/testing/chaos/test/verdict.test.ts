@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
+import { countDuringFaults } from '../src/run-context.ts'
 import { type Findings, judge, summarize } from '../src/verdict.ts'
 
 const fine: Findings = {
@@ -31,7 +32,9 @@ test('unsupported faults are not reported as passed', () => {
 test('an inconclusive run fails with a different message than a violation', () => {
   const little = (change: Partial<Findings>) => judge({ ...fine, ...change }).line
   expect(little({ leaderChanges: 0 })).toBe('verdict: FAIL (inconclusive: no leader change)')
-  expect(little({ operations: 999 })).toBe('verdict: FAIL (inconclusive: 999 operations, expected at least 1000)')
+  expect(little({ operations: 999 })).toBe(
+    'verdict: FAIL (inconclusive: 999 operations during the faults, expected at least 1000)',
+  )
   expect(little({ undecided: 2 })).toBe(
     'verdict: FAIL (inconclusive: on 2 keys the history was too concurrent to check)',
   )
@@ -73,4 +76,17 @@ test('a profile can name the property that it checked and what it failed to exer
     passed: false,
     line: 'verdict: FAIL (inconclusive: no backup completed)',
   })
+})
+
+test('operations before the first fault and after the last do not count', async () => {
+  jest.useFakeTimers({ now: 0 })
+  try {
+    const execution = new Promise<void>((resolve) => setTimeout(resolve, 2_012))
+    // One operation completes in each millisecond.
+    const count = countDuringFaults([{ kind: 'kill one', beginMs: 2_000, lastsMs: 12, dice: 0 }], execution, Date.now)
+    await jest.advanceTimersByTimeAsync(10_000)
+    expect(await count).toBe(12)
+  } finally {
+    jest.useRealTimers()
+  }
 })

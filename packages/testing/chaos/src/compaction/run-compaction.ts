@@ -5,7 +5,7 @@ import type { TemporaryCluster } from '@base-kv/cli/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import { Nemesis } from '../nemesis.ts'
 import { countConsistencyChecks, problemsInLogs } from '../node-logs.ts'
-import { operationsMin, type RunFindings, type Work } from '../run-context.ts'
+import { countDuringFaults, type RunFindings, type Work } from '../run-context.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { watchCluster } from '../watch.ts'
 import { whyUnhealthy, waitFor } from '../health.ts'
@@ -68,9 +68,15 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
     note(describeWorkload(workload.counts))
     levels.sample().catch((thrown: unknown) => note(`cannot read LevelDB's files: ${String(thrown)}`))
   }, PROGRESS_INTERVAL_MS)
+  const { counts } = workload
+  const duringFaults = countDuringFaults(
+    schedule,
+    nemesis.execute(schedule),
+    () => counts.puts + counts.deletes + counts.reads,
+  )
   try {
     // The last fault may end well before the time is over.
-    await Promise.all([nemesis.execute(schedule), sleep(seconds * 1_000)])
+    await Promise.all([duringFaults, sleep(seconds * 1_000)])
   } finally {
     clearInterval(progress)
     await workload.stop()
@@ -116,8 +122,8 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   return {
     broken: [...checker.violations, ...[...levels.divided].map(dividedKeyOn), ...problems],
     unavailable,
-    operations: coverage.puts + coverage.deletes + coverage.reads,
-    operationsMin: operationsMin(work, OPERATIONS_PER_SECOND_MIN),
+    operations: await duringFaults,
+    operationsMin: OPERATIONS_PER_SECOND_MIN * seconds,
     leaderChanges: watch.leaderChanges,
     undecided: 0,
     faults: nemesis.counts,
