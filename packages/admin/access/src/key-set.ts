@@ -59,6 +59,11 @@ export class KeySet {
     void this.reload()
   }
 
+  /** Why the keys are outdated, or why there are none. Undefined while the first load is in progress. */
+  get problem(): string | undefined {
+    return this.failure ?? (this.#text !== undefined && this.keys.size === 0 ? `it ${NO_KEYS}` : undefined)
+  }
+
   /** Concurrent callers share one attempt. It never rejects. */
   reload(): Promise<void> {
     return (this.#nextLoad ??= this.#load().finally(() => (this.#nextLoad = undefined)))

@@ -10,6 +10,7 @@ const FETCH_WITHIN_MS = 5_000
 const BYTES_MAX = 1024 * 1024
 const KEYS_MAX = 100
 const RSA_BITS_MIN = 2048
+const KEY_TYPES: ReadonlySet<string> = new Set(['RSA', 'EC', 'OKP'])
 const PEM_BLOCK = /-----BEGIN ([A-Z ]*PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \1-----/g
 
 export const NO_KEYS = `has no public key for signatures, so all its tokens are refused; RSA needs ${RSA_BITS_MIN} bits, and key_ops must include "verify"`
@@ -27,12 +28,15 @@ export const hasNoContent = (text: string): boolean => text.replaceAll(/#.*/g, '
 /**
  * Accepts a JWKS, one JWK, or PEM keys and certificates. Keys that may not or cannot verify a signature are skipped.
  * @returns no keys if the issuer has withdrawn them all
- * @throws if the text is not a set of keys
+ * @throws if the text is not a set of keys, or if all the keys that might be usable are malformed
  */
 export function parseKeys(text: string): JsonWebKey[] {
   if (hasNoContent(text)) return []
   const given: readonly (string | JsonWebKey)[] = text.match(PEM_BLOCK) ?? jwksOf(text)
-  const keys = given.map(publicJwkOf).filter((key) => key !== undefined)
+  const results = given.map(publicJwkOf)
+  const keys = results.filter((key) => typeof key !== 'string')
+  // Beside a usable key, a malformed one must not hold up a rotation (RFC 7517, section 5).
+  if (keys.length === 0 && results.includes('malformed')) throw new Error('it has a malformed key, and no usable one')
   if (keys.length > KEYS_MAX) throw new Error(`it has more than ${KEYS_MAX} keys`)
   return keys
 }
@@ -107,14 +111,17 @@ function jwksOf(text: string): JsonWebKey[] {
   throw new Error('it is neither a JWKS nor a public key in PEM format')
 }
 
-function publicJwkOf(given: string | JsonWebKey): JsonWebKey | undefined {
+function publicJwkOf(given: string | JsonWebKey): JsonWebKey | 'unsuitable' | 'malformed' {
   try {
+    const { kty, kid, alg, use, key_ops: listed } = typeof given === 'string' ? ({} as JsonWebKey) : given
+    // .NET writes an unset key_ops as an empty list.
+    const operations = [listed ?? []].flat()
+    if (use === 'enc' || (operations.length > 0 && !operations.includes('verify'))) return 'unsuitable'
+    if (kty && !KEY_TYPES.has(kty)) return 'unsuitable'
     const key = createPublicKey(typeof given === 'string' ? given : { key: given, format: 'jwk' })
-    const { kid, alg, use, key_ops: operations } = typeof given === 'string' ? ({} as JsonWebKey) : given
-    if (![operations ?? 'verify'].flat().includes('verify')) return undefined
-    if (use === 'enc' || (key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN) return undefined
+    if ((key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN) return 'unsuitable'
     return { ...key.export({ format: 'jwk' }), kid, alg }
   } catch {
-    return undefined
+    return 'malformed'
   }
 }

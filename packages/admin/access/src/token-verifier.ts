@@ -46,10 +46,10 @@ export class TokenVerifier {
     for (const { keySet } of this.#issuers) void keySet.refresh()
   }
 
-  /** The issuers whose keys could not be loaded at the last attempt. */
+  /** The issuers whose keys could not be loaded at the last attempt, or that have no usable key. */
   failures(): { readonly name: string; readonly reason: string; readonly hasKeys: boolean }[] {
-    return this.#issuers.flatMap(({ issuer: { name }, keySet: { failure, keys } }) =>
-      failure ? { name, reason: failure, hasKeys: keys.size > 0 } : [],
+    return this.#issuers.flatMap(({ issuer: { name }, keySet: { problem, keys } }) =>
+      problem ? { name, reason: problem, hasKeys: keys.size > 0 } : [],
     )
   }
 

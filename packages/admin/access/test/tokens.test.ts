@@ -170,3 +170,29 @@ test('a reload that is requested during a fetch fetches again', async () => {
   await until('the key is gone', () => verifier.problemOf(token))
   expect(server.requests).toBe(2)
 })
+
+test.each([
+  ['a PEM key on one line', first.pem.replaceAll('\n', ' '), true],
+  ['a PEM key with escaped line breaks', JSON.stringify(first.pem), true],
+  ['a JWK that lacks a member', JSON.stringify({ keys: [{ ...first.jwk, x: undefined }] }), true],
+  ['a list of other things', '{"keys":[null,"first",{}]}', true],
+  ['an empty set', '{"keys":[]}', false],
+  ['a key for encryption', JSON.stringify({ ...first.jwk, key_ops: ['encrypt'] }), false],
+  ['a key of an unsupported type', '{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}', false],
+])('%s is reported, and withdraws the tokens only if it is well-formed', async (_, text, hasKeys) => {
+  const directory = mkdtempSync(join(tmpdir(), 'base-kv-keys-'))
+  cleanUps.push(() => rmSync(directory, { recursive: true }))
+  writeFileSync(join(directory, 'keys'), first.pem)
+  const { verifier, advance } = open({ keysFile: 'keys' }, { directory })
+  expect(verifier.failures()).toEqual([])
+  const token = await verifier.verify(first.token())
+  writeFileSync(join(directory, 'keys'), text)
+  advance(2_000)
+  expect(await until('the report', () => verifier.failures()[0])).toMatchObject({ name: 'i', hasKeys })
+  expect(verifier.problemOf(token) === undefined).toBe(hasKeys)
+})
+
+test('neither an empty key_ops nor a malformed neighbour disables a key', async () => {
+  const server = await serve({ jwk: { kty: 'RSA' } }, { jwk: { ...first.jwk, key_ops: [] } })
+  expect(await open({ jwksUrl: server.url }).judge(first.token())).toBe('shop')
+})

@@ -33,10 +33,11 @@ export function expiryProblems(
   return [healthProblem('CertificateExpiring', `node ${node}: ${what} in ${setting} ${when}`, { node, severity })]
 }
 
-export const loadProblem = (node: string, { what, reason, isHarmless }: LoadFailure): HealthProblem =>
+export const loadProblem = (node: string, { what, reason, isHarmless, hint }: LoadFailure): HealthProblem =>
   healthProblem('CannotReload', `node ${node} cannot load ${what}: ${reason}`, {
     node,
     severity: isHarmless ? 'info' : 'warning',
+    ...(hint && { hint }),
   })
 
 export function connectionProblem(node: string, { node: peer, error, isConnected }: FailedConnection): HealthProblem {

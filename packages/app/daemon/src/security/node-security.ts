@@ -42,6 +42,7 @@ export interface LoadFailure {
   readonly reason: string
   /** The node has what it needs for now, also after a restart. */
   readonly isHarmless?: boolean
+  readonly hint?: string
 }
 
 export class NodeSecurity {
@@ -90,6 +91,7 @@ export class NodeSecurity {
       what: `the keys of the issuer ${name}`,
       reason,
       isHarmless: hasKeys,
+      ...(!hasKeys && { hint: 'repair its key file or JWKS server, or remove the issuer from auth.file' }),
     }))
     return [...this.#reloadFailures, ...ofIssuers]
   }
