@@ -71,11 +71,13 @@ export async function readTlsSection(section: string, files: Partial<TlsFiles>):
     const [setting, isKey] = [`${section}.${name} "${path}"`, name === 'key' || name === 'clientKey']
     if (isKey ? pem.length === 0 : parseCertificates(pem).length === 0)
       throw new KvError('BadConfig', `${setting} is empty or is not valid PEM`, { hint })
-    tls[name] = isKey ? decrypted(pem, passphrase, { setting, section }) : pem
+    tls[name] = isKey ? decrypted(pem, passphrase, { setting, section, name }) : pem
   }
   try {
     createSecureContext(tls)
     if (tls.clientCert) createSecureContext({ cert: tls.clientCert, key: tls.clientKey })
+    requireOwnKey(`${section}.key`, tls.cert, tls.key)
+    requireOwnKey(`${section}.clientKey`, tls.clientCert, tls.clientKey)
   } catch (cause) {
     throw new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {
       hint: `the ${section} settings must name PEM files, and each key must match its certificate`,
@@ -85,18 +87,43 @@ export async function readTlsSection(section: string, files: Partial<TlsFiles>):
   return tls
 }
 
+/** OpenSSL keeps a certificate and a key for each key type, and so compares the two only if their types are the same. */
+function requireOwnKey(setting: string, cert: Buffer | undefined, key: Buffer | undefined): void {
+  if (cert && key && !parseCertificates(cert)[0]?.checkPrivateKey(createPrivateKey(key)))
+    throw new Error(`${setting} does not match its certificate`)
+}
+
+interface Decryption {
+  readonly pem: Buffer
+  readonly passphrase: string
+  readonly key?: Buffer
+  /** Why there is no key. */
+  readonly cause?: unknown
+}
+
+/** The last attempt for each setting. Decryption blocks the thread, and a reload that fails is retried every second. */
+const decryptions = new Map<string, Decryption>()
+
 function decrypted(
   pem: Buffer,
   passphrase: string | undefined,
-  { setting, section }: { readonly setting: string; readonly section: string },
+  { setting, section, name }: Readonly<Record<'setting' | 'section' | 'name', string>>,
 ): Buffer {
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.toString())) return pem
   const hint = `put its passphrase on the first line of a file, and name that file in ${section}.passphraseFile${section === 'tls' ? ' or --tls-passphrase-file' : ''}`
   if (passphrase === undefined) throw new KvError('BadConfig', `${setting} is encrypted`, { hint })
+  const last = decryptions.get(`${section}.${name}`)
+  const result = last?.pem.equals(pem) && last.passphrase === passphrase ? last : decrypt(pem, passphrase)
+  decryptions.set(`${section}.${name}`, result)
+  if (result.key) return result.key
+  throw new KvError('BadConfig', `the passphrase does not decrypt ${setting}`, { hint, cause: result.cause })
+}
+
+function decrypt(pem: Buffer, passphrase: string): Decryption {
   try {
     const key = createPrivateKey({ key: pem, passphrase: passphrase.split(/\r?\n/)[0] })
-    return Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }))
+    return { pem, passphrase, key: Buffer.from(key.export({ type: 'pkcs8', format: 'pem' })) }
   } catch (cause) {
-    throw new KvError('BadConfig', `the passphrase does not decrypt ${setting}`, { hint, cause })
+    return { pem, passphrase, cause }
   }
 }

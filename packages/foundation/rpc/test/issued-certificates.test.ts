@@ -1,5 +1,5 @@
 /** Certificates as cert-manager, Vault and SPIFFE issue them. */
-import { createPrivateKey } from 'node:crypto'
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -68,10 +68,48 @@ test('a node connects with its client certificate', async () => {
   expect(await ask({ ...server, clientCert, clientKey })).toMatchObject({ commonName: 'client' })
 })
 
-test.each(['pkcs8', 'sec1'])('a %s key is decrypted with the passphrase from a file', async (type) => {
+function fileWriter(): (name: string, data: string | Buffer) => string {
   const folder = mkdtempSync(join(tmpdir(), 'base-kv-tls-'))
   cleanUps.push(() => rmSync(folder, { recursive: true }))
-  const write = (name, data) => (writeFileSync(join(folder, name), data), join(folder, name))
+  return (name, data) => (writeFileSync(join(folder, name), data), join(folder, name))
+}
+
+test.each(['rsa', 'ed25519', 'ec'])('a certificate is refused with a foreign %s key', async (type) => {
+  const write = fileWriter()
+  const { ca, cert, key } = root.issue()
+  const { privateKey } = generateKeyPairSync(type, { modulusLength: 2_048, namedCurve: 'P-256' })
+  const other = write('other', privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  const combined = write('combined', [cert, ca, key].join('\n'))
+  const files = { ca: write('ca', ca), cert: combined, key: combined }
+  await readTls(files)
+  for (const wrong of [{ key: other }, { clientCert: combined, clientKey: other }])
+    await expect(readTls({ ...files, ...wrong })).rejects.toMatchObject({ code: 'BadConfig' })
+})
+
+test('a key is decrypted again only when it or its passphrase changes', async () => {
+  const write = fileWriter()
+  const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'right' } as const
+  for (const passphrase of ['wrong', 'right', 'right']) {
+    const { ca, cert, key } = root.issue()
+    const files = {
+      ca: write('ca', ca),
+      cert: write('cert', cert),
+      key: write('key', createPrivateKey(key).export(encryption)),
+      passphraseFile: write('passphrase', passphrase),
+    }
+    const read = () =>
+      readTls(files).then(
+        (tls) => tls.key,
+        ({ cause }) => cause,
+      )
+    const result = await read()
+    expect(String(result) === String(key)).toBe(passphrase === 'right')
+    expect((await read()) === result).toBe(true)
+  }
+})
+
+test.each(['pkcs8', 'sec1'])('a %s key is decrypted with the passphrase from a file', async (type) => {
+  const write = fileWriter()
   const { ca, cert, key } = root.issue()
   const encrypted = createPrivateKey(key).export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'open up ' })
   const files = { ca: write('ca', ca), cert: write('cert', cert), key: write('key', encrypted) }
