@@ -121,11 +121,11 @@ describe('wrong configuration exits 78', () => {
     ['a TLS file that is not there', 'node:\n  name: n1\ndataDir: d\ntls:\n  ca: a\n  cert: b\n  key: c\n', /tls\.\w+/],
   ])('%s', async (_, yaml, text) => expectError(await start(yaml), 78, text))
 
-  test('an address of another machine', async () => {
+  test.each([1, 2])('an address that may be assigned later is not final for %i processes', async (processes) => {
     // The node opens its admin port before it fails.
     const bind = `203.0.113.1:${(await freeBasePort(1)) + 1}`
-    const yaml = `node:\n  name: n1\ndataDir: d\ninsecure: true\nrpc:\n  bind: "${bind}"\n`
-    expectError(await start(yaml), 78, /203\.0\.113\.1/)
+    const yaml = `node:\n  name: n1\n  processes: ${processes}\ndataDir: d\ninsecure: true\nrpc:\n  bind: "${bind}"\n`
+    expectError(await start(yaml), 69, /203\.0\.113\.1/)
   })
 
   test('no such file', async () => {

@@ -50,12 +50,13 @@ export function createListener(protocol: Protocol, deps: ListenerDeps): Server {
 
 /**
  * @param key the setting that gave the address
- * @throws KvError BadConfig
+ * @throws KvError BadConfig, or TryLater if this machine does not have the address
  */
 export async function listen(server: Server, key: string, bind: string): Promise<void> {
   const { host, port } = parseAddress(bind)
   await once(server.listen({ host, port, backlog: BACKLOG }), 'listening').catch((cause: unknown) => {
-    throw new KvError('BadConfig', `${key}: ${listenError(bind, port, cause).message}`, {
+    const { code, message } = listenError(bind, port, cause)
+    throw new KvError(code, `${key}: ${message}`, {
       hint: `set ${key} to a local address with a free port that this user may bind`,
       cause,
     })

@@ -151,7 +151,9 @@ export function listenError(bind: string, port: number, cause: unknown): KvError
       cause,
     })
   }
-  return new KvError('BadConfig', `cannot listen on ${bind}: ${message}`, {
+  // During a boot, an address or its name may appear later. A service manager does not restart after BadConfig.
+  const mayAppear = code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND' || code === 'EAI_AGAIN'
+  return new KvError(mayAppear ? 'TryLater' : 'BadConfig', `cannot listen on ${bind}: ${message}`, {
     hint: 'use a local address and a port that this user may bind',
     cause,
   })

@@ -75,7 +75,7 @@ export async function requireFreePorts(processes: readonly (NodePorts | BrokerPo
     const uses = isNode ? { gRPC: one.rpc, 'the admin API': one.admin } : { MQTT: one.mqtt, 'health checks': one.admin }
     for (const [what, address] of Object.entries(uses)) {
       const port = portOf(address)
-      if (!claimed.has(port) && (await isFree(`${LOOPBACK}:${port}`))) {
+      if (!claimed.has(port) && !(await listenFailure(`${LOOPBACK}:${port}`))) {
         claimed.add(port)
         continue
       }
@@ -104,7 +104,7 @@ const BASE_PORTS = Array.from({ length: 190 }, (_, index) => 12_000 + index * 10
 export async function reserveBasePort(count: number): Promise<PortReservation> {
   const start = Math.floor(Math.random() * BASE_PORTS.length)
   for (const basePort of [...BASE_PORTS.slice(start), ...BASE_PORTS.slice(0, start)]) {
-    const server = await listen(basePort)
+    const server = await listen(basePort).catch(() => undefined)
     if (!server) continue
     const release = (): Promise<void> => close(server)
     server.unref()
@@ -122,16 +122,16 @@ export async function reserveBasePort(count: number): Promise<PortReservation> {
 
 export const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1))
 
-export async function isFree(address: string): Promise<boolean> {
-  const server = await listen(portOf(address), address.slice(0, address.lastIndexOf(':')).replace(/^\[|]$/g, ''))
-  if (server) await close(server)
-  return server !== undefined
+/** The system's error, or undefined if the address is free. */
+export function listenFailure(address: string): Promise<unknown> {
+  const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[|]$/g, '')
+  return listen(portOf(address), host).then(close, (thrown: unknown) => thrown)
 }
 
-function listen(port: number, host = LOOPBACK): Promise<Server | undefined> {
-  return new Promise((resolve) => {
+function listen(port: number, host = LOOPBACK): Promise<Server> {
+  return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy())
-    server.once('error', () => resolve(undefined))
+    server.once('error', reject)
     server.listen({ port, host, exclusive: true }, () => resolve(server))
   })
 }

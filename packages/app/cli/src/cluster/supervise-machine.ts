@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, KvError, type Log } from '@base-kv/base/internal'
 import { checkNode, type NodeConfig, refuseUnfinishedRestore } from '@base-kv/daemon/internal'
+import { listenError } from '@base-kv/rpc/internal'
 import { nodeProcess } from '../startup/node-process.ts'
 import { interruption } from './interruption.ts'
 import { showExit } from './node-exit.ts'
-import { isFree } from './ports.ts'
+import { listenFailure, portOf } from './ports.ts'
 import { identify } from './process-identity.ts'
 import { main, type SpawnedNode, spawnSupervised } from './spawn-node.ts'
 import { stopNodes } from './stop-nodes.ts'
@@ -21,7 +22,7 @@ const STOP_WITHIN_MS = 10_000
 /**
  * @param nodes in the order of their numbers
  * @returns the exit code, after a signal or when no node can run
- * @throws KvError BadConfig if none may start
+ * @throws KvError BadConfig if none may start, or TryLater if this machine does not have their address
  */
 export async function superviseMachine(
   nodes: readonly [NodeConfig, ...NodeConfig[]],
@@ -100,7 +101,10 @@ function spawnOne({ node, limits }: NodeConfig, number: number, file: string | u
 async function requireFreePorts(nodes: readonly NodeConfig[]): Promise<void> {
   const addresses = nodes.flatMap(({ node, rpc, admin }) => [rpc.bind, admin.bind].map((bind) => ({ node, bind })))
   for (const { node, bind } of addresses) {
-    if (await isFree(bind)) continue
+    const failure = await listenFailure(bind)
+    if (!failure) continue
+    const error = listenError(bind, portOf(bind), failure)
+    if (error.code !== 'BadConfig') throw error
     throw new KvError('BadConfig', `${node.name} cannot listen on ${bind}`, {
       hint: `${nodes.length} ports from each of rpc.bind and admin.bind must be free on this machine`,
     })
