@@ -144,6 +144,12 @@ If a pipe is closed early, as in \`base-kv scan | head\`, the result depends on 
 - \`elect\` resigns and exits with 74 if it cannot print that it leads.
 - Other commands finish their work and exit as usual.
 
+## Long-running commands
+
+A closed terminal or a dropped SSH session sends SIGHUP. That interrupts every command except \`node start\` and \`mqtt start\`, even
+under \`nohup\`. The command prints a warning, and \`backup create\` removes its incomplete files. In a clone, a command also stops when
+the shell that started it exits. For a long run, use a terminal multiplexer such as \`tmux\`.
+
 ## Notes on commands
 
 ### get
@@ -174,9 +180,6 @@ using the client options that you have typed so far and the \`BASE_KV_\` variabl
 
 If operations failed, \`load\` says when, and exits with the code of the last error. If you press Ctrl-C after at least five seconds
 without an error, it exits with 130, as it does when nothing failed.
-
-\`load\` stops with a warning on SIGHUP, even under \`nohup\`. In a clone, it also stops when the shell that started it exits. For a
-long run, use a terminal multiplexer such as \`tmux\`.
 
 ### balancer list
 

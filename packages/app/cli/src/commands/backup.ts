@@ -157,19 +157,22 @@ const atPlace = (place: string, thrown: unknown): unknown =>
     ? new KvError('NoSpace', `the disk of ${place} is full`, { hint: thrown.hint, cause: thrown })
     : thrown
 
-/** Runs `work`, and lets it clean up after SIGINT or SIGTERM. */
+/** Runs `work`, and lets it clean up after SIGINT, SIGTERM or SIGHUP. */
 async function interruptibly(work: (signal: AbortSignal) => Promise<Manifest>): Promise<Manifest> {
   // Backups and data directories are private to their owner.
   process.umask(0o077)
   const interrupt = new AbortController()
-  for (const name of ['SIGINT', 'SIGTERM']) {
-    process.once(name, () =>
-      interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'run the command again' })),
-    )
-  }
-  return work(interrupt.signal).catch((thrown: unknown) => {
+  const abort = (): void => interrupt.abort(new KvError('Cancelled', 'interrupted', { hint: 'run the command again' }))
+  for (const name of ['SIGINT', 'SIGTERM']) process.once(name, abort)
+  // Both the shell and the kernel may send it, and the second must not end the clean-up.
+  process.on('SIGHUP', abort)
+  try {
+    return await work(interrupt.signal)
+  } catch (thrown) {
     throw fileError(thrown)
-  })
+  } finally {
+    process.off('SIGHUP', abort)
+  }
 }
 
 function summaryOf(

@@ -9,7 +9,7 @@ import { type Cell, pagedTable, table } from '../output/table.ts'
 import type { Workload } from './workload.ts'
 
 const PROGRESS_MS = 5_000
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
 
 export interface Report {
   readonly format: Format
