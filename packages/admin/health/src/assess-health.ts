@@ -43,10 +43,9 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
-  NodeDown: 'start it, or remove it with `base-kv node decommission NAME`',
+  NodeDown: 'start it; if it is running, check its network and whether it is paused',
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
-  NodeDegraded:
-    'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node; or remove it with `base-kv node decommission NAME`',
+  NodeDegraded: 'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node',
   LowDisk: 'free disk space, delete keys or add a node',
   ReplicaCorrupt:
     'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
@@ -72,11 +71,7 @@ const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another'
 const REMOVED_HINT = 'it is being removed, and need not be started; see `base-kv balancer plan`'
 const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that `base-kv cluster recover` has declared lost'
-/** These replace the hints that suggest a decommission, which needs every range to be available. */
-const outageHints: Partial<typeof hints> = {
-  NodeDown: 'start it; if it is running, check its network and whether it is paused',
-  NodeDegraded: 'check its disk, network and CPU, and stop no other node',
-}
+const DEGRADED_IN_OUTAGE_HINT = 'check its disk, network and CPU, and stop no other node'
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
 
@@ -89,6 +84,10 @@ export const isOfBootstrap = ({ code, hint }: HealthProblem): boolean =>
 
 const replacedHint = (nodes: readonly string[]): string =>
   `those nodes run with new, empty stores; put the old store directories back, or run \`base-kv cluster recover --dry-run --lost ${nodes.toSorted().join()}\``
+
+/** What to do when the removal of these nodes has left fewer nodes than `votersPerRange`. */
+export const tooFewNodesHint = (nodes: readonly string[]): string =>
+  `a decommission has left too few nodes; add a node, or make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are' : 'is'} running and then run ${nodes.map((node) => `\`base-kv node undrain ${node}\``).join(' and ')}`
 
 /** A problem with the severity and hint of its code. */
 export const healthProblem = (
@@ -136,7 +135,9 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
     ...(observation.reported ?? []),
   ])
     .map(withJoinObstacle)
-    .map((problem) => (inOutage.has(problem.node ?? '') ? withOutageHint(problem) : problem))
+    .map((problem) =>
+      inOutage.has(problem.node ?? '') ? withOutageHint(problem) : withLastResort(problem, nodes, surveys),
+    )
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) =>
@@ -166,7 +167,13 @@ function assessService(
 ): { service: ServiceHealth; problems: HealthProblem[] } {
   const { name, epoch, ranges, stores } = survey
   const votersPerRange = observation.votersPerRange?.get(name) ?? null
-  const target = targetVoters(survey, votersPerRange)
+  const removed = observation.decommissioned?.get(name) ?? []
+  const remaining = new Set(
+    allMembers(observation).flatMap(({ node, service }) => (service === name && !removed.includes(node) ? node : [])),
+  )
+  // A cluster that never had enough nodes is healthy, but a decommission must not lower the target.
+  const decommissioned = remaining.size < (votersPerRange ?? 0) ? removed : []
+  const target = decommissioned.length > 0 ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
   const { epochs } = observation
   const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
   const isNew = !isBootstrapped && stores.length > 0
@@ -179,7 +186,7 @@ function assessService(
     ...survey.foreign.map((store) =>
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, isNew, nameOf })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, decommissioned, isNew, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
@@ -197,15 +204,24 @@ function assessService(
         .length,
       underReplicatedRanges: count('UnderReplicated'),
       unservedSpans: survey.gaps.length,
+      ...(decommissioned.length > 0 && { decommissioned }),
     },
     problems: found.map((problem) => ({ ...problem, service: name, message: `${name}: ${problem.message}` })),
   }
 }
 
+interface RangeContext {
+  readonly target: number
+  /** The removed nodes, if the service cannot reach `target` without them. */
+  readonly decommissioned: readonly string[]
+  readonly isNew: boolean
+  nameOf(store: string): string
+}
+
 function rangeProblems(
   range: JudgedRange,
   survey: ServiceSurvey,
-  { target, isNew, nameOf }: { readonly target: number; readonly isNew: boolean; nameOf(store: string): string },
+  { target, decommissioned, isNew, nameOf }: RangeContext,
 ): HealthProblem[] {
   const problems: HealthProblem[] = []
   const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
@@ -242,7 +258,12 @@ function rangeProblems(
     const cause = stalled.length > 0 ? `; stalled: ${stalled.join(', ')}` : ''
     add('RangeUnavailable', `cannot commit writes${cause}${absent}`, { hint: STALLED_HINT })
   }
-  if (working < required) add('UnderReplicated', `has ${working} of ${required} voters${absent}`)
+  if (working < required)
+    add(
+      'UnderReplicated',
+      `has ${working} of ${required} voters${absent}`,
+      decommissioned.length > 0 ? { hint: tooFewNodesHint(decommissioned) } : {},
+    )
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
     if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })
@@ -345,9 +366,32 @@ function linkProblems(
 }
 
 function withOutageHint(problem: HealthProblem): HealthProblem {
-  const hint = outageHints[problem.code]
   if (problem.hint === REMOVED_HINT) return { ...problem, hint: REMOVED_IN_OUTAGE_HINT }
-  return hint === undefined || problem.hint === STARTING_HINT ? problem : { ...problem, hint }
+  const isDegraded = problem.code === 'NodeDegraded' && problem.hint !== STARTING_HINT
+  return isDegraded ? { ...problem, hint: DEGRADED_IN_OUTAGE_HINT } : problem
+}
+
+/** Suggests a decommission only if other nodes can take the node's place, so that no range is left with fewer voters. */
+function withLastResort(
+  problem: HealthProblem,
+  nodes: readonly NodeHealth[],
+  surveys: readonly ServiceSurvey[],
+): HealthProblem {
+  const { code, hint, node = '' } = problem
+  if ((code !== 'NodeDown' && code !== 'NodeDegraded') || hint === STARTING_HINT || hint === REMOVED_HINT)
+    return problem
+  const own = new Set(nodes.find(({ name }) => name === node)?.stores.map(({ id }) => id))
+  const others = nodes.filter(({ name, lifecycle, lowDisk }) => name !== node && lifecycle === 'active' && !lowDisk)
+  const isReplaceable = surveys.every(({ stores, ranges }) => {
+    const usable = stores.filter((store) => others.some(({ name }) => name === store.node)).length
+    return ranges.every(({ voterSets }) =>
+      voterSets.every((set) => set.length <= usable || !set.some((id) => own.has(id))),
+    )
+  })
+  const step = isReplaceable
+    ? `remove it with \`base-kv node decommission ${node}\``
+    : 'add a node to take its replicas'
+  return { ...problem, hint: `${hint}; if it cannot be repaired, ${step}` }
 }
 
 /** Starting more nodes does not help a node that sees no range because it cannot connect to the others. */

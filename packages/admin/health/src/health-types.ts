@@ -49,6 +49,8 @@ export interface ServiceHealth {
   readonly underReplicatedRanges: number
   /** Key spans of which no replica is reachable, so that even their ranges are unknown. */
   readonly unservedSpans: number
+  /** Its decommissioned nodes. Absent unless fewer nodes than `votersPerRange` remain. */
+  readonly decommissioned?: readonly string[]
 }
 
 export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommissioned'
@@ -115,6 +117,8 @@ export interface ClusterObservation {
   readonly members: readonly ClusterMember[]
   /** By node name; the default is `active`. */
   readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
+  /** By service: the nodes that an operator has decommissioned, including those that are no longer members. */
+  readonly decommissioned?: ReadonlyMap<string, readonly string[]>
   /** By node name. Supplies the machines of unreachable nodes. */
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */

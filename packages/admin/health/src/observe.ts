@@ -40,6 +40,7 @@ export function observeCluster(
     stores,
     members: members ?? peers,
     lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
+    decommissioned: new Map(context?.services.map(({ name, decommissioned = [] }) => [name, decommissioned])),
     machines: new Map(context?.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : []))),
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
     ...(context && { epochs: epochsOf(context) }),

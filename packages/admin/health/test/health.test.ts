@@ -51,12 +51,13 @@ describe('health', () => {
     ['active', 'node decommission c'],
     ['drained', 'node decommission c'],
     ['decommissioning', 'need not be started'],
-  ] as const)('a missing %s node can be given up only with a quorum', (lifecycle, advice) => {
+  ] as const)('a missing %s node can be given up only with a quorum and a spare node', (lifecycle, advice) => {
     const hintWith = (up: string) =>
       assessHealth({ ...cluster(up, { voters: 'abc' }), lifecycles: new Map([['c', lifecycle]]) }).problems.find(
         ({ node }) => node === 'c',
       )?.hint
-    expect(hintWith('ab')).toContain(advice)
+    expect(hintWith('abd')).toContain(advice)
+    expect(hintWith('ab')).not.toContain('node decommission')
     expect(hintWith('a')).toMatch(/^start it; /)
   })
 

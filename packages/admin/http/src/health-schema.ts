@@ -25,6 +25,7 @@ const service = record({
   unavailableRanges: integer('Ranges without a leader or a quorum'),
   underReplicatedRanges: integer('Ranges with too few working voters'),
   unservedSpans: integer('Key spans without any reachable replica'),
+  decommissioned: Type.Optional(listOf(text('A decommissioned node, if fewer nodes than votersPerRange remain'))),
 })
 
 const node = record({

@@ -162,7 +162,7 @@ function unreachable(store: string, service: string, nodes: readonly UpgradeNode
   }
   return {
     reason: `node ${node.name} holds replicas of ${service} and is unreachable`,
-    nextStep: `start or reconnect ${node.name}, or remove it with \`base-kv node decommission ${node.name}\``,
+    nextStep: `start or reconnect ${node.name}; if it is lost, see \`base-kv status\``,
   }
 }
 

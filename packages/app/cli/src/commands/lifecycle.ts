@@ -1,12 +1,13 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import type { NodeLifecycle } from '@base-kv/health/internal'
+import { type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
+import { printWarning } from '../output/print-warning.ts'
 
 const POLL_MS = 500
 const POLL_TIMEOUT = '10s'
@@ -109,6 +110,20 @@ export async function changeLifecycle(
       `${node} ${progress.done ? actions[action].result[Number(areSeveral)] : `${areSeveral ? 'are' : 'is'} waiting for ${progress.waitingFor}`}\n`,
     raw: () => `${progress.lifecycle}\n`,
   })
+  if (action === 'decommission') await warnOfTooFewNodes(selected.split(','), coordinator)
+}
+
+async function warnOfTooFewNodes(nodes: readonly string[], coordinator: ClientFlags): Promise<void> {
+  const health = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(
+    () => null,
+  )
+  const short = (health?.services ?? []).flatMap(({ name, decommissioned }) =>
+    decommissioned?.some((node) => nodes.includes(node)) ? name : [],
+  )
+  if (short.length > 0)
+    printWarning(
+      `the ranges of ${short.join(', ')} keep fewer voters than votersPerRange, and tolerate fewer failures: ${tooFewNodesHint(nodes)}`,
+    )
 }
 
 /** The request is idempotent, so another node gets it if the coordinator fails. */

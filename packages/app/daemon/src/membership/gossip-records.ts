@@ -25,6 +25,8 @@ export interface NodeReport extends OwnFindings {
 export interface LifecycleRequest {
   readonly kind: 'drain' | 'decommission'
   readonly stores: readonly string[]
+  /** The services of those stores. Releases up to 0.5.0 do not record them. */
+  readonly services?: readonly string[]
   /** The node's `node.machine`. A removed node is in no member list, and those of release 0.4.0 have no machines. */
   readonly machine?: string | undefined
   /** A recovery has declared the stores lost, so they must not run again. Releases up to 0.4.0 do not record this. */
@@ -165,13 +167,14 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
   const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
   return own.map(([key, value]) => {
-    const { kind, stores, node, machine, lost } =
+    const { kind, stores, services, node, machine, lost } =
       value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
     const request: LifecycleRequest | null =
       kind === 'drain' || kind === 'decommission'
         ? {
             kind,
             stores: listOf(stores).filter(isText),
+            ...(services !== undefined && { services: listOf(services).filter(isText) }),
             ...(isText(machine) && { machine }),
             ...(lost === true && { lost }),
           }

@@ -70,10 +70,12 @@ export class HealthMonitor {
     const members = roster.members()
     const services = new Set(members.map(({ service }) => service))
     const stores = [...this.#deps.describe(), ...others.map(({ descriptor }) => descriptor)]
+    const lifecycles = roster.lifecycles()
     return {
       stores,
       members,
-      lifecycles: roster.lifecycles(),
+      lifecycles,
+      decommissioned: roster.decommissioned(services, lifecycles),
       machines: roster.machines(members),
       epochs: this.#epochs(services),
       leftStores: roster.leftStores(),

@@ -304,12 +304,17 @@ export class LifecycleControl implements Lifecycle {
     kind: LifecycleRequest['kind'],
     observation: ClusterObservation,
   ): Promise<void> {
-    const storesOf = (node: string): string[] =>
-      allMembers(observation).flatMap((one) => (one.node === node ? one.id : []))
     const machines = this.#deps.roster.machines()
-    return this.#request(
-      new Map(nodes.map((node) => [node, { kind, stores: storesOf(node), machine: machines.get(node) }])),
-    )
+    const requestOf = (node: string): LifecycleRequest => {
+      const own = allMembers(observation).filter((one) => one.node === node)
+      return {
+        kind,
+        stores: own.map(({ id }) => id),
+        services: own.map(({ service }) => service),
+        machine: machines.get(node),
+      }
+    }
+    return this.#request(new Map(nodes.map((node) => [node, requestOf(node)])))
   }
 
   async #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {

@@ -83,6 +83,16 @@ export class Roster {
     return lifecycles
   }
 
+  /** By service: the nodes that `node undrain` may bring back. Those that a recovery has declared lost must not return. */
+  decommissioned(services: Iterable<string>, lifecycles: ReadonlyMap<string, NodeLifecycle>): Map<string, string[]> {
+    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(
+      ([node, { lost }]) => !lost && lifecycles.get(node) === 'decommissioning',
+    )
+    const nodesOf = (service: string): string[] =>
+      removed.flatMap(([node, request]) => ((request.services?.includes(service) ?? true) ? node : []))
+    return new Map(Array.from(services, (service) => [service, nodesOf(service)]))
+  }
+
   /** The machine of each node that names one, whether or not it runs. */
   machines(members = this.members()): Map<string, string> {
     const machines = new Map(
