@@ -72,6 +72,8 @@ ${table(
   clientOptions.map((option) => row(`\`${option.flags}\``, help.optionDescription(option))),
 )}
 
+A command that a hint suggests names its service. Add the options that you use to reach the cluster, such as \`--endpoints\`.
+
 Commands that wait for data to move have a longer default timeout. Commands that cover all services have no \`--service\`.
 
 Client options may also precede the command, so an alias can hold them: \`alias kv='base-kv --endpoints db1,db2,db3'\`. If you give

@@ -1,5 +1,5 @@
 /** Computes a cluster's health from an observation. Pure. */
-import { type Boundary, showBytes } from '@base-kv/base/internal'
+import { type Boundary, forService, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { type JudgedRange, judgeRange } from './availability.ts'
 import { copiesIn } from './copy-progress.ts'
@@ -13,6 +13,7 @@ import {
 } from './health-types.ts'
 import { degradations, impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { type Machines, machinesOf, sharedMachine, spareMachines } from './machine-tolerance.ts'
+import { planServices } from './recovery/recover-plan.ts'
 import {
   allMembers,
   hasReplica,
@@ -47,8 +48,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
   NodeDegraded: 'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node',
   LowDisk: 'free disk space, delete keys or add a node',
-  ReplicaCorrupt:
-    'check the disk; the leader replaces it automatically, or `base-kv cluster recover` if there is no quorum',
+  ReplicaCorrupt: 'check the disk; the leader replaces it automatically, as long as the range has a quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   ClockSkew: 'synchronize the clock of its machine with NTP',
   BrokerDown:
@@ -70,7 +70,7 @@ const CHANGING_HINT = 'this is normal during a transfer, split or merge; request
 const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another'
 const REMOVED_HINT = 'it is being removed, and need not be started; see `base-kv balancer plan`'
-const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that `base-kv cluster recover` has declared lost'
+const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that a recovery has declared lost'
 const DEGRADED_IN_OUTAGE_HINT = 'check its disk, network and CPU, and stop no other node'
 export const ELECTION_HINT =
   'all its voters are running, so an election should end this within seconds; if not, see their logs'
@@ -82,8 +82,8 @@ export const isWriteOutage = ({ hint }: HealthProblem): boolean => hint === STAL
 export const isOfBootstrap = ({ code, hint }: HealthProblem): boolean =>
   code === 'NotBootstrapped' || hint === hints.NotBootstrapped
 
-const replacedHint = (nodes: readonly string[]): string =>
-  `those nodes run with new, empty stores; put the old store directories back, or run \`base-kv cluster recover --dry-run --lost ${nodes.toSorted().join()}\``
+const REPLACED_HINT =
+  'those nodes run with new, empty stores; put the old store directories back, or run `base-kv cluster recover --dry-run`'
 
 /** What to do when the removal of these nodes has left fewer nodes than `votersPerRange`. */
 export const tooFewNodesHint = (nodes: readonly string[]): string =>
@@ -98,7 +98,10 @@ export const healthProblem = (
   code,
   severity: healthSeverities[code],
   message,
-  hint: hints[code].replace('NAME', () => details.node ?? 'NAME'),
+  hint: forService(
+    hints[code].replace('NAME', () => details.node ?? 'NAME'),
+    details.service,
+  ),
   ...details,
 })
 
@@ -122,7 +125,10 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
   )
   const problems = ranked([
     ...(surveys.length === 0 ? [healthProblem('NotBootstrapped', 'no store is known yet')] : []),
-    ...assessed.flatMap((one) => one.problems),
+    ...withLostNodes(
+      assessed.flatMap((one) => one.problems),
+      observation,
+    ),
     ...(machines.size > 0 ? surveys.flatMap((survey) => machineProblems(survey, machines)) : []),
     ...nodes.flatMap((node) => nodeProblems(node, observation)),
     ...linkProblems(observation, surveys),
@@ -206,7 +212,12 @@ function assessService(
       unservedSpans: survey.gaps.length,
       ...(decommissioned.length > 0 && { decommissioned }),
     },
-    problems: found.map((problem) => ({ ...problem, service: name, message: `${name}: ${problem.message}` })),
+    problems: found.map((problem) => ({
+      ...problem,
+      service: name,
+      message: `${name}: ${problem.message}`,
+      hint: forService(problem.hint, name),
+    })),
   }
 }
 
@@ -245,10 +256,7 @@ function rangeProblems(
   else if (!isAvailable(range)) {
     const hasQuorum = spareVoters(range) >= 0
     const areReplaced = missing.every((id) => survey.stores.some((one) => one.id !== id && one.node === nameOf(id)))
-    const hint =
-      !hasQuorum && areReplaced
-        ? replacedHint(missing.map(nameOf))
-        : hints[isNew ? 'NotBootstrapped' : 'RangeUnavailable']
+    const hint = !hasQuorum && areReplaced ? REPLACED_HINT : hints[isNew ? 'NotBootstrapped' : 'RangeUnavailable']
     add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, { hint })
   }
   if (range.availability === 'stalled' && range.descriptor.state === 'WaitingForMerge')
@@ -363,6 +371,15 @@ function linkProblems(
       return healthProblem('LinkDown', `node ${node} has not connected to ${peer} yet`, details)
     }),
   )
+}
+
+/** A recovery covers all services, and refuses to plan unless --lost names the missing members of the ranges without a quorum. */
+function withLostNodes(problems: HealthProblem[], observation: ClusterObservation): HealthProblem[] {
+  const preview = 'cluster recover --dry-run'
+  if (!problems.some(({ hint }) => hint.includes(preview))) return problems
+  const lost = new Set(planServices(observation, new Set()).flatMap(({ unnamed }) => unnamed))
+  const command = lost.size > 0 ? `${preview} --lost ${[...lost].sort().join()}` : preview
+  return problems.map((problem) => ({ ...problem, hint: problem.hint.replace(preview, () => command) }))
 }
 
 function withOutageHint(problem: HealthProblem): HealthProblem {

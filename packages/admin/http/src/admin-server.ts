@@ -10,7 +10,7 @@ import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials } from '@base-kv/access/internal'
-import { type Clock, KvError, type KvErrorCode, type Log, nearest } from '@base-kv/base/internal'
+import { type Clock, forService, KvError, type KvErrorCode, type Log, nearest } from '@base-kv/base/internal'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import { createTlsServer, formatAddress, listenError, parseAddress, type TlsOptions } from '@base-kv/rpc/internal'
 import type { AdminNode } from './admin-node.ts'
@@ -241,6 +241,7 @@ function noRoute(
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Log): void {
   const problem = problemOf(fromFastify(thrown, request), request.id)
+  problem.hint = forService(problem.hint, reply.getHeader('store_name'))
   if (isKeyRequest(request)) problem.applied = appliedOf(request, problem.code as KvErrorCode)
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer realm="base-kv"')
   if (problem.status === 500) {

@@ -32,7 +32,8 @@ export async function runCli(typed: readonly string[]): Promise<number> {
     return answer.exitCode
   } catch (thrown) {
     if (thrown instanceof CommanderError) return (thrown.exitCode === 0 ? afterHelp : usageFailed)(thrown, root, args)
-    return printError(thrown)
+    const flags = commandPath(root, args).at(-1)?.opts()
+    return printError(thrown, flags?.service ?? flags?.store)
   }
 }
 

@@ -60,3 +60,36 @@ test('a cluster that shrinks on purpose is healthy once its rule is lowered', as
   await ok(c, 'balancer rules set replica-count votersPerRange=1')
   await status(c, /^healthy/)
 })
+
+const TWO_SERVICES = { settings: { stores: ['kv.store', 'dist.worker'] } }
+
+test('the preview of a recovery covers every service', async () => {
+  const c = await startNodes(3, TWO_SERVICES)
+  await status(c, TOLERANT)
+  for (const name of ['n2', 'n3']) c.named(name).crash()
+  expect((await follow(c, await status(c, /^unavailable/))).match(/"planned"/g)).toHaveLength(2)
+})
+
+test('a hint acts on the service that it is about', async () => {
+  const c = await startNodes(3, TWO_SERVICES)
+  await status(c, TOLERANT)
+  const own = (line: string) => run(c, `${line} --service dist.worker`)
+  const [{ id }] = JSON.parse((await own('range list')).stdout)
+  expect(await ok(c, 'range list')).not.toContain(id)
+  for (const line of ['range transfer --to n1', 'balancer why', 'range recover --node n1 --accept-data-loss'])
+    expect(await follow(c, (await own(`${line} --range 1_1`)).stderr)).toContain(id)
+
+  const path = '/store/balancer/rules?store_name=dist.worker&balancer_factory_class=replica-count'
+  expect(await follow(c, (await c.named('n1').admin.request(path)).text)).toContain('dist.worker.balance')
+
+  await own('balancer disable replica-count')
+  await sleep(2_000)
+  await follow(c, (await own('balancer why')).stdout)
+  await sleep(2_000)
+  expect(commandsIn((await own('balancer why')).stdout)).toEqual([])
+
+  c.named('n2').crash()
+  await status(c, /^degraded/)
+  const { problems } = JSON.parse(await ok(c, 'status'))
+  expect(await follow(c, problems.find(({ service }) => service === 'dist.worker').hint)).toContain(id)
+})

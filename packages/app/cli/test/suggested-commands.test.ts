@@ -9,7 +9,8 @@ const PACKAGES = fileURLToPath(new URL('../../../', import.meta.url))
 const COMMENT = /^\s*(?:\/?\*|\/\/).*/gm
 const SUGGESTION = /`base-kv ([a-z][^`\\\n]*)\\?`/g
 /** These need one of several selections, which their definitions do not show. */
-const NEEDS_SELECTION = /^(?:balancer unpin|node (?:drain|undrain|decommission|can-stop)|range merge|del)$/
+const NEEDS_SELECTION =
+  /^(?:balancer unpin|node (?:drain|undrain|decommission|can-stop)|range merge|cluster recover|del)$/
 
 function isComplete(line: string): boolean {
   const words = line.replaceAll(/(?<=\S)\$\{.*?\}/g, '').split(' ')
@@ -25,7 +26,7 @@ function isComplete(line: string): boolean {
 }
 
 test('the suggested commands are complete', () => {
-  const lines = globSync('{app/cli,admin/*,balance/*}/src/**/*.ts', { cwd: PACKAGES })
+  const lines = globSync('{{app,admin,balance,cluster,foundation}/*,base-kv/!(client)}/src/**/*.ts', { cwd: PACKAGES })
     // These files name commands, in answer to a mistyped name or in the comments of a generated file.
     .filter((file) => !/(?:usage-hints|config-file)\.ts$/.test(file))
     .flatMap((file) => [

@@ -153,7 +153,7 @@ test('a corrupt majority must be recovered', async () => {
   for (const node of corrupt) node.disk.corruptLog()
   for (const node of corrupt) await node.start()
   await sleep(5_000)
-  await expectRefusal(c, 'cluster upgrade', '`base-kv cluster recover --dry-run`')
+  await expectRefusal(c, 'cluster upgrade', '`base-kv status` shows how to recover')
   await ok(c, 'cluster recover --accept-data-loss')
   await expectUpgrade(c)
 })

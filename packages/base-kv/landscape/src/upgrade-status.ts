@@ -118,7 +118,7 @@ export function upgradeStatus(
       ...olderNodes.map((node) => `node ${node} runs an older release, which lacks feature level ${LATEST_LEVEL}`),
       ...lost.map(
         (name) =>
-          `no running node hosts ${name}; start one, or give the service up with \`base-kv cluster recover --retire ${name}\``,
+          `no running node hosts ${name}; start one, or preview giving the service up with \`base-kv cluster recover --retire ${name} --dry-run\``,
       ),
     ],
     services,
@@ -141,7 +141,7 @@ function reportOn(name: string, landscape: Landscape, level: number, nodes: read
   if (unavailable) {
     blockers.unshift({
       reason: `a range of ${name} has no leader`,
-      nextStep: `start the nodes of ${name}; if its replicas are lost or corrupt, run \`base-kv cluster recover --dry-run\`, with \`--recreate ${name}\` for keys that have none left`,
+      nextStep: `start the nodes of ${name}; if its replicas are lost or corrupt, \`base-kv status\` shows how to recover them`,
     })
   }
   return {

@@ -97,7 +97,7 @@ function areDisjoint(spans: readonly Boundary[]): boolean {
   return spans.length > 0 && spans.every(isValid)
 }
 
-const badRequest = (message: string, hint = 'use `base-kv cluster recover`'): KvError =>
+const badRequest = (message: string, hint = 'use the `cluster recover` command that `base-kv status` shows'): KvError =>
   new KvError('BadRequest', message, { hint })
 
 const notConnected = (node: string, peer: string): KvError =>

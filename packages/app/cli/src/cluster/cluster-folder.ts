@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, shellWord } from '@base-kv/base/internal'
 import { cloneRoot } from '../installation.ts'
 import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'
@@ -95,7 +95,7 @@ export function needCluster(folder: string): ClusterFile {
   const above = clusterAbove(dirname(folder))
   throw new KvError('Unreachable', `there is no cluster in ${folder}`, {
     hint: above
-      ? `a parent directory has one: add --data ${above}, or start another with \`base-kv cluster up --base-port PORT\``
+      ? `a parent directory has one: add --data ${shellWord(above)}, or start another with \`base-kv cluster up --base-port PORT\``
       : 'start one with `base-kv cluster up`, or select its directory with --data',
   })
 }
@@ -162,7 +162,7 @@ export const endpointsFlag = ({ basePort, nodes }: Pick<ClusterFile, 'basePort' 
   basePort === 7_700 ? '' : ` --endpoints ${nodes.map(({ rpc }) => rpc).join(',')}`
 
 export const dataFlag = (folder: string): string =>
-  folder === clusterFolder(undefined) ? '' : ` --data ${showFolder(folder)}`
+  folder === clusterFolder(undefined) ? '' : ` --data ${shellWord(showFolder(folder))}`
 
 /** `base-kv cluster …` for this very cluster. */
 export const clusterCommand = (folder: string, words: string): string =>

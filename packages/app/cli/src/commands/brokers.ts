@@ -1,6 +1,6 @@
 /** sub, inbox, retain: what brokers of MQTT keep in the cluster. */
 import { deserialize } from 'node:v8'
-import { KvError, toKvError } from '@base-kv/base/internal'
+import { KvError, shellWord, toKvError } from '@base-kv/base/internal'
 import {
   allPages,
   type BrokerState,
@@ -49,16 +49,18 @@ export async function inboxList(flags: BrokerFlags): Promise<void> {
   })
 }
 
+const tenantFlag = (tenant: string): string => (tenant === 'mqtt' ? '' : ` --tenant ${shellWord(tenant)}`)
+
 async function findSession({ inboxes }: BrokerState, tenant: string, client: string) {
   const { session, subscriptions } = await inboxes.getSession({ tenant, client })
   if (session && !isCleanSession(session)) return { session, subscriptions: subscriptions ?? [] }
   if (session) {
     throw new KvError('NotFound', `client "${client}" has a clean session, which stores nothing`, {
-      hint: 'use `base-kv mqtt client show CLIENT` or `base-kv mqtt client disconnect CLIENT`',
+      hint: `use \`base-kv mqtt client show CLIENT${tenantFlag(tenant)}\` or \`base-kv mqtt client disconnect CLIENT${tenantFlag(tenant)}\``,
     })
   }
   throw new KvError('NotFound', `client "${client}" has no session`, {
-    hint: 'list sessions with `base-kv mqtt session list`',
+    hint: `list sessions with \`base-kv mqtt session list${tenantFlag(tenant)}\``,
   })
 }
 
@@ -124,14 +126,14 @@ export async function retainList(filter: string, flags: BrokerFlags): Promise<vo
 async function findRetained({ retained }: BrokerState, tenant: string, topic: string) {
   if (/[+#]/.test(topic)) {
     throw new KvError('BadRequest', `"${topic}" is a filter`, {
-      hint: `\`base-kv mqtt retained list '${topic}'\` shows its topics`,
+      hint: `\`base-kv mqtt retained list ${shellWord(topic)}${tenantFlag(tenant)}\` shows its topics`,
     })
   }
   const { messages } = await retained.match({ tenant, filter: topic })
   const [message] = messages ?? []
   if (!message) {
     throw new KvError('NotFound', `topic "${topic}" has no retained message`, {
-      hint: 'list retained topics with `base-kv mqtt retained list`',
+      hint: `list retained topics with \`base-kv mqtt retained list${tenantFlag(tenant)}\``,
     })
   }
   return message

@@ -1,5 +1,5 @@
 /** status, members, landscape and range list. */
-import { KvError, showBytes } from '@base-kv/base/internal'
+import { forService, KvError, showBytes } from '@base-kv/base/internal'
 import {
   assessHealth,
   type ClusterHealth,
@@ -61,7 +61,7 @@ export async function status(flags: ClientFlags): Promise<number> {
     table: (screen) =>
       [
         showHealth(screen ? briefHealth(health, service) : health, screen),
-        ...(isComplete ? [heading + nodesTable(view, health), firstRangesTable(view, format, screen)] : []),
+        ...(isComplete ? [heading + nodesTable(view, health), firstRangesTable(view, service, format, screen)] : []),
         ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),
     raw: () => `${summary}\n`,
@@ -121,10 +121,13 @@ export async function rangeList(flags: ClientFlags): Promise<void> {
   })
 }
 
-function firstRangesTable({ ranges }: ClusterView, format: Format, screen: Screen | null): string {
+function firstRangesTable({ ranges }: ClusterView, service: string, format: Format, screen: Screen | null): string {
   const more = ranges.length - STATUS_RANGES_MAX
   if (!screen || more <= 0) return rangesTable(ranges, format)
-  return asTyped(`${rangesTable(ranges, format, STATUS_RANGES_MAX)}and ${more} more; see \`base-kv range list\`\n`)
+  return (
+    rangesTable(ranges, format, STATUS_RANGES_MAX) +
+    asTyped(forService(`and ${more} more; see \`base-kv range list\`\n`, service))
+  )
 }
 
 function rangesTable(all: readonly RangeView[], format: Format, rowsMax = all.length): string {

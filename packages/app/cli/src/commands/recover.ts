@@ -1,6 +1,6 @@
 /** range recover: shows what may be lost, and requires the operator to name the stores that must never rejoin. */
 import { createInterface } from 'node:readline/promises'
-import { KvError, shortRangeId } from '@base-kv/base/internal'
+import { forService, KvError, shortRangeId } from '@base-kv/base/internal'
 import { chosenRange, type KvClient } from '@base-kv/client/internal'
 import {
   clusterView,
@@ -51,7 +51,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
     const id = await chosenRange(client, { range: flags.range })
     const recovery = await prepareRecovery(client, id, survivorName)
     const { survivor, lost } = recovery
-    process.stderr.write(warning(recovery))
+    process.stderr.write(warning(recovery, service))
     confirmLost(lost, flags.lost === undefined ? await typed(lost) : names(flags.lost))
     const recovered = await client.recover({ rangeId: id, store: survivor, lost: lost.map(({ store }) => store) })
     await printRange(client, format, recovered)
@@ -105,7 +105,7 @@ async function recoverAll(
     })
 }
 
-function warning({ range, survivor, lost }: Recovery): string {
+function warning({ range, survivor, lost }: Recovery, service: string): string {
   const replicas = soundReplicas(range)
   const rows = replicas.map((one) => [
     one.store === survivor ? '→' : '',
@@ -126,7 +126,10 @@ function warning({ range, survivor, lost }: Recovery): string {
     neverReturn(lost),
     others.length > 0 ? `Other replicas, which will be rebuilt: ${others.map(({ node }) => node).join(', ')}.` : '',
     asTyped(
-      'Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas --range ID --voters LIST`.',
+      forService(
+        'Afterwards, the replica-count balancer adds replicas; if it is disabled, use `base-kv range replicas --range ID --voters LIST`.',
+        service,
+      ),
     ),
     '',
   ]

@@ -75,7 +75,7 @@ async function recoverAndReplace(site: Site): Promise<void> {
 }
 
 const START = /[Ss]tart (it|its node|the missing nodes|n1)\b/
-const RECOVER = /`base-kv cluster recover --dry-run`/
+const RECOVER = /`base-kv cluster recover --dry-run( --lost \S+)?`/
 const CHECK = /check its disk, network and CPU|repair it first/
 const hangs = new WeakMap<Site, Disposable>()
 const APART = ['dist.worker', 'retain.store']

@@ -121,7 +121,7 @@ export const mergedAway = (range: RangeId): KvError =>
     'NotFound',
     `range ${shortRangeId(range)} was merged away, and newer ranges serve its keys or need recovery`,
     {
-      hint: 'run `base-kv cluster recover`, which recovers all ranges',
+      hint: 'recover all ranges together; `base-kv status` shows the `cluster recover` command',
     },
   )
 
