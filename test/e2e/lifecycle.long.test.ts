@@ -43,7 +43,7 @@ test('shrinking from five nodes to one causes no client error', async () => {
   let stored = 0
   for await (const _ of client.scan({})) stored++
   expect(stored).toBe(written)
-  const health = await nodes.health('n5', /^healthy: 1 of 1/)
+  const health = await nodes.health('n5', /^degraded: 1 of 1 .* under-replicated/)
   expect(health.nodes.map(({ name }) => name)).toEqual(['n5'])
   expect(await nodes.run(['node', 'decommission', 'n5'])).toMatchObject({
     code: 69,

@@ -85,9 +85,23 @@ export const isOfBootstrap = ({ code, hint }: HealthProblem): boolean =>
 const REPLACED_HINT =
   'those nodes run with new, empty stores; put the old store directories back, or run `base-kv cluster recover --dry-run`'
 
-/** What to do when the removal of these nodes has left fewer nodes than `votersPerRange`. */
-export const tooFewNodesHint = (nodes: readonly string[]): string =>
-  `a decommission has left too few nodes; add a node, or make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are' : 'is'} running and then run ${nodes.map((node) => `\`base-kv node undrain ${node}\``).join(' and ')}`
+/** What to do for a service that lacks nodes. It names only running nodes, because the others may have been gone for years. */
+export function tooFewNodesHint(service: string, nodes: readonly NodeHealth[]): string {
+  const commands = nodes
+    .filter(
+      ({ state, lifecycle, stores }) =>
+        state === 'up' && isRemoved(lifecycle) && stores.some((one) => one.service === service),
+    )
+    .map(({ name }) => `\`base-kv node undrain ${name}\``)
+  const step =
+    commands.length > 0
+      ? `run ${commands.join(' and ')}`
+      : 'start a decommissioned node and then run `base-kv node undrain NAME`'
+  return `a decommission has left too few nodes; add a node, or ${step}`
+}
+
+const isRemoved = (lifecycle: NodeHealth['lifecycle'] | undefined): boolean =>
+  lifecycle === 'decommissioning' || lifecycle === 'decommissioned'
 
 /** A problem with the severity and hint of its code. */
 export const healthProblem = (
@@ -115,7 +129,7 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
   const assessed = surveys.map((survey) =>
-    assessService(survey, observation, (id) => names.get(id) ?? `store ${id.slice(0, 8)}`),
+    assessService(survey, observation, nodes, (id) => names.get(id) ?? `store ${id.slice(0, 8)}`),
   )
   const machines = machinesOf(observation)
   const services = assessed.map(({ service }) => service)
@@ -169,17 +183,20 @@ export const targetVoters = ({ stores }: ServiceSurvey, votersPerRange: number |
 function assessService(
   survey: Omit<ServiceSurvey, 'ranges'> & { readonly ranges: readonly JudgedRange[] },
   observation: ClusterObservation,
+  nodes: readonly NodeHealth[],
   nameOf: (store: string) => string,
 ): { service: ServiceHealth; problems: HealthProblem[] } {
   const { name, epoch, ranges, stores } = survey
   const votersPerRange = observation.votersPerRange?.get(name) ?? null
-  const removed = observation.decommissioned?.get(name) ?? []
   const remaining = new Set(
-    allMembers(observation).flatMap(({ node, service }) => (service === name && !removed.includes(node) ? node : [])),
+    allMembers(observation).flatMap(({ node, service }) =>
+      service === name && !isRemoved(observation.lifecycles?.get(node)) ? node : [],
+    ),
   )
   // A cluster that never had enough nodes is healthy, but a decommission must not lower the target.
-  const decommissioned = remaining.size < (votersPerRange ?? 0) ? removed : []
-  const target = decommissioned.length > 0 ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
+  const lacksNodes = observation.shrunkServices?.has(name) && remaining.size < (votersPerRange ?? 0)
+  const shortageHint = lacksNodes ? tooFewNodesHint(name, nodes) : hints.UnderReplicated
+  const target = lacksNodes ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
   const { epochs } = observation
   const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
   const isNew = !isBootstrapped && stores.length > 0
@@ -192,7 +209,7 @@ function assessService(
     ...survey.foreign.map((store) =>
       healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, decommissioned, isNew, nameOf })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, shortageHint, isNew, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
@@ -210,7 +227,7 @@ function assessService(
         .length,
       underReplicatedRanges: count('UnderReplicated'),
       unservedSpans: survey.gaps.length,
-      ...(decommissioned.length > 0 && { decommissioned }),
+      ...(lacksNodes && { lacksNodes }),
     },
     problems: found.map((problem) => ({
       ...problem,
@@ -223,8 +240,8 @@ function assessService(
 
 interface RangeContext {
   readonly target: number
-  /** The removed nodes, if the service cannot reach `target` without them. */
-  readonly decommissioned: readonly string[]
+  /** For a range with too few voters. */
+  readonly shortageHint: string
   readonly isNew: boolean
   nameOf(store: string): string
 }
@@ -232,7 +249,7 @@ interface RangeContext {
 function rangeProblems(
   range: JudgedRange,
   survey: ServiceSurvey,
-  { target, decommissioned, isNew, nameOf }: RangeContext,
+  { target, shortageHint, isNew, nameOf }: RangeContext,
 ): HealthProblem[] {
   const problems: HealthProblem[] = []
   const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
@@ -267,11 +284,7 @@ function rangeProblems(
     add('RangeUnavailable', `cannot commit writes${cause}${absent}`, { hint: STALLED_HINT })
   }
   if (working < required)
-    add(
-      'UnderReplicated',
-      `has ${working} of ${required} voters${absent}`,
-      decommissioned.length > 0 ? { hint: tooFewNodesHint(decommissioned) } : {},
-    )
+    add('UnderReplicated', `has ${working} of ${required} voters${absent}`, { hint: shortageHint })
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
     if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })

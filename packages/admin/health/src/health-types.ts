@@ -49,8 +49,8 @@ export interface ServiceHealth {
   readonly underReplicatedRanges: number
   /** Key spans of which no replica is reachable, so that even their ranges are unknown. */
   readonly unservedSpans: number
-  /** Its decommissioned nodes. Absent unless fewer nodes than `votersPerRange` remain. */
-  readonly decommissioned?: readonly string[]
+  /** Present if a decommission has left it fewer nodes than `votersPerRange`. */
+  readonly lacksNodes?: boolean
 }
 
 export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommissioned'
@@ -117,8 +117,8 @@ export interface ClusterObservation {
   readonly members: readonly ClusterMember[]
   /** By node name; the default is `active`. */
   readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
-  /** By service: the nodes that an operator has decommissioned, including those that are no longer members. */
-  readonly decommissioned?: ReadonlyMap<string, readonly string[]>
+  /** The services from which an operator has decommissioned a node, even if that node is no longer a member. */
+  readonly shrunkServices?: ReadonlySet<string>
   /** By node name. Supplies the machines of unreachable nodes. */
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */

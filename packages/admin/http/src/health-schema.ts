@@ -25,7 +25,7 @@ const service = record({
   unavailableRanges: integer('Ranges without a leader or a quorum'),
   underReplicatedRanges: integer('Ranges with too few working voters'),
   unservedSpans: integer('Key spans without any reachable replica'),
-  decommissioned: Type.Optional(listOf(text('A decommissioned node, if fewer nodes than votersPerRange remain'))),
+  lacksNodes: Type.Optional(Type.Boolean({ description: 'A decommission has left fewer nodes than votersPerRange' })),
 })
 
 const node = record({

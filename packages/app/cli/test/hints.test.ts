@@ -49,7 +49,7 @@ test.each(['dead', 'running'])('the removal of a %s third node is reported until
   expect(commandsIn(stderr)).toEqual(commandsIn(report))
   expect((await c.named('n1').admin.request('/readyz?strict')).status).toBe(200)
   if (state === 'dead') await c.named('n2').start()
-  await follow(c, report)
+  await follow(c, await status(c, /undrain n2/))
   await status(c, TOLERANT)
 })
 

@@ -40,7 +40,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     const n3 = c.named('n3')
     n3.crash()
     await sleep(10_000)
-    await expectRefusal(c, upgradeVia(c, n3, position), '`base-kv node decommission n3`')
+    await expectRefusal(c, upgradeVia(c, n3, position), 'start or reconnect n3')
     await c.add().start()
     await sleep(3_000)
     await ok(c, 'node decommission n3')

@@ -110,20 +110,17 @@ export async function changeLifecycle(
       `${node} ${progress.done ? actions[action].result[Number(areSeveral)] : `${areSeveral ? 'are' : 'is'} waiting for ${progress.waitingFor}`}\n`,
     raw: () => `${progress.lifecycle}\n`,
   })
-  if (action === 'decommission') await warnOfTooFewNodes(selected.split(','), coordinator)
+  if (action === 'decommission') await warnOfTooFewNodes(coordinator)
 }
 
-async function warnOfTooFewNodes(nodes: readonly string[], coordinator: ClientFlags): Promise<void> {
+async function warnOfTooFewNodes(coordinator: ClientFlags): Promise<void> {
   const health = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(
     () => null,
   )
-  const short = (health?.services ?? []).flatMap(({ name, decommissioned }) =>
-    decommissioned?.some((node) => nodes.includes(node)) ? name : [],
-  )
-  if (short.length > 0)
-    printWarning(
-      `the ranges of ${short.join(', ')} keep fewer voters than votersPerRange, and tolerate fewer failures: ${tooFewNodesHint(nodes)}`,
-    )
+  const short = health?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : [])) ?? []
+  if (!health || !short[0]) return
+  const hint = tooFewNodesHint(short[0], health.nodes)
+  printWarning(`${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${hint}`)
 }
 
 /** The request is idempotent, so another node gets it if the coordinator fails. */

@@ -75,7 +75,7 @@ export class HealthMonitor {
       stores,
       members,
       lifecycles,
-      decommissioned: roster.decommissioned(services, lifecycles),
+      shrunkServices: roster.shrunkServices([...services], lifecycles),
       machines: roster.machines(members),
       epochs: this.#epochs(services),
       leftStores: roster.leftStores(),

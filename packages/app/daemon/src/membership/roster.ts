@@ -83,14 +83,13 @@ export class Roster {
     return lifecycles
   }
 
-  /** By service: the nodes that `node undrain` may bring back. Those that a recovery has declared lost must not return. */
-  decommissioned(services: Iterable<string>, lifecycles: ReadonlyMap<string, NodeLifecycle>): Map<string, string[]> {
-    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(
-      ([node, { lost }]) => !lost && lifecycles.get(node) === 'decommissioning',
+  /** The services that have lost a node to a decommission, other than that of a recovery, which cannot be undone. */
+  shrunkServices(all: readonly string[], lifecycles: ReadonlyMap<string, NodeLifecycle>): Set<string> {
+    return new Set(
+      [...lifecycleRequests(this.#overlay.choices())].flatMap(([node, { lost, services = all }]) =>
+        !lost && lifecycles.get(node) === 'decommissioning' ? services : [],
+      ),
     )
-    const nodesOf = (service: string): string[] =>
-      removed.flatMap(([node, request]) => ((request.services?.includes(service) ?? true) ? node : []))
-    return new Map(Array.from(services, (service) => [service, nodesOf(service)]))
   }
 
   /** The machine of each node that names one, whether or not it runs. */
