@@ -1,7 +1,7 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import { type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
+import { type ClusterHealth, type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration } from '../client-options.ts'
@@ -114,9 +114,10 @@ export async function changeLifecycle(
 }
 
 async function warnOfTooFewNodes(coordinator: ClientFlags): Promise<void> {
-  const health = await callAdmin({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(
-    () => null,
-  )
+  const health = await callAdmin<ClusterHealth>(
+    { ...coordinator, timeout: POLL_TIMEOUT },
+    { path: '/cluster/health' },
+  ).catch(() => null)
   const short = health?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : [])) ?? []
   if (!health || !short[0]) return
   const hint = tooFewNodesHint(short[0], health.nodes)
