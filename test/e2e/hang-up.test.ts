@@ -8,7 +8,8 @@ import { startCli } from '../harness/cli.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 test.each([
-  ['backup create DIR', { code: 130 }],
+  // It cleans up and exits by itself.
+  ['backup create DIR', { signal: null }],
   ['export', { signal: 'SIGHUP' }],
   ['node decommission n1', { signal: 'SIGHUP' }],
 ])('`%s` says that it was interrupted, and leaves no files', async (line, exit) => {
