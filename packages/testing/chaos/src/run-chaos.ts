@@ -113,6 +113,10 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     { client, clock: sharedClock, random: seededRandom(seed), sleep },
   )
   const progress = setInterval(() => note(progressOf(load, watch.leaderChanges)), PROGRESS_INTERVAL_MS)
+  // A fault proves nothing while the clients are still starting. One that never starts fails the recovery below.
+  await waitFor(cluster, starvation.deadlineIn(HEALTHY_WITHIN_MS), () =>
+    load.reports.every(({ operations }) => operations > 0) ? null : 'the clients are starting',
+  )
   const duringFaults = await countDuringFaults(schedule, nemesis.execute(schedule), () =>
     load.reports.reduce((sum, { operations }) => sum + operations, 0),
   )
