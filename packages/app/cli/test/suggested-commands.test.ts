@@ -26,7 +26,7 @@ function isComplete(line: string): boolean {
 }
 
 test('the suggested commands are complete', () => {
-  const lines = globSync('{{app,admin,balance,cluster,foundation}/*,base-kv/!(client)}/src/**/*.ts', { cwd: PACKAGES })
+  const lines = globSync('{app,admin,balance,base-kv,cluster,foundation}/*/src/**/*.ts', { cwd: PACKAGES })
     // These files name commands, in answer to a mistyped name or in the comments of a generated file.
     .filter((file) => !/(?:usage-hints|config-file)\.ts$/.test(file))
     .flatMap((file) => [

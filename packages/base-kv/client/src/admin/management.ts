@@ -154,7 +154,7 @@ export async function splitRange(router: Router, options: Timed<SplitOptions>): 
 function requirePin({ message }: v1.ManagementReply, done: string): void {
   if (!message) return
   throw new KvError('OutcomeUnknown', `${done}, but the requested pin may be missing: ${message}`, {
-    hint: 'check `base-kv balancer pins`, and add the pin with `base-kv balancer pin`',
+    hint: 'check `base-kv balancer pins`, and add the pin with `base-kv balancer pin --range ID --kind KIND`',
   })
 }
 
