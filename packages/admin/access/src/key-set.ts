@@ -59,6 +59,11 @@ export class KeySet {
     void this.reload()
   }
 
+  /** Whether a restart keeps the keys while their source fails. Only downloaded keys are saved. */
+  get outlastsRestart(): boolean {
+    return this.keys.size > 0 && 'url' in this.#source
+  }
+
   /** Why the keys are outdated, or why there are none. Undefined while the first load is in progress. */
   get problem(): string | undefined {
     return this.failure ?? (this.#text !== undefined && this.keys.size === 0 ? `it ${NO_KEYS}` : undefined)

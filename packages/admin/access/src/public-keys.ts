@@ -121,7 +121,8 @@ function publicJwkOf(given: string | JsonWebKey): JsonWebKey | 'unsuitable' | 'm
     const key = createPublicKey(typeof given === 'string' ? given : { key: given, format: 'jwk' })
     if ((key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN) return 'unsuitable'
     return { ...key.export({ format: 'jwk' }), kid, alg }
-  } catch {
-    return 'malformed'
+  } catch (thrown) {
+    // Node.js can read some valid keys that it cannot export as a JWK, such as those on a brainpool curve.
+    return (thrown as NodeJS.ErrnoException).code?.startsWith('ERR_CRYPTO_JWK_UNSUPPORTED') ? 'unsuitable' : 'malformed'
   }
 }

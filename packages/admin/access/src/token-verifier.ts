@@ -47,9 +47,14 @@ export class TokenVerifier {
   }
 
   /** The issuers whose keys could not be loaded at the last attempt, or that have no usable key. */
-  failures(): { readonly name: string; readonly reason: string; readonly hasKeys: boolean }[] {
-    return this.#issuers.flatMap(({ issuer: { name }, keySet: { problem, keys } }) =>
-      problem ? { name, reason: problem, hasKeys: keys.size > 0 } : [],
+  failures(): {
+    readonly name: string
+    readonly reason: string
+    readonly hasKeys: boolean
+    readonly outlastsRestart?: boolean
+  }[] {
+    return this.#issuers.flatMap(({ issuer: { name }, keySet: { problem, keys, outlastsRestart } }) =>
+      problem ? { name, reason: problem, hasKeys: keys.size > 0, outlastsRestart } : [],
     )
   }
 

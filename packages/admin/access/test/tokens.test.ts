@@ -1,5 +1,5 @@
 /** JSON Web Tokens, on a clock that the tests move. */
-import { createHmac } from 'node:crypto'
+import { createHmac, generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -177,6 +177,11 @@ test.each([
   ['a JWK that lacks a member', JSON.stringify({ keys: [{ ...first.jwk, x: undefined }] }), true],
   ['a list of other things', '{"keys":[null,"first",{}]}', true],
   ['an empty set', '{"keys":[]}', false],
+  [
+    'a key on an unsupported curve',
+    generateKeyPairSync('ec', { namedCurve: 'brainpoolP256r1' }).publicKey.export({ type: 'spki', format: 'pem' }),
+    false,
+  ],
   ['a key for encryption', JSON.stringify({ ...first.jwk, key_ops: ['encrypt'] }), false],
   ['a key of an unsupported type', '{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}', false],
 ])('%s is reported, and withdraws the tokens only if it is well-formed', async (_, text, hasKeys) => {
@@ -188,7 +193,11 @@ test.each([
   const token = await verifier.verify(first.token())
   writeFileSync(join(directory, 'keys'), text)
   advance(2_000)
-  expect(await until('the report', () => verifier.failures()[0])).toMatchObject({ name: 'i', hasKeys })
+  expect(await until('the report', () => verifier.failures()[0])).toMatchObject({
+    name: 'i',
+    hasKeys,
+    outlastsRestart: false,
+  })
   expect(verifier.problemOf(token) === undefined).toBe(hasKeys)
 })
 

@@ -87,12 +87,14 @@ export class NodeSecurity {
   }
 
   loadFailures(): LoadFailure[] {
-    const ofIssuers = (this.#deps.tokens?.failures() ?? []).map(({ name, reason, hasKeys }) => ({
-      what: `the keys of the issuer ${name}`,
-      reason,
-      isHarmless: hasKeys,
-      ...(!hasKeys && { hint: 'repair its key file or JWKS server, or remove the issuer from auth.file' }),
-    }))
+    const ofIssuers = (this.#deps.tokens?.failures() ?? []).map(
+      ({ name, reason, hasKeys, outlastsRestart = false }) => ({
+        what: `the keys of the issuer ${name}`,
+        reason,
+        isHarmless: outlastsRestart,
+        ...(!hasKeys && { hint: 'repair its key file or JWKS server, or remove the issuer from auth.file' }),
+      }),
+    )
     return [...this.#reloadFailures, ...ofIssuers]
   }
 
