@@ -150,7 +150,7 @@ If a pipe is closed early, as in \`base-kv scan | head\`, the result depends on 
 
 A closed terminal or a dropped SSH session sends SIGHUP. That interrupts every command except \`node start\` and \`mqtt start\`, even
 under \`nohup\`. The command prints a warning, and \`backup create\` removes its incomplete files. In a clone, a command also stops when
-the shell that started it exits. For a long run, use a terminal multiplexer such as \`tmux\`.
+the shell that started it exits. For a long run, use a terminal multiplexer such as \`tmux\`. \`lock\` and \`elect\` pass the signal to the program that they run.
 
 ## Notes on commands
 

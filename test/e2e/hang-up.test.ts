@@ -21,6 +21,6 @@ test.each([
   const cli = startCli([...words, '--endpoints', `127.0.0.1:${(server.address() as AddressInfo).port}`])
   await once(server, 'connection')
   cli.child.kill('SIGHUP')
-  expect(await cli.ended).toMatchObject({ ...exit, stderr: expect.stringContaining('interrupted by SIGHUP') })
+  expect(await cli.ended).toMatchObject({ ...exit, stderr: expect.stringContaining('received SIGHUP') })
   expect(readdirSync(folder.path, { recursive: true }).filter((name) => name !== 'backup')).toEqual([])
 })

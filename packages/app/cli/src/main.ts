@@ -8,7 +8,7 @@ import { requireUtf8 } from './startup/require-utf8.ts'
 
 /** Node.js resets an ignored SIGHUP when it starts, so a closed terminal also ends a command under `nohup`. */
 function reportHangUp(): void {
-  printWarning('interrupted by SIGHUP; to outlast its terminal, a command needs a terminal multiplexer, not nohup')
+  printWarning('received SIGHUP; to outlast its terminal, a command needs a terminal multiplexer, not nohup')
   // A command with its own handler cleans up first.
   if (process.listenerCount('SIGHUP') === 0) process.kill(process.pid, 'SIGHUP')
 }
