@@ -69,7 +69,7 @@ const FROZEN_HINT = 'the merge needs every replica of both ranges; start the mis
 const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
 const STARTING_HINT =
   'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another'
-const REMOVED_HINT = 'it is being removed, and need not be started; see `base-kv balancer plan`'
+const REMOVED_HINT = 'it is being removed, and need not be started'
 const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that a recovery has declared lost'
 const DEGRADED_IN_OUTAGE_HINT = 'check its disk, network and CPU, and stop no other node'
 export const ELECTION_HINT =
@@ -97,7 +97,12 @@ export function tooFewNodesHint(service: string, nodes: readonly NodeHealth[]): 
     commands.length > 0
       ? `run ${commands.join(' and ')}`
       : 'start a decommissioned node and then run `base-kv node undrain NAME`'
-  return `a decommission has left too few nodes; add a node, or ${step}`
+  const remaining = nodes.filter(
+    ({ lifecycle, stores }) => !isRemoved(lifecycle) && stores.some((one) => one.service === service),
+  )
+  const lower = forService('`base-kv balancer rules set replica-count votersPerRange=1`', service)
+  const alone = remaining.length === 1 ? `; if you intend to keep only one node, run ${lower}` : ''
+  return `a decommission has left too few nodes; add a node, or ${step}${alone}`
 }
 
 const isRemoved = (lifecycle: NodeHealth['lifecycle'] | undefined): boolean =>

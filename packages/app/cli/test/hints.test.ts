@@ -56,9 +56,16 @@ test.each(['dead', 'running'])('the removal of a %s third node is reported until
 test('a cluster that shrinks on purpose is healthy once its rule is lowered', async () => {
   const c = await startNodes(3)
   await ok(c, 'node decommission n2 n3')
-  await status(c, /^degraded/)
-  await ok(c, 'balancer rules set replica-count votersPerRange=1')
+  await follow(c, /only one node.*/.exec(await status(c, /^degraded[^]*only one node/))![0])
   await status(c, /^healthy/)
+})
+
+test('undrain warns if the node is not running', async () => {
+  const c = await startNodes(3)
+  c.named('n2').crash()
+  await sleep(10_000)
+  await run(c, 'node decommission n2')
+  expect((await run(c, 'node undrain n2')).stderr).toContain('n2 is not reachable')
 })
 
 const TWO_SERVICES = { settings: { stores: ['kv.store', 'dist.worker'] } }

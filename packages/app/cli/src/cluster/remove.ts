@@ -20,6 +20,7 @@ import {
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import { callAdmin } from '../call-admin.ts'
+import { warnOfTooFewNodes } from '../commands/lifecycle.ts'
 import { poll } from '../poll.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
 import { removeBroker } from './brokers.ts'
@@ -90,6 +91,7 @@ export async function remove(folder: string, name: string, say: (text: string) =
     rmSync(nodeFolder(folder, name), { recursive: true, force: true })
   })
   say(`removed ${name} and deleted its directory\n`)
+  await warnOfTooFewNodes({ endpoints: endpoints.join() })
 }
 
 /** Includes services that no other node hosts, which must be empty too. */
@@ -118,7 +120,7 @@ function requireSafeMoves(observation: ClusterObservation, folder: string, name:
   throw new KvError('TryLater', `cannot remove ${name} now: ${obstacle}`, {
     hint: down
       ? `${down.name} is unreachable; start it first: ${clusterCommand(folder, `start ${down.name}`)}`
-      : 'see `base-kv status` and `base-kv balancer plan`',
+      : 'see `base-kv status`',
   })
 }
 

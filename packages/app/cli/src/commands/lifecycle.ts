@@ -83,7 +83,7 @@ export async function changeLifecycle(
     shown = progress.waitingFor
     if (performance.now() > deadlineMs) {
       throw new KvError('DeadlineExceeded', `${node} ${areSeveral ? 'are' : 'is'} still waiting for ${shown}`, {
-        hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\` and \`base-kv balancer plan\``,
+        hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\``,
       })
     }
     await sleep(POLL_MS)
@@ -111,13 +111,22 @@ export async function changeLifecycle(
     raw: () => `${progress.lifecycle}\n`,
   })
   if (action === 'decommission') await warnOfTooFewNodes(coordinator)
+  if (action === 'undrain') await warnOfStoppedNodes(selected.split(','), coordinator)
 }
 
-async function warnOfTooFewNodes(coordinator: ClientFlags): Promise<void> {
-  const health = await callAdmin<ClusterHealth>(
-    { ...coordinator, timeout: POLL_TIMEOUT },
-    { path: '/cluster/health' },
-  ).catch(() => null)
+const healthAt = (coordinator: Partial<ClientFlags>): Promise<ClusterHealth | null> =>
+  callAdmin<ClusterHealth>({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(() => null)
+
+async function warnOfStoppedNodes(names: readonly string[], coordinator: ClientFlags): Promise<void> {
+  const health = await healthAt(coordinator)
+  if (!health) return
+  for (const name of names)
+    if (!health.nodes.some((node) => node.name === name && node.state !== 'down'))
+      printWarning(`${name} is not reachable, so it adds no fault tolerance until you start it`)
+}
+
+export async function warnOfTooFewNodes(coordinator: Partial<ClientFlags>): Promise<void> {
+  const health = await healthAt(coordinator)
   const short = health?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : [])) ?? []
   if (!health || !short[0]) return
   const hint = tooFewNodesHint(short[0], health.nodes)
