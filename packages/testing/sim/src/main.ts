@@ -38,7 +38,7 @@ await endWith(async () => {
         : among === 'data-scenarios'
           ? (await import('./nodes/data/scenario-runner.ts')).scenarioRunner(mutant)
           : among === 'nodes' && !options.brokers
-            ? (await import('./nodes/runner.ts')).nodesRunner(mutant?.episode)
+            ? (await import('./nodes/runner.ts')).nodesRunner(options.episode ?? mutant?.episode)
             : (await import('./nodes/runner.ts')).brokersRunner(among === 'nodes' ? undefined : among)
   return (await import('./stores/commands.ts')).runStoreSeeds(runner, options, mutant)
 })

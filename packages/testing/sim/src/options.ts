@@ -32,7 +32,8 @@ export const usage = `Runs base-kv on a simulated clock, network and disk. The s
 
 Options: --gossip, --quick, --balance, --workloads, --stores, --liveness, --nodes, --planned, --brokers,
 --data, --data-scenarios, --hours H, --seeds N (default 200; 2000 with mutants),
---from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID, --help`
+--from S (default 1), --trace, --json, --mutants, --search, --record, --mutant ID,
+--episode NAME (ends every run of --nodes), --help`
 
 export class UsageError extends Error {}
 
@@ -52,6 +53,7 @@ export interface SimOptions {
   readonly search: boolean
   readonly record: boolean
   readonly mutant: string | undefined
+  readonly episode?: string | undefined
   readonly balance: boolean
   readonly workloads: boolean
   readonly gossip: boolean
@@ -90,6 +92,7 @@ export function readOptions(): SimOptions {
         search: { type: 'boolean' },
         record: { type: 'boolean' },
         mutant: { type: 'string' },
+        episode: { type: 'string' },
         balance: { type: 'boolean' },
         workloads: { type: 'boolean' },
         gossip: { type: 'boolean' },
@@ -131,6 +134,7 @@ export function readOptions(): SimOptions {
     search: values.search ?? false,
     record: values.record ?? false,
     mutant: values.mutant,
+    episode: values.episode,
     balance: values.balance ?? false,
     workloads: values.workloads ?? false,
     gossip: values.gossip ?? false,

@@ -46,6 +46,7 @@ const LAST_EPISODES: readonly Episode[] = [
 
 const NAMED_EPISODES = { lastingFaults, sickNodes, slowerNode, closeConnections, stopNodes } as const
 export type EpisodeName = keyof typeof NAMED_EPISODES | 'lostMajority'
+export const episodeNames = [...Object.keys(NAMED_EPISODES), 'lostMajority'] as readonly EpisodeName[]
 
 export interface NodesMode {
   readonly draw: StageOptions['draw']

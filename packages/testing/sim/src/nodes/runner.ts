@@ -1,4 +1,5 @@
 /** The workloads of complete nodes. Each runner redirects Node's timers to the simulated processes. */
+import { UsageError } from '../options.ts'
 import type { Prng } from '../prng.ts'
 import { installProcessTime } from '../process-time.ts'
 import type { Runner } from '../stores/commands.ts'
@@ -6,7 +7,7 @@ import { backlogs, type Counted, degradations, nodeFaults, nodeSituations, store
 import type { Plan } from '../stores/plan.ts'
 import { type BrokerStore, brokerStores } from './brokers/broker-load.ts'
 import { drawLongPlan, drawNodesPlan, drawsNever } from './plan.ts'
-import { type EpisodeName, type NodesMode, runNodesSeed } from './run.ts'
+import { episodeNames, type NodesMode, runNodesSeed } from './run.ts'
 import { brokers, dataApi, registers } from './workload.ts'
 
 const EVERY_FAULT: readonly Counted[] = [
@@ -27,15 +28,19 @@ function runnerOf(flag: string, wanted: readonly Counted[], modeOf: (seed: numbe
   return { flags: [flag], wanted, run: (seed, write) => runNodesSeed(seed, modeOf(seed), write) }
 }
 
-/** @param episode ends every run; by default the seed chooses one */
-export const nodesRunner = (episode?: EpisodeName): Runner =>
-  runnerOf('--nodes', [...EVERY_FAULT, ...backlogs, ...nodeSituations], () => ({
+/** @param name of the episode that ends every run; by default the seed chooses one */
+export function nodesRunner(name?: string): Runner {
+  const episode = episodeNames.find((one) => one === name)
+  if (episode !== name) throw new UsageError(`unknown episode ${name}; choose from ${episodeNames.join(', ')}`)
+  const runner = runnerOf('--nodes', [...EVERY_FAULT, ...backlogs, ...nodeSituations], () => ({
     draw: (seed, prng) => drawNodesPlan(seed, prng, episode && Number(episode === 'lostMajority')),
     service: 'kv.store',
     workload: registers,
     hasEpisodes: true,
     ...(episode && episode !== 'lostMajority' && { episode }),
   }))
+  return episode ? { ...runner, flags: [...runner.flags, '--episode', episode] } : runner
+}
 
 /** @param service for all seeds; by default it depends on the seed */
 export const brokersRunner = (service?: BrokerStore): Runner =>
