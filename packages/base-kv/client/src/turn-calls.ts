@@ -1,4 +1,5 @@
 /** The `AwaitTurn` calls of one turn: one for each place, and one more for each further range of a span. */
+import { setMaxListeners } from 'node:events'
 import { contains, keyAfter, type Timers, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { abortable, onAbort } from './abort.ts'
@@ -45,6 +46,8 @@ export class TurnCalls {
     this.ticket = options.ticket
     this.#options = options
     this.#deps = deps
+    // Every call listens to this signal, and Node.js would take more than ten for a leak.
+    setMaxListeners(Infinity, this.#ended.signal)
     onAbort(
       this.#ended.signal,
       onAbort(options.signal, () => this.end()),
