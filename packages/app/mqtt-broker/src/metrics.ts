@@ -4,7 +4,7 @@ import prometheus from 'prom-client'
 import { DROP_REASONS } from './admission.ts'
 import { safeText } from './client-log.ts'
 
-/** Bounds the number of time series. Further clients share an empty label. */
+/** Bounds the number of time series for each limit. Further clients share an empty label. */
 const NAMED_CLIENTS_MAX = 1_000
 
 /** By CONNACK return code. */
@@ -34,19 +34,25 @@ export function createMetrics() {
     for (const value of values) made.labels(value).inc(0)
     return made
   }
-  const overflows = new prometheus.Counter({
+  // A broadcast can overflow thousands of queues, and a map counts faster than a labelled metric.
+  const overflowsByClient = { queue: new Map([['', 0]]), memory: new Map([['', 0]]) }
+  const overflows: prometheus.Counter = new prometheus.Counter({
     name: 'base_kv_mqtt_overflows_total',
     help: "Messages that found no room in a client's queue or in the broker's memory",
     labelNames: ['client', 'limit'],
     registers: [registry],
+    collect(): void {
+      overflows.reset()
+      for (const [limit, counts] of Object.entries(overflowsByClient))
+        for (const [client, count] of counts) overflows.inc({ client: safeText(client), limit }, count)
+    },
   })
-  for (const limit of ['queue', 'memory']) overflows.inc({ client: '', limit }, 0)
-  const named = new Set<string>()
   return {
     registry,
     countOverflow(clientId: string, limit: OverflowedLimit): void {
-      if (named.size < NAMED_CLIENTS_MAX) named.add(clientId)
-      overflows.inc({ client: named.has(clientId) ? safeText(clientId) : '', limit })
+      const counts = overflowsByClient[limit]
+      const client = counts.size <= NAMED_CLIENTS_MAX || counts.has(clientId) ? clientId : ''
+      counts.set(client, (counts.get(client) ?? 0) + 1)
     },
     ready: gauge('base_kv_mqtt_ready', '1 if /readyz answers 200'),
     connections: gauge('base_kv_mqtt_connections', 'Open sockets on all listeners'),

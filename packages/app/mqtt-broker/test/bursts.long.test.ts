@@ -47,6 +47,6 @@ test('a stalled subscriber leaves half of the pool to others, and returns its sh
     expect(dropped.splice(0)).toEqual(Array(count - keptMib).fill(id))
     return client
   }
-  for (const { socket } of [await stall('first', 170, 32 + 128), await stall('second', 100, 32 + 64)]) socket.destroy()
-  await stall('third', 170, 32 + 128)
+  for (const { socket } of [await stall('first', 170, 16 + 128), await stall('second', 100, 16 + 64)]) socket.destroy()
+  await stall('third', 170, 16 + 128)
 })

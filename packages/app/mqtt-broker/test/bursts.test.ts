@@ -44,3 +44,11 @@ test('the metric of overflows names at most 1,000 clients', async () => {
   expect(text).toContain('{client="c0",limit="queue"} 2\n')
   expect(text).toContain('{client="",limit="queue"} 5\n')
 })
+
+test('the full queues of many offline clients do not hide a client that runs out of memory', async () => {
+  const metrics = createMetrics()
+  for (let at = 0; at < 1_005; at++) metrics.countOverflow(`c${at}`, 'queue')
+  metrics.countOverflow('archive', 'memory')
+  for (let scrape = 0; scrape < 2; scrape++)
+    expect(await metrics.registry.metrics()).toContain('{client="archive",limit="memory"} 1\n')
+})

@@ -3,8 +3,10 @@
  * QoS 1 or 2 it may borrow from a pool, but no more than it leaves there, so that a slow client cannot empty the pool.
  */
 
-/** Each client's allowance. Its queue and its retained messages have windows instead. */
+/** The allowance of a clean session, and every client's limit at QoS 0. Queues and retained messages have windows instead. */
 export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
+/** The allowance of a persistent session, which also has its queue. */
+const PERSISTENT_BYTES_MAX = UNSENT_BYTES_MAX / 2
 export const POOL_BYTES = 256 * 1024 * 1024
 /** A small message takes much more memory than its size. */
 const UNSENT_MESSAGES_MAX = 200_000
@@ -17,15 +19,17 @@ export interface MemoryPool {
 /** Belongs to one connection. */
 export class MemoryBudget {
   readonly #pool: MemoryPool
+  readonly #allowanceBytes: number
   #borrowedBytes = 0
 
-  constructor(pool: MemoryPool) {
+  constructor({ isPersistent }: { readonly isPersistent: boolean }, pool: MemoryPool) {
+    this.#allowanceBytes = isPersistent ? PERSISTENT_BYTES_MAX : UNSENT_BYTES_MAX
     this.#pool = pool
   }
 
   /** @param bytes the size of all that waits for the client now */
   use(bytes: number): void {
-    const borrowedBytes = Math.max(0, bytes - UNSENT_BYTES_MAX)
+    const borrowedBytes = Math.max(0, bytes - this.#allowanceBytes)
     this.#pool.freeBytes += this.#borrowedBytes - borrowedBytes
     this.#borrowedBytes = borrowedBytes
   }

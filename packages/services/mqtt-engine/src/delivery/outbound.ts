@@ -69,7 +69,7 @@ export class Outbound {
     const { broker } = deps
     this.#deps = deps
     this.#link = link
-    this.#budget = new MemoryBudget(deps.memory)
+    this.#budget = new MemoryBudget({ isPersistent: Boolean(stored) }, deps.memory)
     this.subscriptions = new SubscriptionIndex(link)
     const record = (this.#record = stored?.record ?? null)
     this.#versions = stored ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
