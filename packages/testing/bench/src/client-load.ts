@@ -1,4 +1,4 @@
-/** A separate process that writes through a system's Node client library, and prints the result as one line of JSON. */
+/** A separate process that writes or reads through a system's Node client library, and prints the result as one line of JSON. */
 import { keyAt } from './call-body.ts'
 import { isValueFor, keyOf, uniform, valueFor } from './load/data-set.ts'
 import { summarizeLatency, type LoadResult } from './load/generator.ts'
@@ -15,13 +15,15 @@ export interface ClientLoadOptions {
   readonly keys: number | 'new'
   /** Separates the new keys of different measurements. */
   readonly mark?: string
+  /** Gets the keys, which must exist, instead of putting them. */
+  readonly reads?: boolean
 }
 
 export interface ClientLoadResult extends LoadResult {
   readonly firstFailure: string
   /** CPU time of this process after the warm-up. */
   readonly cpuSeconds: number
-  /** All puts, including the warm-up's. */
+  /** All calls, including the warm-up's. The script of a baseline checkout prints the same name. */
   readonly puts: number
 }
 
@@ -62,7 +64,8 @@ async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
       const key = keys === 'new' ? keyAt(mark, put) : keyOf(uniform(keys))
       const sentMs = performance.now()
       try {
-        await client.put(key, valueFor(key))
+        if (!options.reads) await client.put(key, valueFor(key))
+        else if (!(await client.get(key))) throw new Error(`key ${key.toString()} is missing`)
         const doneMs = performance.now()
         if (doneMs >= measureMs) latenciesMs.push(doneMs - sentMs)
         if (put % READ_BACK_INTERVAL === 0) toReadBack.push(key)

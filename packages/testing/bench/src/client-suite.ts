@@ -1,4 +1,4 @@
-/** Puts through the client library, from a process of its own. */
+/** Puts or gets through the client library, from a process of its own. */
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import type { Children } from './children.ts'
@@ -7,7 +7,7 @@ import { CLONE } from './suite-run.ts'
 
 /**
  * @param clone the checkout whose client library is used
- * @throws KvError when a put failed or cannot be read back
+ * @throws KvError when a call failed or a put cannot be read back
  */
 export async function clientLoad(
   children: Children,

@@ -29,7 +29,12 @@ const markdown = ([header = [], ...rows]: Table): string =>
 const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n')
 
 /** The workloads that the README shows. */
-const HEADLINES = new Set(['64 puts per request, 8 in flight', 'Put, 64 in flight', 'Linearizable get, 64 in flight'])
+const HEADLINES = new Set([
+  '64 puts per request, 8 in flight',
+  'Put, 64 in flight',
+  'Linearizable get, 64 in flight',
+  'Put by Node client library, 256 in flight',
+])
 
 function hardwareTable(): Table {
   const names = new Set(Object.values(resultSections).map(({ file }) => file))

@@ -106,7 +106,7 @@ async function measure(
   { keys, seconds }: MeasureOptions,
   deps: MeasureDeps,
 ): Promise<Measurement> {
-  const { suite: kind, inFlight, opsPerCall } = point
+  const { suite: kind, inFlight, opsPerCall, reads = false } = point
   const { side, endpoints, clone } = system
   // Scrapes cost CPU time, so they lie outside the interval in which it is counted.
   const workBefore = await system.work?.()
@@ -114,7 +114,7 @@ async function measure(
   const before = cpuTimes(system)
   const warmUpSeconds = POINT_WARM_UP_SECONDS
   const result = await (kind === 'client'
-    ? clientLoad(deps.children, { side, endpoints, keys, inFlight, seconds, warmUpSeconds }, clone)
+    ? clientLoad(deps.children, { side, endpoints, keys, inFlight, seconds, warmUpSeconds, reads }, clone)
     : runLoad(system, { ...point, kind, keys, seconds }))
   const after = cpuTimes(system)
   const foreignCpuShare = foreign()

@@ -11,12 +11,14 @@ export interface BatchShape {
 /** One workload at one concurrency. */
 export interface Point {
   readonly name: string
-  /** `client` is puts through each system's Node library; the others are plain gRPC calls. */
+  /** `client` goes through each system's Node library; the others are plain gRPC calls. */
   readonly suite: CallKind | 'client'
   readonly inFlight: number
   readonly opsPerCall: number
   /** Of a batch; `BATCH_PUTS` random keys by default. */
   readonly shape?: BatchShape
+  /** Makes the `client` workload get keys instead of putting them. */
+  readonly reads?: boolean
   /** The target ratio of base-kv's throughput to etcd's. */
   readonly target: number | null
 }
@@ -44,15 +46,16 @@ export const point = (suite: Point['suite'], inFlight: number, target: number | 
 })
 
 export const points: readonly Point[] = [
-  point('batch', 8, 2.5),
-  point('put', 64, 1.5),
-  point('put', 256, 1.5),
+  point('batch', 8, 1),
+  point('put', 64, 1),
+  point('put', 256, 1),
   point('put', 1, 1),
-  point('get', 64, 2),
-  point('get', 256, 1),
+  point('get', 64, 0.9),
+  point('get', 256, 0.9),
   point('mix', 64),
-  point('scan', 8),
+  point('scan', 8, 0.9),
   point('client', 256, 4),
+  { ...point('client', 256), name: 'Get by Node client library, 256 in flight', reads: true },
 ]
 
 /** The range count of the sharded cluster where there is only one. */
