@@ -36,6 +36,8 @@ export interface BenchOptions {
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
+  /** Of the suite `elastic`: the size of the data. */
+  readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
   /** Of the suite `growth`: turns splits off. */
@@ -114,6 +116,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
+  --megabytes N    of data in --suite elastic (default 400; at least 13)
   --nodes N        of --fill (default 1; 1 to 3), or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
@@ -153,6 +156,7 @@ const SUITE_FLAGS = [
   ['case', 'mqtt'],
   ['sessions', 'mqtt'],
   ['fill', 'growth'],
+  ['megabytes', 'elastic'],
   ['nodes', 'growth', 'elastic'],
   ['cap-process', 'scale', 'elastic'],
   ['cpu-cap', 'scale', 'elastic'],
@@ -199,6 +203,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   return {
     ...(oneRange && { oneRange }),
     ...(fill && { fill }),
+    ...(values.megabytes !== undefined && { megabytes: wholeNumber('--megabytes', values.megabytes, 10_000, 13) }),
     ...(grownNodes && { grownNodes }),
     ...(capsProcess && { capsProcess }),
     ...(twoRanges && { twoRanges }),
@@ -272,6 +277,7 @@ function parse(args: readonly string[]) {
         'cap-process': { type: 'boolean' },
         'one-range': { type: 'boolean' },
         fill: { type: 'string' },
+        megabytes: { type: 'string' },
         nodes: { type: 'string' },
         ranges: { type: 'string' },
         entries: { type: 'string' },

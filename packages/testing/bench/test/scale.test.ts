@@ -56,10 +56,10 @@ describe('the tables', () => {
     expect(scaleTable({ rows })[2]).toEqual(['6 nodes, 2 ranges, 2 leaders', '1,600 (1.60)'])
   })
 
-  test('six nodes are compared with the best three, and the slowest period with the one before growth', () => {
+  test('every period is compared with the mean of the periods of three nodes', () => {
     const growing = [...samples(1_000), ...period(500), ...period(2_400)]
     const run = { version: '', offBefore: period(1_100), offAfter: period(1_300), three: period(1_000), growing }
-    const ratios = elasticTable({ ...run, shrinking: period(900) }).map((row) => row[4])
-    expect(ratios.slice(2, 5)).toEqual(['0.83', '0.50', '2.00'])
+    const ratios = elasticTable({ ...run, shrinking: period(600) }).map((row) => row[4])
+    expect(ratios.slice(2, 5)).toEqual(['1.00', '0.50', '2.40'])
   })
 })

@@ -14,42 +14,31 @@ function lowestPeriod(steps: readonly Step[]): readonly Step[] {
 }
 
 export function elasticTable({ offBefore, offAfter, three, growing, shrinking, grownNodes = 6 }: ElasticRun): Table {
-  const off = rateOf([...offBefore, ...offAfter])
   const before = three.slice(-PERIOD_STEPS)
-  const best = Math.max(off, rateOf(before))
-  const row = (phase: string, steps: readonly Step[], base: number, baseName: string): string[] => [
+  const again = shrinking.slice(-PERIOD_STEPS)
+  const threeNodeRate = rateOf([...offBefore, ...before, ...again, ...offAfter])
+  const row = (phase: string, steps: readonly Step[]): string[] => [
     phase,
     String(steps.at(-1)?.ranges.length),
     count(rateOf(steps)),
     count(sum(steps.map(({ errors }) => errors))),
-    ratio(rateOf(steps), base),
-    baseName,
+    ratio(rateOf(steps), threeNodeRate),
   ]
   return [
-    [`Period of ${PERIOD_SECONDS} s`, 'Ranges', 'Operations/s', 'Errors', 'Ratio', 'To'],
-    row('Three nodes without balancers, first', offBefore, off, 'both without balancers'),
-    row('Three nodes', before, off, 'both without balancers'),
-    row('More nodes join: the slowest', lowestPeriod(growing), rateOf(before), 'three nodes'),
-    row(
-      `${grownNodes} nodes, until ${growing.length * STEP_SECONDS} s`,
-      growing.slice(-PERIOD_STEPS),
-      best,
-      'the best three',
-    ),
-    row('They are removed: the slowest', lowestPeriod(shrinking), rateOf(before), 'three nodes'),
-    row(
-      `Three nodes again, until ${shrinking.length * STEP_SECONDS} s`,
-      shrinking.slice(-PERIOD_STEPS),
-      rateOf(before),
-      'three nodes',
-    ),
-    row('Three nodes without balancers, last', offAfter, off, 'both without balancers'),
+    [`Period of ${PERIOD_SECONDS} s`, 'Ranges', 'Operations/s', 'Errors', 'Ratio to the mean of three nodes'],
+    row('Three nodes without balancers, first', offBefore),
+    row('Three nodes', before),
+    row('More nodes join: the slowest', lowestPeriod(growing)),
+    row(`${grownNodes} nodes, until ${growing.length * STEP_SECONDS} s`, growing.slice(-PERIOD_STEPS)),
+    row('They are removed: the slowest', lowestPeriod(shrinking)),
+    row(`Three nodes again, until ${shrinking.length * STEP_SECONDS} s`, again),
+    row('Three nodes without balancers, last', offAfter),
   ]
 }
 
 export function elasticReport(results: ElasticResults): string {
-  const { version, keys, inFlight } = results
-  const load = `${inFlight} gets and puts in flight on ${count(keys)} keys`
+  const { version, keys, megabytes, inFlight } = results
+  const load = `${inFlight} gets and puts in flight on ${count(keys)} keys, in ${count(megabytes)} MB of data`
   return ['', `base-kv ${version}; ${load}; ${capText(results)}`, '']
     .concat(columns(elasticTable(results)), '')
     .join('\n')

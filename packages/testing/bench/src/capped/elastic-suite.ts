@@ -1,6 +1,9 @@
 /** `--suite elastic`: three capped nodes with default settings are saturated, more join, and those are removed again. */
+import { randomBytes } from 'node:crypto'
 import { KvError } from '@base-kv/base/internal'
+import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
 import type { Child } from '../children.ts'
+import { keyOf } from '../load/data-set.ts'
 import { fill } from '../load/generator.ts'
 import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
@@ -17,8 +20,10 @@ export const STEP_SECONDS = 5
 export const PERIOD_SECONDS = 35
 /** The balancers have a period in which to react to the cap. */
 const THREE_NODES_SECONDS = 2 * PERIOD_SECONDS
-const GROWTH_SECONDS = 180
-const SHRINKING_SECONDS = 3 * PERIOD_SECONDS
+/** A phase in which ranges move ends once they have stayed in place for this long, which lets the new nodes compile their code. */
+const SETTLED_SECONDS = 3 * PERIOD_SECONDS
+const PHASE_SECONDS_MAX = 1_200
+const PADDING_IN_FLIGHT = 64
 const MIX: Mix = { inFlight: 512, writeShare: 0.5 }
 
 export interface Step extends Sample {
@@ -42,12 +47,13 @@ export interface ElasticResults extends Mix, ElasticRun, Pick<BenchOptions, 'war
   readonly startedAt: string
   readonly machine: Machine
   readonly keys: number
+  readonly megabytes: number
   readonly capsProcess?: boolean | undefined
 }
 
 /** @returns null if this process cannot create cgroups, after saying why */
 export async function runElasticBench(
-  { warmUpSeconds, capCores, capsProcess, grownNodes = 6, baseline: clone = CLONE }: BenchOptions,
+  { warmUpSeconds, capCores, capsProcess, grownNodes = 6, megabytes = 400, baseline: clone = CLONE }: BenchOptions,
   { say, signal }: BenchDeps,
 ): Promise<ElasticResults | null> {
   checkCheckout(clone)
@@ -61,13 +67,14 @@ export async function runElasticBench(
   const warmUp = async (system: OurSystem): Promise<void> => {
     say('filling three nodes, and warming them up without a cap')
     await fill({ ...system, endpoints: system.endpoints.slice(0, 3) }, 0, keys)
+    await pad(system, keys, megabytes)
     await using load = loadOn(system)
     await load.sample(warmUpSeconds)
     cap(system.nodes)
   }
-  const follow = async (phase: string, system: OurSystem, load: MixedLoad, seconds: number): Promise<Step[]> => {
+  const follow = async (phase: string, system: OurSystem, load: MixedLoad, isOver: PhaseEnd): Promise<Step[]> => {
     const steps: Step[] = []
-    while (steps.length * STEP_SECONDS < seconds) {
+    while (!isOver(steps)) {
       const [sample, ranges] = await Promise.all([load.sample(STEP_SECONDS, system.nodes), placementOf(system)])
       steps.push({ ...sample, ranges })
       const cores = sample.cores.map((one) => one.toFixed(2)).join(' ')
@@ -80,7 +87,7 @@ export async function runElasticBench(
   const measureOff = async (): Promise<Step[]> => {
     await using load = loadOn(off)
     await load.sample(STEP_SECONDS)
-    return await follow('balancers off', off, load, PERIOD_SECONDS)
+    return await follow('balancers off', off, load, after(PERIOD_SECONDS))
   }
   await warmUp(off)
   const offBefore = await measureOff()
@@ -89,11 +96,25 @@ export async function runElasticBench(
   await warmUp(on)
   const measureOn = async (): Promise<Pick<ElasticRun, 'three' | 'growing' | 'shrinking'>> => {
     await using load = loadOn(on)
-    const three = await follow('three nodes', on, load, THREE_NODES_SECONDS)
+    const three = await follow('three nodes', on, load, after(THREE_NODES_SECONDS))
     const joined = on.startSpare()
     cap(joined)
-    const growing = await follow('growing', { ...on, nodes: [...on.nodes, ...joined] }, load, GROWTH_SECONDS)
-    const [shrinking] = await Promise.all([follow('shrinking', on, load, SHRINKING_SECONDS), decommission(on, joined)])
+    const usesJoined = ({ ranges }: Step): boolean => joined.some(({ name }) => ranges.flat().includes(name))
+    const growing = await follow(
+      'growing',
+      { ...on, nodes: [...on.nodes, ...joined] },
+      load,
+      settled(usesJoined, SETTLED_SECONDS),
+    )
+    const [shrinking] = await Promise.all([
+      follow(
+        'shrinking',
+        on,
+        load,
+        settled((step) => !usesJoined(step), PERIOD_SECONDS),
+      ),
+      decommission(on, joined),
+    ])
     return { three, growing, shrinking }
   }
   const phases = await measureOn()
@@ -104,6 +125,7 @@ export async function runElasticBench(
     startedAt,
     machine,
     keys,
+    megabytes,
     warmUpSeconds,
     capCores,
     capsProcess,
@@ -114,6 +136,32 @@ export async function runElasticBench(
     offAfter,
     ...phases,
   }
+}
+
+type PhaseEnd = (steps: readonly Step[]) => boolean
+
+const after =
+  (seconds: number): PhaseEnd =>
+  (steps) =>
+    steps.length * STEP_SECONDS >= seconds
+
+const settled =
+  (isPlaced: (step: Step) => boolean, seconds: number): PhaseEnd =>
+  (steps) => {
+    const last = steps.slice(-seconds / STEP_SECONDS)
+    const layouts = new Set(last.map(({ ranges }) => ranges.map((voters) => voters.toSorted()).join(' ')))
+    return after(PHASE_SECONDS_MAX)(steps) || (after(seconds)(last) && layouts.size === 1 && last.every(isPlaced))
+  }
+
+/** Stores an incompressible value after each key, so that the data grows to this size while the requests stay the same. */
+async function pad(system: OurSystem, keys: number, megabytes: number): Promise<void> {
+  const bytes = Math.round((megabytes * 1e6) / keys) - 2 * KEY_BYTES - VALUE_BYTES
+  let next = 0
+  const write = async (): Promise<void> => {
+    while (bytes > 0 && next < keys)
+      await system.put(Buffer.concat([keyOf(next++), Buffer.from('+')]), randomBytes(bytes))
+  }
+  await Promise.all(Array.from({ length: PADDING_IN_FLIGHT }, write))
 }
 
 /** Empty if no node answers in time. */
