@@ -133,12 +133,9 @@ describe('copysets', () => {
     },
   )
 
-  test.each([
-    ['bytes', { size: 30e6 }],
-    ['load', { hints: [modelLoad(900)] }],
-  ])('whole ranges move to even out %s', (_name, heavy) => {
+  test('whole ranges move to even out load', () => {
     const model = cluster(6, 12, '123', '456')
-    for (const range of model.ranges) if (range.voters.includes(1)) Object.assign(range, heavy)
+    for (const range of model.ranges) if (range.voters.includes(1)) range.hints = [modelLoad(900)]
     run(model).settle()
     expect(setsOf(model)).toEqual(['123', '456'])
     expect(model.ranges.filter(({ id, voters }) => id % 2 === 1 && voters.includes(1))).toHaveLength(3)

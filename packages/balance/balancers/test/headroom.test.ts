@@ -91,12 +91,12 @@ describe('disk space', () => {
     expect(cluster.fills().map((fill) => Math.round(100 * fill))).toEqual([81, 81, 81, 81])
   })
 
-  test('a light load does not keep the data from following the size of the disks', () => {
-    const cluster = start([...disks(3, 40), ...disks(3, 160)], 40, onTriples(2))
+  test('small disks give data to larger ones only until they have room, whatever the load', () => {
+    const cluster = start([...disks(3, 24), ...disks(3, 160)], 40, onTriples(2))
     for (const range of cluster.model.ranges) range.hints = [modelLoad(100)]
     for (const n of cluster.model.stores.keys()) cluster.nodes.says(n)
     cluster.pass(20)
-    expect(Math.max(...cluster.fills())).toBeLessThan(0.27)
+    expect(Math.max(...cluster.fills())).toBe(0.75)
     expect(cluster.pass(60)).toBe(0)
   })
 

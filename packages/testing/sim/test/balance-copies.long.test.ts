@@ -61,11 +61,4 @@ describe('with a controller on each node and delayed gossip', () => {
       expect(cluster[event](nodes)).toBeLessThanOrEqual(limit)
     },
   )
-
-  test.each([[[1, 1, 1, 1, 2]], [[1, 2, 1, 2, 1, 2]]])('disks of %j get data in proportion', (sizes) => {
-    const storeOf = (n: number) => ({ diskBytes: 1e10 * sizes[n - 1]! })
-    const cluster = new GrownCluster({ nodes: sizes.length, ranges: 24, storeOf })
-    const perDisk = sizes.map((size, at) => cluster.bytesOn(at + 1) / size)
-    expect(Math.max(...perDisk) / Math.min(...perDisk)).toBeLessThan(1.2)
-  })
 })

@@ -1,11 +1,11 @@
-/** Moves whole ranges to copysets: for machines and zones, for count, load and bytes, and to gather strays. */
+/** Moves whole ranges to copysets: for machines and zones, for count and load, and to gather strays. */
 import type { StoreId } from '@base-kv/base/internal'
 import type { RouteEntry } from '@base-kv/landscape/internal'
 import type { Evidence } from '@base-kv/runtime/internal'
 import type { Copyset } from './copyset-layout.ts'
 import { copysetModes, type Copysets } from './copysets.ts'
 import { leastOf } from '../least.ts'
-import type { Purpose, Relocation, Weighing } from './placement-types.ts'
+import type { Purpose, Relocation } from './placement-types.ts'
 import { CHANGE_MAX_MS, MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from '../replicas/replica-plan.ts'
 
 /** When a sixth store joins five, about 1.6 strays remain for each voter that it still lacks. */
@@ -64,21 +64,15 @@ export function evenCountsOnCopysets(plan: ReplicaPlan, copysets: Copysets): voi
   if (copysets.isBinding || (isWithinReach && isMoving(plan))) even(copysets.usable, () => true)
 }
 
-/** @param unmeasured the stores whose totals are unreliable */
-export function evenWeightOnCopysets(
-  plan: ReplicaPlan,
-  copysets: Copysets,
-  { by, unmeasured }: { by: Weighing; unmeasured: ReadonlySet<StoreId> },
-): void {
+export function evenLoadOnCopysets(plan: ReplicaPlan, copysets: Copysets): void {
   const { placement, planned, findings } = plan
-  const distribution = placement[by]
+  const distribution = placement.load
   const held = new Map([...plan.live.keys()].map((id) => [id, [] as { entry: RouteEntry; weight: number }[]]))
   for (const entry of straysFirst(plan, copysets)) {
-    const weight = placement.weightsOf(entry.range.id)[by]
+    const weight = placement.weightsOf(entry.range.id).load
     if (distribution.matters(weight)) for (const id of entry.range.config.voters) held.get(id)?.push({ entry, weight })
   }
   const gainOf = ({ from, to }: Relocation, weight: number): number => {
-    if (from.some((id) => unmeasured.has(id)) || to.some((id) => unmeasured.has(id))) return 0
     const pairs = distribution.pairs(from, to)
     const useful = pairs.filter(([a, b]) => distribution.gain(a, b, weight) > 0)
     // A scattered cluster makes no copy that does not help by itself.
@@ -97,14 +91,14 @@ export function evenWeightOnCopysets(
           if (planned.has(entry.range.id) || entry.range.config.voters.includes(to)) continue
           const relocation = relocationOf(entry, set)
           const gain = gainOf(relocation, weight)
-          if (gain <= (best?.gain ?? 0) || !isAllowed(plan, entry, relocation, by)) continue
-          if (by !== 'load' || plan.isDue(entry, from, to, relocation.to.length)) best = { entry, relocation, gain }
+          if (gain <= (best?.gain ?? 0) || !isAllowed(plan, entry, relocation, 'load')) continue
+          if (plan.isDue(entry, from, to, relocation.to.length)) best = { entry, relocation, gain }
         }
       }
       if (best === undefined) continue
       const outlier = distribution.side(from) > 0 ? from : to
       relocate(plan, best.entry, { ...best, why: distribution.evidence(outlier, findings.name(outlier)) })
-      if (by === 'load') plan.gate.corrects(best.relocation.from, best.relocation.to)
+      plan.gate.corrects(best.relocation.from, best.relocation.to)
       distribution.beginCorrection()
       return true
     }

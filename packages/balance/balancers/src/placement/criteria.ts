@@ -75,7 +75,7 @@ const criteria: readonly Criterion[] = [
     rank: ({ copysets }, store, { voters }) =>
       copysets?.isWorthCopies && copysets.contains([...voters, store]) ? 0 : 1,
   },
-  weighed('load', 'the load'),
+  { ...weighed('load', 'the load'), imbalance: unevenLoad },
   { name: 'pastLoad', veto: keepsBalanced('pastLoad', "the last day's load") },
   weighed('bytes', 'the data'),
   {
@@ -157,21 +157,19 @@ function keepsBalanced(by: Weighing | 'pastLoad', noun: string): NonNullable<Cri
 }
 
 function weighed(by: Weighing, noun: string): Criterion {
-  return {
-    name: by,
-    rank: (placement, store) => placement[by].side(store),
-    veto: keepsBalanced(by, noun),
-    imbalance(placement, giver, free) {
-      const [distribution, weight] = [placement[by], placement.weightsOf(giver.range)[by]]
-      const from = distribution.matters(weight) && giver.voters.find((id) => distribution.side(id) > 0)
-      if (!from) return undefined
-      const useful = free.filter(
-        (id) => distribution.gain(from, id, weight) > 0 && placement.veto(giver, from, id, by) === null,
-      )
-      const to = leastStore(useful.length > 0 ? useful : free, (id) => [distribution.of(id)])
-      return to && { from, to, why: distribution.evidence(from, placement.nameOf(from)) }
-    },
-  }
+  return { name: by, rank: (placement, store) => placement[by].side(store), veto: keepsBalanced(by, noun) }
+}
+
+function unevenLoad(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {
+  const { load } = placement
+  const weight = placement.weightsOf(giver.range).load
+  const from = load.matters(weight) && giver.voters.find((id) => load.side(id) > 0)
+  if (!from) return undefined
+  const useful = free.filter(
+    (id) => load.gain(from, id, weight) > 0 && placement.veto(giver, from, id, 'load') === null,
+  )
+  const to = leastStore(useful.length > 0 ? useful : free, (id) => [load.of(id)])
+  return to && { from, to, why: load.evidence(from, placement.nameOf(from)) }
 }
 
 function unevenCount(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {

@@ -13,8 +13,6 @@ export interface Quantity {
   /** The names in explanations. */
   readonly rule: string
   readonly noun: string
-  /** Formats an amount, if its unit means something to operators. */
-  readonly format?: (amount: number) => string
   /** Half the width of the band: this share of the mean, but at least `floor`. */
   readonly tolerance: number
   readonly floor: number
@@ -163,7 +161,7 @@ export class Distribution {
 
   /** A store's total, against the edge of the band that is nearer to it. */
   evidence(store: StoreId, name: string): Evidence {
-    const { rule, noun, format } = this.quantity
+    const { rule, noun } = this.quantity
     const allowance = this.#allowances.get(store) ?? 0
     const measured = this.of(store) + allowance
     const isHigh = this.of(store) >= this.#mean
@@ -171,8 +169,7 @@ export class Distribution {
     const share = this.#mean + allowance
     const percentOf = (amount: number): string => percentText(amount / Math.max(1, share))
     const offset = `${percentOf(Math.abs(measured - share))} ${isHigh ? 'more' : 'less'}`
-    const amounts = format ? `${format(measured)} instead of ${format(share)}; ` : ''
-    const reason = `${name} has ${offset} than its share of ${noun} (${amounts}${percentOf(this.#trigger)} is tolerated)`
+    const reason = `${name} has ${offset} than its share of ${noun} (${percentOf(this.#trigger)} is tolerated)`
     return { rule, measured, limit, reason }
   }
 }

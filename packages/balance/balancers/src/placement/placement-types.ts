@@ -37,7 +37,7 @@ export interface Giver {
 }
 
 /** The criteria for whose sake voters move. */
-export type Purpose = 'domains' | 'diskSpace' | 'copyset' | Weighing | 'count'
+export type Purpose = 'domains' | 'diskSpace' | 'copyset' | 'load' | 'count'
 
 /** What the criteria read of a `Placement`, which documents these members. */
 export interface PlacementFacts extends Readonly<Record<keyof Weights, Distribution>> {

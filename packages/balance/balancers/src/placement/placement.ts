@@ -2,7 +2,7 @@
  * The replicas, load and bytes of each store while a plan grows, and the choice of stores by the priorities in criteria.ts.
  * Planned moves count as executed.
  */
-import { compareEnds, compareKeys, compareStarts, formatSize, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { compareEnds, compareKeys, compareStarts, type RangeId, type StoreId } from '@base-kv/base/internal'
 import {
   type EffectiveRoute,
   isNewerVersion,
@@ -54,14 +54,7 @@ import {
 import { coreShareOf, diskWeights, speedWeights } from './store-weights.ts'
 
 const LOAD = { rule: 'replicaLoad', noun: 'the load on replicas', tolerance: 0.25, floor: 200, inner: 0.4 }
-const BYTES = {
-  rule: 'nodeBytes',
-  noun: 'the data',
-  format: formatSize,
-  tolerance: 0.08,
-  floor: 1_048_576,
-  inner: 0.75,
-}
+const BYTES = { rule: 'nodeBytes', noun: 'the data', tolerance: 0.08, floor: 1_048_576, inner: 0.75 }
 
 /** A fifth of a core. Where disk sizes call for unequal shares of the data, smaller differences in load give way to them. */
 const LOAD_FLOOR_BESIDE_DISKS = 10_000

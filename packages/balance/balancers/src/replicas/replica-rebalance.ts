@@ -1,15 +1,16 @@
 /**
- * Moves replicas of healthy ranges for machines, zones, disk space, copysets, load, bytes and count. One evaluation plans one kind of move.
+ * Moves replicas of healthy ranges for machines, zones, disk space, copysets, load and count. One evaluation plans one kind of move.
  *
  * Load and bytes outrank count by vetoing its moves. Counts are evened out first all the same, because that usually
- * evens out load and bytes too, with the fewest copies. A single voter moves only if no move to a copyset helps.
+ * evens out the load too, with the fewest copies. A single voter moves only if no move to a copyset helps.
+ * Nothing moves only to even out bytes: while the disks have room, that would gain nothing.
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE, type RouteEntry } from '@base-kv/landscape/internal'
-import { type Finding, rangeUsage } from '@base-kv/runtime/internal'
+import type { Finding } from '@base-kv/runtime/internal'
 import {
   evenCountsOnCopysets,
-  evenWeightOnCopysets,
+  evenLoadOnCopysets,
   gatherStrays,
   isGathering,
   spreadOnCopysets,
@@ -17,7 +18,7 @@ import {
 import { firstImbalance } from '../placement/criteria.ts'
 import { isSteady, rebalanceProblem } from '../eligible.ts'
 import { heldBack } from '../load/load-gate.ts'
-import { type Swap, type Weighing, weighings } from '../placement/placement-types.ts'
+import type { Swap } from '../placement/placement-types.ts'
 import { MOVES_PER_LEADER_MAX, type ReplicaPlan, WEIGHT_MOVES_MAX } from './replica-plan.ts'
 
 export function rebalance(plan: ReplicaPlan): void {
@@ -30,7 +31,7 @@ export function rebalance(plan: ReplicaPlan): void {
     ...(copysets ? [() => evenCountsOnCopysets(plan, copysets), () => gatherStrays(plan, copysets)] : []),
     () => spreadVoters(plan, 'evener'),
     () => spreadVoters(plan, 'evenerInZone'),
-    ...weighings.map((by) => () => evenWeight(plan, by)),
+    () => evenLoad(plan),
   ]
   for (const step of steps) if (plan.planned.size === before) step()
   spreadLearners(plan)
@@ -74,21 +75,20 @@ function spreadVoters(plan: ReplicaPlan, kind: 'apart' | 'evener' | 'evenerInZon
   }
 }
 
-function evenWeight(plan: ReplicaPlan, by: Weighing): void {
+function evenLoad(plan: ReplicaPlan): void {
   const { placement, planned } = plan
-  if (placement[by].imbalances().next().done) return
-  const unmeasured = unmeasuredStores(plan, by)
+  if (placement.load.imbalances().next().done) return
   const before = planned.size
-  if (placement.copysets) evenWeightOnCopysets(plan, placement.copysets, { by, unmeasured })
-  if (planned.size === before) swapByWeight(plan, by, unmeasured)
+  if (placement.copysets) evenLoadOnCopysets(plan, placement.copysets)
+  if (planned.size === before) swapForLoad(plan)
 }
 
-function swapByWeight(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<StoreId>): void {
+function swapForLoad(plan: ReplicaPlan): void {
   const { placement, planned } = plan
-  const distribution = placement[by]
+  const distribution = placement.load
   const replicas = new Map([...plan.live.keys()].map((id) => [id, [] as { entry: RouteEntry; weight: number }[]]))
   for (const entry of plan.movable()) {
-    const weight = placement.weightsOf(entry.range.id)[by]
+    const weight = placement.weightsOf(entry.range.id).load
     for (const id of distribution.matters(weight) ? entry.range.config.voters : []) {
       // Of equally useful moves the first is made, so followers come before leaders.
       if (!plan.pinned(entry).includes(id))
@@ -97,34 +97,25 @@ function swapByWeight(plan: ReplicaPlan, by: Weighing, unmeasured: ReadonlySet<S
   }
   const planOne = (): boolean => {
     for (const [from, to] of distribution.imbalances()) {
-      if (unmeasured.has(from) || unmeasured.has(to)) continue
       let best: { entry: RouteEntry; gain: number } | undefined
       for (const { entry, weight } of replicas.get(from) ?? []) {
         const gain = distribution.gain(from, to, weight)
         if (gain <= (best?.gain ?? 0) || planned.has(entry.range.id) || entry.range.config.learners.includes(to))
           continue
         if (placement.copysets?.allowsSwap(entry.range.config.voters, to) === false) continue
-        if (placement.veto(plan.giver(entry, []), from, to, by) !== null) continue
-        if (by !== 'load' || plan.isDue(entry, from, to)) best = { entry, gain }
+        if (placement.veto(plan.giver(entry, []), from, to, 'load') !== null) continue
+        if (plan.isDue(entry, from, to)) best = { entry, gain }
       }
       if (best === undefined) continue
       const outlier = distribution.side(from) > 0 ? from : to
       swapVoter(plan, best.entry, { from, to, why: distribution.evidence(outlier, plan.findings.name(outlier)) })
-      if (by === 'load') plan.gate.corrects([from], [to])
+      plan.gate.corrects([from], [to])
       distribution.beginCorrection()
       return true
     }
     return false
   }
   for (let moves = 0; moves < WEIGHT_MOVES_MAX; moves++) if (!planOne()) break
-}
-
-/** The stores whose total is not reliable at the moment. Load needs no such wait, because a new range inherits it. */
-function unmeasuredStores({ view }: ReplicaPlan, by: Weighing): Set<StoreId> {
-  const usages = by === 'bytes' ? [...rangeUsage(view.landscape).values()] : []
-  return new Set(
-    usages.flatMap(({ bytes, leader, range }) => (bytes === null && leader !== null ? range.config.voters : [])),
-  )
 }
 
 function swapVoter(plan: ReplicaPlan, entry: RouteEntry, { from, to, why }: Swap): void {
@@ -156,7 +147,6 @@ function spreadLearners(plan: ReplicaPlan): void {
 /** Records, for each healthy range without a move, whether it is balanced and what holds it in place if not. */
 export function explainBalance(plan: ReplicaPlan): void {
   const { placement, findings } = plan
-  const unmeasured = unmeasuredStores(plan, 'bytes')
   for (const { range } of plan.view.route) {
     if (!range.replicasDiffer) continue
     const reason = 'the replicas have diverged, so the range is not rebalanced'
@@ -176,8 +166,7 @@ export function explainBalance(plan: ReplicaPlan): void {
       findings.add(id, { ...why, status, reason: `${why.reason}, but ${obstacle}`, ...(waitMs && { waitMs }) })
     const veto = placement.veto(giver, from, to, purpose)
     const weights = placement.weightsOf(id)
-    const isWeighed = purpose === 'load' || purpose === 'bytes'
-    const isUseless = isWeighed && placement[purpose].gain(from, to, weights[purpose]) === 0
+    const isUseless = purpose === 'load' && placement.load.gain(from, to, weights.load) === 0
     const gate = purpose === 'load' ? plan.gate.obstacle(from, to, weights) : null
     const source = plan.live.get(from)
     const unsteady =
@@ -188,8 +177,6 @@ export function explainBalance(plan: ReplicaPlan): void {
       const waitMs = problem?.reason === veto ? problem.waitMs : undefined
       add(waitMs ? 'waiting' : 'blocked', `${findings.name(to)} cannot take the replica: ${veto}`, waitMs)
     } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
-    else if (purpose === 'bytes' && (unmeasured.has(from) || unmeasured.has(to)))
-      add('waiting', 'some ranges are still being measured')
     else if (unsteady)
       add('waiting', `${findings.name(from)} keeps its replicas for now: ${unsteady.reason}`, unsteady.waitMs)
     else if (isUseless) add('ok', 'moving this range would not clearly reduce the difference')
