@@ -40,6 +40,11 @@ function start(ranges = 1, rules: Record<string, number> = {}) {
   return { model, balance, total, counts }
 }
 
+function join(model: ModelCluster, n: number, roomBytes = 900 * GB): void {
+  model.addStore(n)
+  Object.assign(model.stores.get(n)!, { diskBytes: 1_000 * GB, free: 0.1 + roomBytes / (1_000 * GB) })
+}
+
 test.each(['everywhere', 'at the end'])('three nodes that grow %s to 500 GB never have 100 ranges', (where) => {
   const { model, balance, total, counts } = start()
   model.ranges[0]!.size = 200 * MIB
@@ -106,20 +111,64 @@ test('a large range is not copied merely to merge it', () => {
   expect(counts.merge).toBe(0)
 })
 
-test('when a node joins, large ranges are split before any is copied', () => {
-  const { model, balance } = start(4)
-  for (const range of model.ranges) range.size = 2 * GIB
+test.each([
+  [0.4, 1],
+  [1.9, 1],
+  [50, 4],
+])('%d GiB stay in %i ranges while the cluster grows to nine nodes', (gib, ranges) => {
+  const { model, balance } = start()
+  model.ranges[0]!.size = gib * GIB
+  for (let n = 4; n <= 9; n++) {
+    join(model, n)
+    balance()
+  }
+  expect(model.ranges).toHaveLength(ranges)
+})
+
+test('a range that still lacks voters is not split for them', () => {
+  const { model, balance } = start()
+  Object.assign(model.ranges[0]!, { size: 1.9 * GIB, voters: [1] })
   balance()
-  const replicas = balancer('replica-count', {}, VIEW)
-  replicas.look(model)
-  model.addStore(4)
-  for (const store of model.stores.values()) store.diskBytes = 1_000 * GB
-  const joinedMs = model.nowMs
-  expect(replicas.look(model).moves).toEqual([])
-  for (let i = 0; i < 4; i++) balance()
-  model.nowMs = joinedMs + 10_000
-  expect(model.ranges).toHaveLength(32)
-  expect(replicas.look(model).moves).not.toEqual([])
+  expect(model.ranges).toHaveLength(1)
+})
+
+test('a full node without replicas causes no split', () => {
+  const { model, balance } = start()
+  model.ranges[0]!.size = 1.9 * GIB
+  join(model, 4, 0)
+  balance()
+  expect(model.ranges).toHaveLength(1)
+})
+
+test.each([
+  [1.6, 2],
+  [3, 1],
+])('with a dead member, and %d GiB of room on each spare node, 1.9 GiB form %i ranges', (gib, ranges) => {
+  const { model, balance } = start()
+  model.ranges[0]!.size = 1.9 * GIB
+  model.kill(3)
+  for (const n of [4, 5]) join(model, n, gib * GIB)
+  for (let i = 0; i < 3; i++) balance()
+  expect(model.ranges).toHaveLength(ranges)
+})
+
+test('a spare node that is almost full does not repeat splits and merges', () => {
+  const { model, balance, counts } = start()
+  model.ranges[0]!.size = 400 * MIB
+  for (const mib of [300, 200, 200, 200, 300]) {
+    join(model, 4, mib * MIB)
+    balance()
+  }
+  expect(counts).toEqual({ split: 1, merge: 0 })
+})
+
+test('small ranges on six nodes merge where that copies nothing', () => {
+  const { model, balance } = start(8)
+  for (const n of [4, 5, 6]) join(model, n)
+  for (const [at, range] of model.ranges.entries())
+    Object.assign(range, { size: 50 * MIB }, at >= 4 && { voters: [4, 5, 6], leader: 4 })
+  for (let i = 0; i < 6; i++) balance()
+  expect(model.ranges).toHaveLength(2)
 })
 
 test('ranges stay small enough for a second copy on the fullest disk', () => {
@@ -130,12 +179,12 @@ test('ranges stay small enough for a second copy on the fullest disk', () => {
   expect(model.ranges).toHaveLength(4)
 })
 
-test('the outage of one of four nodes causes no merges', () => {
-  const { model, balance, counts } = start(32)
-  model.addStore(4)
-  for (const range of model.ranges) range.size = 200 * MIB
+test('the outage of half of a large cluster causes no merges', () => {
+  const { model, balance, counts } = start(12)
+  for (let n = 4; n <= 18; n++) join(model, n)
+  for (const range of model.ranges) range.size = 2 * GIB
   balance()
-  model.kill(4)
+  for (let n = 10; n <= 18; n++) model.kill(n)
   for (let i = 0; i < 3; i++) balance()
   expect(counts).toEqual({ split: 0, merge: 0 })
 })

@@ -85,9 +85,9 @@ describe('splits', () => {
 
   test.each([
     [3, 4, {}, 2_048],
-    [6, 4, {}, 64],
-    [6, 16, {}, 100],
-    [6, 80, {}, 256],
+    [6, 4, {}, 2_048],
+    [6, 90, {}, 3_000],
+    [12, 90, {}, 2_250],
     [3, 4, { maxSizePerRange: 64 * 2 ** 20 }, 64],
   ])('the size limit of %d nodes with %d ranges of 100 MiB and rules %j is %d MiB', (stores, ranges, set, limitMiB) => {
     const model = cluster(stores, ranges)
@@ -96,9 +96,7 @@ describe('splits', () => {
     expect(first(balancer('range-split', set), model)).toMatchObject({
       rule: 'maxSizePerRange',
       limit: limitMiB * 2 ** 20,
-      ...(limitMiB < 100
-        ? isSplit
-        : { status: 'ok', reason: expect.stringContaining(limitMiB > 256 ? '2.0 GiB' : '256 MiB') }),
+      ...(limitMiB < 100 ? isSplit : { status: 'ok', reason: expect.stringContaining('to keep copies short') }),
     })
   })
 
@@ -212,16 +210,16 @@ describe('replicas', () => {
   })
 
   test.each([
-    ['bytes', { size: 30 * MB }],
-    ['load', { hints: [modelLoad(900)] }],
-  ])('move for %s when counts are even', (_name, heavy) => {
+    ['stay despite uneven bytes', { size: 30 * MB }, [6, 6, 6, 0, 0, 0]],
+    ['move for load', { hints: [modelLoad(900)] }, [3, 3, 3, 3, 3, 3]],
+  ])('%s when counts are even', (_name, heavy, expected) => {
     const model = cluster(6, 12)
     for (const range of model.ranges) Object.assign(range, range.id <= 6 ? heavy : { voters: [4, 5, 6], leader: 4 })
     balancer('replica-count').settle(model, 20_000)
     const heavyCounts = [...model.stores.keys()].map(
       (n) => model.ranges.filter((range) => range.id <= 6 && range.voters.includes(n)).length,
     )
-    expect(heavyCounts).toEqual([3, 3, 3, 3, 3, 3])
+    expect(heavyCounts).toEqual(expected)
     expect(voterCounts(model)).toEqual([6, 6, 6, 6, 6, 6])
   })
 

@@ -7,9 +7,10 @@ export const MACHINE_ATTRIBUTE = 'node.machine'
 /**
  * The `placement.version` of this release. Version 2 added machines and copysets. Version 3 merges ranges that have load, weighs
  * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB, publishes the
- * targets of moves, and weighs free disk space and CPU speed. Version 5 keeps few ranges where every node holds them all.
+ * targets of moves, and weighs free disk space and CPU speed. Version 5 keeps few ranges where every node holds them all, and
+ * version 6 on any number of nodes.
  */
-export const PLACEMENT_VERSION = 5
+export const PLACEMENT_VERSION = 6
 
 /**
  * Whether the balancers of all these stores know machines and copysets. Each node executes its own part of one plan, so
@@ -20,17 +21,14 @@ export const supportsPlacement = (stores: readonly StoreDescriptor[]): boolean =
 /** The same for the rules of version 3, whose moves an older node would undo. */
 export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 3)
 
-/** Whether the stores support placement version 4. An older leader would split a large range again. */
-export const supportsLargeRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
-
 /**
  * Whether the stores support placement version 4. An older leader would move data back to a crowded disk, and load back
  * to a slow node.
  */
 export const supportsHeadroom = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
-/** Whether the stores support placement version 5. An older leader would split a merged range again. */
-export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 5)
+/** Whether the stores support placement version 6. An older leader would split a merged range again. */
+export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 6)
 
 const allHave = (stores: readonly StoreDescriptor[], version: number): boolean =>
   stores.every(({ statistics }) => (statistics['placement.version'] ?? 1) >= version)

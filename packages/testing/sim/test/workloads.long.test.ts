@@ -5,7 +5,7 @@ import { workloadResults } from './workload-results.ts'
 /** Doing nothing would meet most targets, but these have a lasting imbalance that the balancers must reduce. */
 const SKEWED = ['zipfian-6', 'bursts-skewed', 'large-values', 'growth', 'zone-outage', 'cycle-1h']
 /** Boundaries that no longer pay must not accumulate. */
-const RANGES_MAX: Record<string, number> = { wandering: 8, oversplit: 1, 'grow-reads': 6 }
+const RANGES_MAX: Record<string, number> = { wandering: 8, oversplit: 1, 'oversplit-six': 2, 'grow-reads': 6 }
 
 test.each(workloads.map(({ name }) => name))(
   'balancers meet the targets under the workload %s',

@@ -73,8 +73,10 @@ export function reliefText({ before, after }: Relief): string {
 
 export const reliefFigures = ({ before, after }: Relief) => ({ loadBefore: before, loadAfter: after })
 
+export type ReliefView = Pick<View, 'landscape' | 'health' | 'nodes' | 'disabledMoves'>
+
 export class BoundaryRelief {
-  readonly #view: View
+  readonly #view: ReliefView
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   readonly #domains: FailureDomains
   /** The stores that have room to lead, and to take replicas. */
@@ -83,7 +85,7 @@ export class BoundaryRelief {
   readonly #healthy: ReadonlySet<StoreId>
   readonly #loads = new Map<LoadMeasure, NodeLoads>()
 
-  constructor(view: View) {
+  constructor(view: ReliefView) {
     const { stores } = view.landscape
     const problems = leaderProblems(view)
     const roomy = stores.filter(({ statistics }) => statistics['cpu.usage'] < CPU_FULL)
@@ -155,6 +157,16 @@ export class BoundaryRelief {
     const place = this.#placer('merge', [a, b], assumed)
     const relief = difference(place([a, b]), place([merged]))
     return { ...relief, bytes: relief.bytes + bytes }
+  }
+
+  /** Of replacing the whole placement with that of another view, whose clients send the same requests. */
+  ofPlacement(next: ReliefView): Omit<Relief, 'bytes'> {
+    const rounds = Math.max(0, ...[...this.#stores.keys()].map((id) => this.#roundsOf(id, 'current', CPU_SHORT.split)))
+    const peakOf = (view: ReliefView): number => {
+      const loads = new NodeLoads(view, 'current')
+      return Math.max(0, ...view.landscape.stores.map(({ id }) => loads.of(id, rounds)))
+    }
+    return { before: peakOf(this.#view), after: peakOf(next) }
   }
 
   /** @returns a function that places its pieces instead of `old`, together with the other busy ranges of the same leaders */

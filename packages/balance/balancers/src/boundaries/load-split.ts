@@ -44,6 +44,8 @@ const SAME_LOAD_FACTOR = 1.02
 
 /** Nodes that are started together appear over a few seconds, and are busy with their start. */
 const JOINING_MS = 10_000
+/** A nearly empty node was added to be used, and is filled only once. So a split that fills it needs no longer load than this. */
+const FILLING_DUE_MS = 60_000
 
 interface Plan extends Relief {
   readonly parts: number
@@ -59,7 +61,8 @@ interface LoadSplitOptions {
 }
 
 /** Whether a split is due, or will be once the load has lasted. */
-const isUseful = (verdict: Split | Finding): boolean => !('status' in verdict) || verdict.rule === 'benefit'
+const isUseful = (verdict: Split | Finding): boolean =>
+  !('status' in verdict) || (verdict.rule === 'benefit' && verdict.status === 'waiting')
 
 export class LoadSplits {
   readonly #view: View
@@ -176,12 +179,11 @@ export class LoadSplits {
     { splitKey, thirdKey }: SplitHint,
     reliefMin: number,
   ): Split | Finding {
-    const plan = this.#relief
-      .copyModes(usage)
-      .reduce<Plan | null>(
-        (best, mode) => (best && reliefOf(best) >= reliefMin ? best : this.#plan(usage, mode)),
-        null,
-      ) as Plan
+    const copyModes = this.#relief.copyModes(usage)
+    const plan = copyModes.reduce<Plan | null>(
+      (best, mode) => (best && reliefOf(best) >= reliefMin ? best : this.#plan(usage, mode)),
+      null,
+    ) as Plan
     const { parts, copies } = plan
     const reliefAt = (measure: LoadMeasure): number =>
       reliefOf(this.#relief.ofSplits(usage, [parts], { measure, copies })[0] as Relief)
@@ -228,8 +230,10 @@ export class LoadSplits {
       lastedMaxMs: Math.max(...LASTING_SCALES.map((scale) => LOAD_SCALES_MS[scale] as number)),
       load: leaderWorkOf(usage, 'sustained'),
       bytes: plan.bytes,
+      ...(!copyModes.includes(false) && { dueMaxMs: FILLING_DUE_MS }),
     })
     const evidence = { ...sum, figures: { ...figures, ...sum.figures }, reason: `${effect}; ${sum.reason}` }
+    if (waitMs === Number.POSITIVE_INFINITY) return { ...evidence, status: 'ok' }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
     // A split into halves for six nodes would leave nine unbalanced.
     const joiningMs = copies ? JOINING_MS - newestStoreAgeMs(this.#view) : 0

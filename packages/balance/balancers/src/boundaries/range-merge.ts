@@ -144,8 +144,8 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
 }
 
 /**
- * The limit that replaces `maxSizeToMerge` where the size at which ranges split has grown, and left the older ranges small. One
- * range less is not worth a large copy, so it applies only if the merge copies little.
+ * The limit that replaces the default `maxSizeToMerge`. One idle range less is not worth a large copy, so it applies only if the
+ * merge copies little.
  */
 function raisedLimit({ left, right }: Pair, view: View, defaults: SplitDefaults): MergeLimit | null {
   const isCopied = newMembers(right.range.config, left.range.config).length > 0

@@ -23,7 +23,7 @@ import { CoolDowns, type CoolDownState } from '../cool-downs.ts'
 import { Findings } from '../findings.ts'
 import { LoadSplits } from './load-split.ts'
 import { RangeCap } from './range-cap.ts'
-import { SIZE_MIN_BYTES, SplitDefaults } from './split-defaults.ts'
+import { SplitDefaults } from './split-defaults.ts'
 import { divides, hintOf, indivisible, inside, type Split, sustainedKeys } from './split-hints.ts'
 
 export { defaultRangesPerStore } from './range-cap.ts'
@@ -68,11 +68,12 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   {
     key: 'maxSizePerRange',
     automatic: 'the limit grows with the data on the nodes',
-    initial: SIZE_MIN_BYTES,
-    initialText: '64 MiB to 16 GiB',
+    // The default limit is computed. This value only tells range-cap.ts which ranges are small.
+    initial: 64 * 1_048_576,
+    initialText: '2 to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split. The default grows with the amount of data, and is usually at least 2 GiB in a cluster of three nodes. 0 disables splits for size.',
+      'Size in bytes above which a range is split. The default grows with the amount of data, and is lower if disk space is short. 0 disables splits for size.',
   },
   {
     key: 'maxLoadPerRange',
@@ -257,9 +258,11 @@ class SplitPlan {
   #obstacle(entry: RouteEntry, rule: Evidence['rule']): Finding | null {
     const isForSize = rule === 'maxSizePerRange'
     const { range } = entry
+    // A member that is down cannot be replaced until the range fits on another store.
+    const enablesRepair = isForSize && this.#defaults.fitsOnlyInParts(range)
     return (
       this.#findings.changing(range) ??
-      this.#findings.incomplete(range) ??
+      (enablesRepair ? null : this.#findings.incomplete(range)) ??
       (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#cap.obstacle(range)) ??
       (isForSize ? null : this.#busyCpu(entry, rule))
     )

@@ -1,41 +1,30 @@
 /**
- * The size limit that applies where an operator has set none. Every range costs CPU on all its voters, so the limit
- * grows with the data, and depends on whether a further range lets data move to another node.
+ * The size limits that apply where an operator has set none. Every range costs CPU time on all its voters, so a range splits for its
+ * size only if a copy of it would take too long, or would not fit on a disk.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import { type RangeDescriptor, supportsFewRanges, supportsLargeRanges } from '@base-kv/landscape/internal'
+import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape/internal'
 import { rangeUsage, spareBytes, type View } from '@base-kv/runtime/internal'
 import { isDecommissioning } from '../eligible.ts'
 
-/** The lowest default size limit. */
-export const SIZE_MIN_BYTES = 64 * 1_048_576
-/** A range of this size moves in about 9 s, or 40 s under load. */
-const SMALL_BYTES = 256 * 1_048_576
-/** Data can be spread evenly if no range is larger than this part of a store's share. */
-const RANGES_PER_STORE = 8
-/** Beyond `SMALL_BYTES`, ranges grow so that a store keeps between this many and twice as many. */
-const LARGE_RANGES_PER_STORE = 16
-/** A range of this size takes over half an hour to move under load. Beyond it, the number of ranges grows again. */
-const LARGE_BYTES = 16 * 1_073_741_824
-
-/** Where every store holds a range, a split only bounds what a failed copy must repeat. */
-const UNSPREAD_BYTES = 2 * 1_073_741_824
-const UNSPREAD_RANGES = 3
-/** A follower that needs a snapshot holds the range twice, so a range takes at most this share of any store's spare space. */
+const GIB = 2 ** 30
+/** A busy node repairs a range of the first size in about a minute, and moves one of the second for balance in half an hour. */
+const COPY_BYTES = { min: 2 * GIB, max: 16 * GIB }
+/** The data forms at least this many ranges for each group of stores, so that no range exceeds a store's share of three replicas. */
+const GROUP = { ranges: 3, stores: 9 }
+/** A disk that is nearly full lowers the limit no further than to this size, or to this many ranges for each group of stores. */
+const FLOOR = { bytes: GIB / 4, ranges: 16 }
+/** A follower that needs a snapshot holds the range twice, so a range takes at most this share of a store's spare space. */
 const SPARE_SHARE_MAX = 0.5
+/** The rest of the size limit allows for growth, and for errors of the sizes. */
+const MERGE_SHARE = 0.75
+/** Ranges are small up to this share of `FLOOR`. The share is lower if some store lacks them, because a merge can then cause copies. */
+const SMALL_SHARE = { everywhere: 1 / 4, spread: 1 / 16 }
 
 export interface MergeLimit {
   readonly rule: string
   readonly limit: number
 }
-
-/** The last quarter of the size limit allows for growth, and for errors of the sizes. */
-const MERGE_SHARES = { '/ 4': 0.25, '/ 2': 0.5, '* 3 / 4': 0.75 } as const
-
-const mergeLimit = (splitBytes: number, share: keyof typeof MERGE_SHARES): MergeLimit => ({
-  rule: `maxSizePerRange ${share}`,
-  limit: MERGE_SHARES[share] * splitBytes,
-})
 
 interface SizeLimit {
   readonly limit: number
@@ -43,86 +32,88 @@ interface SizeLimit {
 }
 
 export class SplitDefaults {
-  readonly #stores: readonly StoreId[]
-  /** Also those that are down and may return. */
-  readonly #knownStores: readonly StoreId[]
-  readonly #bytesPerStore: number
-  /** The limit for every range of a store with much data; 0 if the stores have little. */
-  readonly #largeLimit: number
-  /** The limit for a range that every store holds; 0 while an older release runs. */
-  readonly #unspreadLimit: number
-  /** The same with half the spare space. Merges go by it, so that changes in free space do not undo them. */
-  readonly #lastingLimit: number
+  /** The spare disk space of each store that stays in the cluster, the largest first. */
+  readonly #spare: ReadonlyMap<StoreId, number>
+  /** The number of stores that are down and may return. */
+  readonly #downCount: number
+  /** The size of the service's data, counted once. */
+  readonly #bytes: number
+  readonly #hasOldNode: boolean
 
   constructor(view: View) {
     const { landscape, health } = view
     const stores = landscape.stores.filter((store) => !isDecommissioning(store, view))
-    const down = [...health].flatMap(([id, { isLive }]) => (isLive || landscape.retired?.includes(id) ? [] : id))
-    this.#stores = stores.map(({ id }) => id)
-    this.#knownStores = [...this.#stores, ...down]
-    let [bytes, measured, replicas] = [0, 0, 0]
-    for (const { range } of rangeUsage(view.landscape).values()) {
-      const { statistics, config } = range
-      replicas += config.voters.length
-      if (statistics.dataSize === undefined) continue
-      bytes += statistics.dataSize * config.voters.length
-      measured += config.voters.length
-    }
-    this.#bytesPerStore = bytes / Math.max(1, this.#stores.length)
+    this.#spare = new Map(
+      stores.map((store) => [store.id, spareBytes(store)] as const).sort(([, a], [, b]) => b - a || 0),
+    )
+    this.#downCount = [...health].filter(([id, { isLive }]) => !isLive && !landscape.retired?.includes(id)).length
+    this.#hasOldNode = !supportsFewRanges(landscape.stores)
+    const ranges = [...rangeUsage(landscape).values()]
+    const sizes = ranges.flatMap(({ range }) => range.statistics.dataSize ?? [])
     // A range without a size counts as an average one. Otherwise the limit would drop after a restart, and split the others.
-    const heldBytes = (this.#bytesPerStore * replicas) / Math.max(1, measured)
-    const limit = Math.round(heldBytes / LARGE_RANGES_PER_STORE)
-    const isLarge = limit > SMALL_BYTES && supportsLargeRanges(view.landscape.stores)
-    this.#largeLimit = isLarge ? Math.min(LARGE_BYTES, limit) : 0
-    const unspread = Math.min(LARGE_BYTES, Math.max(UNSPREAD_BYTES, Math.round(heldBytes / UNSPREAD_RANGES)))
-    const spare = Math.min(...stores.map(spareBytes))
-    const fitting = (share: number): number =>
-      supportsFewRanges(landscape.stores)
-        ? Math.min(unspread, Math.max(SMALL_BYTES, this.#largeLimit, Math.round(share * spare)))
-        : 0
-    this.#unspreadLimit = fitting(SPARE_SHARE_MAX)
-    this.#lastingLimit = fitting(SPARE_SHARE_MAX / 2)
+    this.#bytes = (sizes.reduce((a, b) => a + b, 0) * ranges.length) / Math.max(1, sizes.length)
   }
 
-  /** The size limit in bytes, and the reason for it. */
+  /** The size in bytes above which the range splits, and the reason for it. */
   sizeLimit(range: RangeDescriptor): SizeLimit {
-    if (this.#unspreadLimit === 0 || this.#hasSpareStore(range)) return this.#spreadLimit(range)
-    return {
-      limit: this.#unspreadLimit,
-      basis: 'where every node holds the range, a third of the data from 2 to 16 GiB, or less if disk space is short',
-    }
+    return this.#limit(range, this.#spare.size, SPARE_SHARE_MAX, this.#usableSpareElsewhere(range))
   }
 
-  /** The size up to which a cold range absorbs its neighbour, where the size limit has grown; otherwise null. */
+  /** The size up to which a cold range absorbs its neighbour. Null while a node of an older release would split the result again. */
   coldMergeLimit(left: RangeDescriptor): MergeLimit | null {
-    if (this.#isEverywhere(left)) return mergeLimit(this.#lastingLimit, '* 3 / 4')
-    return this.#largeLimit > 0 ? mergeLimit(this.#largeLimit, '/ 2') : null
+    return this.#hasOldNode ? null : { rule: 'maxSizePerRange * 3 / 4', limit: MERGE_SHARE * this.#lastingLimit(left) }
   }
 
   /**
-   * The same for ranges with load.
-   * @param isCostly whether their nodes are saturated, and the merge copies nothing
+   * The size up to which ranges with load merge. Until their nodes are saturated, a boundary costs only idle time, and spreads any load
+   * that moves there. So only small ranges merge until then.
    */
-  warmMergeLimit(left: RangeDescriptor, isCostly: boolean): MergeLimit {
-    const limit = isCostly && this.#isEverywhere(left) ? this.#lastingLimit : this.#spreadLimit(left).limit
-    return mergeLimit(limit, isCostly ? '* 3 / 4' : '/ 4')
+  warmMergeLimit(left: RangeDescriptor, isSaturated: boolean): MergeLimit {
+    if (isSaturated && !this.#hasOldNode) return { rule: 'maxSizePerRange', limit: this.#lastingLimit(left) }
+    const share = this.#spare.size > membersOf(left).length ? SMALL_SHARE.spread : SMALL_SHARE.everywhere
+    return { rule: 'maxSizeToMerge', limit: share * Math.min(COPY_BYTES.max, this.#floorBytes(this.#spare.size)) }
   }
 
-  /** Whether there are more stores than the range has members. */
-  #hasSpareStore({ config }: RangeDescriptor): boolean {
-    return this.#stores.length > config.voters.length + config.learners.length
+  /** Whether the other stores have space for parts of the range, but none for the whole. */
+  fitsOnlyInParts(range: RangeDescriptor): boolean {
+    return (range.statistics.dataSize ?? 0) > this.#usableSpareElsewhere(range)
   }
 
-  /** False while a member is being replaced, so that ranges do not grow just before they are copied. */
-  #isEverywhere({ config: { voters, learners } }: RangeDescriptor): boolean {
-    return this.#unspreadLimit > 0 && this.#knownStores.every((id) => voters.includes(id) || learners.includes(id))
+  /** A limit that still holds if disk space shrinks, a full store gets some room, or the stores that are down return. */
+  #lastingLimit(range: RangeDescriptor): number {
+    return this.#limit(range, this.#spare.size + this.#downCount, SPARE_SHARE_MAX / 2, this.#spareElsewhere(range))
+      .limit
   }
 
-  #spreadLimit(range: RangeDescriptor): SizeLimit {
-    if (this.#largeLimit > 0) return { limit: this.#largeLimit, basis: "a sixteenth of a node's data, up to 16 GiB" }
-    if (!this.#hasSpareStore(range))
-      return { limit: SMALL_BYTES, basis: 'the default while a node runs release 0.4.0 or earlier' }
-    const limit = Math.min(SMALL_BYTES, Math.max(SIZE_MIN_BYTES, Math.round(this.#bytesPerStore / RANGES_PER_STORE)))
-    return { limit, basis: "an eighth of a node's data, from 64 to 256 MiB" }
+  #limit(range: RangeDescriptor, storeCount: number, spareShare: number, spareElsewhere: number): SizeLimit {
+    const byTime = Math.min(COPY_BYTES.max, Math.max(COPY_BYTES.min, this.#groupBytes(storeCount) / GROUP.ranges))
+    const spare = Math.min(spareElsewhere, ...membersOf(range).flatMap((id) => this.#spare.get(id) ?? []))
+    const byDisk = Math.max(this.#floorBytes(storeCount), spareShare * spare)
+    return byDisk < byTime
+      ? { limit: Math.round(byDisk), basis: 'to leave disk space for a copy' }
+      : { limit: Math.round(byTime), basis: 'to keep copies short' }
+  }
+
+  /** The most spare space on a store that lacks the range; Infinity if there is no such store. */
+  #spareElsewhere(range: RangeDescriptor): number {
+    const members = membersOf(range)
+    for (const [id, spare] of this.#spare) if (!members.includes(id)) return spare
+    return Number.POSITIVE_INFINITY
+  }
+
+  /** Like `#spareElsewhere`, but ignores a store that is too full for any split to help. */
+  #usableSpareElsewhere(range: RangeDescriptor): number {
+    const spare = this.#spareElsewhere(range)
+    return spare < this.#floorBytes(this.#spare.size) ? Number.POSITIVE_INFINITY : spare
+  }
+
+  #floorBytes(storeCount: number): number {
+    return Math.max(FLOOR.bytes, this.#groupBytes(storeCount) / FLOOR.ranges)
+  }
+
+  #groupBytes(storeCount: number): number {
+    return this.#bytes / Math.max(1, storeCount / GROUP.stores)
   }
 }
+
+const membersOf = ({ config }: RangeDescriptor): StoreId[] => [...config.voters, ...config.learners]

@@ -5,7 +5,6 @@ import {
   type Evidence,
   type Finding,
   leaderWorkOf,
-  newMembers,
   type RangeUsage,
   rangeUsage,
   type View,
@@ -56,8 +55,8 @@ export class WarmMerges {
         RangeUsage,
         RangeUsage,
       ]
-      const isCostly = boundaries.isSaturated(a) && newMembers(right.range.config, left.range.config).length === 0
-      const size = { measured: (a.bytes ?? 0) + (b.bytes ?? 0), ...defaults.warmMergeLimit(left.range, isCostly) }
+      const limit = defaults.warmMergeLimit(left.range, boundaries.isSaturated(a))
+      const size = { measured: (a.bytes ?? 0) + (b.bytes ?? 0), ...limit }
       if (size.measured > size.limit) {
         this.#estimates.set(left.range.id, tooLarge({ left, right }, size))
         continue
@@ -109,6 +108,7 @@ export class WarmMerges {
       figures: { ...reliefFigures(relief), ...sum.figures },
       reason: `${effect}; ${sum.reason}`,
     }
+    if (waitMs === Number.POSITIVE_INFINITY) return { ...evidence, status: 'ok' }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
     const leaders = [left.store.id, right.store.id]
     if (leaders.some((id) => this.#merging.has(id)))

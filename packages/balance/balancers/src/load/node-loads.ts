@@ -51,7 +51,7 @@ export class NodeLoads {
   readonly #held = new Map<StoreId, Piece[]>()
   readonly #busyLoad: number
 
-  constructor({ landscape, nodes }: View, measure: LoadMeasure) {
+  constructor({ landscape, nodes }: Pick<View, 'landscape' | 'nodes'>, measure: LoadMeasure) {
     const speeds = speedWeights(landscape)
     const fastest = Math.max(1, ...(speeds?.values() ?? []))
     const led = new Map<StoreId, number>()

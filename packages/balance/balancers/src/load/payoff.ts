@@ -32,6 +32,8 @@ export interface Change {
   readonly lastedMs: number
   /** The highest `lastedMs` that the caller can observe. */
   readonly lastedMaxMs?: number
+  /** The cost counts for no more than the benefit of a cause that lasts this long. */
+  readonly dueMaxMs?: number
   /** The cause must last this many times as long as usual. */
   readonly waitFactor?: number
   /** Units per second on the ranges that change. */
@@ -40,28 +42,29 @@ export interface Change {
   readonly bytes: number
 }
 
-/** `measured` is the benefit, and `limit` the cost. `waitMs` is 0 if the change pays now. */
+/** `measured` is the benefit, and `limit` the cost. `waitMs` is 0 if the change pays now, and Infinity if it cannot within `lastedMaxMs`. */
 export type Payoff = Required<Omit<Finding, 'status'>>
 
 export const delayMsOf = (kind: ChangeKind): number => CHANGES[kind].delayMs
 
 export function payoff(change: Change): Payoff {
-  const { kind, relief, load, bytes, waitFactor = 1 } = change
+  const { kind, relief, load, bytes, waitFactor = 1, dueMaxMs = Infinity, lastedMaxMs = Infinity } = change
   const { delayMs, pauseMs } = CHANGES[kind]
   const lastedMs = change.lastedMs / waitFactor
-  const cost = (load * pauseMs) / SECOND + (bytes / MIB) * COPY_COST_PER_MIB
+  const fullCost = (load * pauseMs) / SECOND + (bytes / MIB) * COPY_COST_PER_MIB
+  const cost = Math.min(fullCost, dueMaxMs === Infinity ? Infinity : (relief * (dueMaxMs - delayMs)) / SECOND)
   const [measured, limit] = [Math.round((relief * Math.max(0, lastedMs - delayMs)) / SECOND), Math.round(cost)]
   const dueMs = delayMs + (SECOND * cost) / relief
-  const waitMs = waitFactor * Math.max(0, Math.ceil(dueMs - lastedMs))
+  const waitMs = dueMs > lastedMaxMs ? Infinity : waitFactor * Math.max(0, Math.ceil(dueMs - lastedMs))
   const figures = { benefit: measured, cost: limit, copiedBytes: bytes }
   return { rule: 'benefit', measured, limit, waitMs, figures, reason: reasonOf(change, waitFactor * dueMs, waitMs) }
 }
 
-function reasonOf({ kind, bytes, lastedMs, lastedMaxMs = Infinity }: Change, dueMs: number, waitMs: number): string {
+function reasonOf({ kind, bytes, lastedMs }: Change, dueMs: number, waitMs: number): string {
   const effort = CHANGES[kind].noun + (bytes > 0 ? ` (${formatSize(bytes)} to copy)` : '')
   const cause = kind === 'split' || kind === 'merge' ? 'this load' : 'the imbalance'
   if (waitMs === 0) return `${cause} has lasted the ${durationText(dueMs)} needed to justify ${effort}`
-  if (dueMs > lastedMaxMs) return `this is too little to justify ${effort}`
+  if (waitMs === Infinity) return `this is too little to justify ${effort}`
   const age =
     lastedMs < SECOND ? 'has just begun' : `has lasted about ${durationText(SECOND * Math.floor(lastedMs / SECOND))}`
   return `${cause} ${age}, and must last ${durationText(SECOND * Math.ceil(dueMs / SECOND))} to justify ${effort}`

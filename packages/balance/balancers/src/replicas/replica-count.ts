@@ -2,21 +2,17 @@
  * Places replicas by the priorities in criteria.ts.
  * It first repairs ranges (replica-repair.ts), then rebalances the healthy ones (replica-rebalance.ts).
  */
-import { featureLevels, levelOf, type RouteEntry } from '@base-kv/landscape/internal'
+import type { RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
-import { notNegative, oddFrom1, type RangeUsage, rangeUsage, wholeFrom } from '@base-kv/runtime/internal'
+import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
 import { copysetModes } from '../placement/copysets.ts'
-import { newestStoreAgeMs } from '../eligible.ts'
 import { initialPlacementState, type PlacementState, remembered } from '../placement/placement-state.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
 import { explainBalance, rebalance } from './replica-rebalance.ts'
 import { repair } from './replica-repair.ts'
-import { SplitDefaults } from '../boundaries/split-defaults.ts'
 
 /** Gossip reports a range that exists within this time. One that is still missing is on no live store, and changes no count. */
 const UNREPORTED_MS = 30_000
-/** Rebalancing waits for splits only this long after a store has joined, because a split may be impossible. */
-const SPLITS_FIRST_MS = 120_000
 
 export interface ReplicaCountDefaults {
   readonly votersPerRange: number
@@ -63,7 +59,6 @@ export const replicaCount: Balancer<PlacementState> = {
     const gapWaitMs = (gapSinceMs ?? Number.NEGATIVE_INFINITY) + UNREPORTED_MS - view.nowMs
     if (gapWaitMs > 0) plan.uncertainty = 'part of the key space has no live replica'
     findings.wakeIn(gapWaitMs)
-    awaitSplits(plan)
     if (plan.uncertainty === null) rebalance(plan)
     if (view.explain) explainBalance(plan)
     findings.wakeIn(coolDowns.waitMs(COOL_DOWN_MS))
@@ -73,21 +68,4 @@ export const replicaCount: Balancer<PlacementState> = {
     const { state, timestamps } = remembered(coolDowns, plan.gate)
     return { ...findings.outcome({ ...state, targets: plan.targets, gapSinceMs }, moves, allOk), timestamps }
   },
-}
-
-/** A new store lowers the default size limit. Ranges that moved before their splits would be copied whole, and partly back. */
-function awaitSplits(plan: ReplicaPlan): void {
-  const { view, findings } = plan
-  const { splitSizeBytes } = view
-  const waitMs = SPLITS_FIRST_MS - newestStoreAgeMs(view)
-  if (!splitSizeBytes || waitMs <= 0) return
-  const defaults = new SplitDefaults(view)
-  const isTooLarge = ({ range, leader }: RangeUsage): boolean =>
-    levelOf(range) >= featureLevels.crossRangeBatches &&
-    (range.middleKey !== undefined || leader === null) &&
-    (range.statistics.dataSize ?? 0) > Math.max(splitSizeBytes, defaults.sizeLimit(range).limit)
-  // The right half of a split has no leader at first.
-  if (![...rangeUsage(view.landscape).values()].some(isTooLarge)) return
-  plan.uncertainty ??= 'large ranges are split first'
-  findings.wakeIn(waitMs)
 }

@@ -1,6 +1,6 @@
 /**
  * One run of the default balancers of a random service, with large data and partly full disks. No move may fill a disk beyond 90%,
- * the copying must end after each event, and a store that keeps crashing must lose the replicas for which others have room.
+ * the copying must end after each event, and a store that is gone or keeps crashing must lose the replicas for which others have room.
  */
 import { builtInFactories } from '@base-kv/balancers/internal'
 import { configure, FactoryRegistry } from '@base-kv/runtime/internal'
@@ -68,9 +68,21 @@ export function runCopySeed(seed: number, say: (line: string) => void = () => {}
       nodes.pass(MINUTE_MS)
       if (commandMs > deadlineMs) violations.push('the copying never ends')
     }
+    violations.push(...unrepaired(model, setting.bytes))
     if (violations.length > 0) break
   }
   return violations[0] ?? null
+}
+
+/** The ranges that keep a lost voter, although another store has room for at least a part of them. */
+function unrepaired(model: DiskCluster, bytes: number): string[] {
+  const partBytes = Math.max(2 ** 28, bytes / 16)
+  const roomy = [...model.stores].filter(([n, { leaving }]) => leaving === 'no' && model.fill(n, partBytes) < 0.9)
+  return model.ranges.flatMap(({ id, voters }) => {
+    const live = voters.filter((n) => model.stores.has(n)).length
+    const isRepairable = live < voters.length && 2 * live > voters.length && roomy.some(([n]) => !voters.includes(n))
+    return isRepairable ? `range ${id} keeps a lost voter` : []
+  })
 }
 
 const crashLoop = (model: DiskCluster, violations: string[]): ClusterEvent<StoreSite> => ({

@@ -47,10 +47,10 @@ export class DiskCluster extends ModelCluster {
     return isDone
   }
 
-  /** The share of the store's disk that is in use. */
-  fill(n: number): number {
+  /** The share of the store's disk that is in use once it has `addedBytes` more. */
+  fill(n: number, addedBytes = 0): number {
     const { totalBytes, otherBytes } = this.#disks.get(n) as Disk
-    return (otherBytes + this.#heldBytes(n)) / totalBytes
+    return (otherBytes + this.#heldBytes(n) + addedBytes) / totalBytes
   }
 
   /** @returns the stores whose free space has changed */

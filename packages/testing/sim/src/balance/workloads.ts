@@ -295,6 +295,13 @@ export const workloads: readonly Workload[] = [
     seconds: HOUR / 2,
     bytes: () => 1.5e9,
   }),
+  saturated('oversplit-six', 'six saturated nodes start with 400 MB in 8 ranges', 0.5, {
+    nodes: 6,
+    ranges: 8,
+    inFlight: 64,
+    seconds: HOUR / 2,
+    bytes: () => 400e6,
+  }),
   saturated('grow-reads', 'three nodes join three that gets saturate', 0, joining(4, 5, 6)),
   saturated('grow-uneven', 'the same with gets and puts, and the costs and uneven split keys of real nodes', 0.5, {
     ...joining(4, 5, 6),
