@@ -94,7 +94,7 @@ function layoutOf(random: Random, change: ChangeKind, load: LoadKind): Layout {
     nodes,
     // With few and small ranges, load is what makes them split.
     ranges: between(random, change === 'merge' ? 6 : 1, load === 'idle' ? 12 : 3),
-    mib: between(random, 100, load === 'idle' ? 1_200 : 300),
+    mib: load === 'idle' ? 64 * between(random, 100, 1_200) : between(random, 100, 300),
     zones: domains === 1 ? 3 : 0,
     machines: domains === 2 ? between(random, 3, 4) : 0,
     keysPerSecond,
