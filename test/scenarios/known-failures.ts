@@ -3,19 +3,6 @@ import type { KnownFailure } from './judge.ts'
 
 export const knownFailures: readonly KnownFailure[] = [
   {
-    fault: 'The balancers make ranges and leaders that cost more than the further nodes gain.',
-    rows: [
-      'growth/13MB/64/3-to-4',
-      ...['3-to-4', '4-to-6', '6-to-9'].flatMap((step) =>
-        ['400MB', '2GiB', '50GiB'].map((size) => `growth/${size}/64/${step}`),
-      ),
-      'growth/2GiB/64/9-to-3',
-      'growth/50GiB/64/9-to-3',
-      'growth/50GiB/512/3-to-4',
-    ],
-    excuses: ['rateMin'],
-  },
-  {
     fault: 'A merged range cannot deduplicate the retries of writes that were in flight during the merge.',
     rows: ['planned/merges-on-slow-nodes'],
     excuses: [/older than the range's deduplication window/],

@@ -151,6 +151,7 @@ class LeaderPlan {
     this.#evenCounts()
     if (this.#moves.length === 0) this.#evenLoad()
     if (this.#moves.length === 0) this.#evenNodes()
+    if (this.#moves.length === 0) this.#useEmptierStore()
     if (this.#moves.length === 0 || this.#view.explain) this.#explainRest()
     this.#findings.wakeIn(this.#coolDowns.waitMs(COOL_DOWN_MS))
     const counts = [...this.#counts].map(
@@ -319,6 +320,33 @@ class LeaderPlan {
           { candidate, target },
           { rule: 'nodeLeaders', measured: total(from), limit: total(target) + 1, reason },
         )
+      }
+    }
+  }
+
+  /**
+   * A store also pays for the ranges that it follows. So where there are fewer ranges than stores, a busy range is led by the voter
+   * with the fewest replicas, as the estimate for its split assumed.
+   */
+  #useEmptierStore(): void {
+    const { slack } = this.#load
+    const replicasOn = (id: StoreId): number =>
+      this.#view.route.filter(({ range }) => (range.target ?? range.config).voters.includes(id)).length
+    for (const [from, candidates] of this.#movable) {
+      for (const candidate of candidates) {
+        // Moves for load or count could take a lighter range back.
+        if (candidate.isDormant || candidate.load <= slack / (1 - SWAP_SHARE)) continue
+        const target = this.#targets(candidate).find(
+          (id) =>
+            this.#count(id) === 0 &&
+            this.#load.narrows(from, id, candidate.load - slack) &&
+            replicasOn(id) < replicasOn(from),
+        )
+        if (target === undefined) continue
+        const measured = replicasOn(from)
+        const limit = replicasOn(target)
+        const reason = `${this.#findings.name(from)} has ${measured} voters, while ${this.#findings.name(target)} has ${limit} and leads no range`
+        return this.#transfer({ candidate, target }, { rule: 'voterCount', measured, limit, reason })
       }
     }
   }
