@@ -183,18 +183,26 @@ export const explainEndpoints = [
     ),
     answers: named(
       'WhatIfResult',
-      record({
-        converged: flag('False if the balancers were still moving when the simulation reached its limit'),
-        lostQuorums: listOf(record({ ...range, voters: listOf(nodeName), liveVoters: listOf(nodeName) })),
-        moveCount: integer(`All moves; the first ${LISTED_MAX} are listed`),
-        bytesMoved: number('Bytes copied by all moves'),
-        moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') }, figuresField)),
-        blocked: listOf(record({ ...decision, range: text('Range ID') })),
-        caveats: listOf(text('Why the result may be inaccurate')),
-        before: nodesSchema,
-        nodes: nodesSchema,
-        ranges: rangesSchema,
-      }),
+      record(
+        {
+          converged: flag('False if the balancers were still moving when the simulation reached its limit'),
+          lostQuorums: listOf(record({ ...range, voters: listOf(nodeName), liveVoters: listOf(nodeName) })),
+          moveCount: integer(`All moves; the first ${LISTED_MAX} are listed`),
+          bytesMoved: number('Bytes copied by all moves'),
+          moves: listOf(record({ ...decision, command: commandSchema, bytes: number('Bytes copied') }, figuresField)),
+          blocked: listOf(record({ ...decision, range: text('Range ID') })),
+          caveats: listOf(text('Why the result may be inaccurate')),
+          before: nodesSchema,
+          nodes: nodesSchema,
+          ranges: rangesSchema,
+        },
+        {
+          throughput: record({
+            trend: text('What the highest request rate is expected to do: rises, stays, falls or unknown'),
+            reason: text('The same as a sentence, with its cause'),
+          }),
+        },
+      ),
     ),
     async handle(node, { store_name = DEFAULT_STORE, local }, body) {
       const inspector = inspectorOf(node, store_name, local)
@@ -263,6 +271,7 @@ function projectionJson(projection: Projection, shown: BalancerNames) {
     moves: moves.slice(0, LISTED_MAX).map((move) => ({ ...shown.explained(move), command: showCommand(move.command) })),
     blocked: blocked.slice(0, LISTED_MAX).map((one) => shown.explained(one)),
     caveats: caveats.map((caveat) => shown.text(caveat)),
+    ...(projection.throughput && { throughput: projection.throughput }),
     before: nodesJson(before),
     ...usageJson(after, name, showBoundary),
   }

@@ -4,7 +4,7 @@ import { leaderWorkOf, type Move, type RangeUsage, rangeUsage, type Situation } 
 import type { Usage } from './usage.ts'
 
 /** Less load or data than this changes no plan. */
-const LOAD_MIN = 50
+export const LOAD_MIN = 50
 const BYTES_MIN = 1_048_576
 /** From this CPU usage, a node may serve less than its clients ask for. */
 const SATURATED_CPU = 0.9

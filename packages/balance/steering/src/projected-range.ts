@@ -43,7 +43,11 @@ export const continuedStatistics = ({ range: { statistics }, work }: RangeUsage)
 function continued({ reads, writes, sustainedReads, sustainedWrites, history }: RangeWork): LoadHistory {
   const isSteady = 2 * (sustainedReads + sustainedWrites) > reads + writes
   const at = (current: number, means: readonly number[]): number[] =>
-    means.map((mean, scale) => (scale >= SHORT_SCALES ? mean : isSteady ? current : (means[1] as number)))
+    means.map((mean, scale) => {
+      const lasting = isSteady ? current : (means[1] as number)
+      // The longer means only rise. Otherwise a split with a large copy would never become due.
+      return scale < SHORT_SCALES ? lasting : Math.max(mean, lasting)
+    })
   return { reads: at(reads, history.reads), writes: at(writes, history.writes) }
 }
 

@@ -25,6 +25,7 @@ import { caveatsOf } from './caveats.ts'
 import type { PlannedCommand } from './plan.ts'
 import { ProjectedCluster } from './projected-cluster.ts'
 import { newStores, type Scenario, survivingStores } from './scenario.ts'
+import { type Throughput, throughputOf } from './throughput.ts'
 import { TimeBudget } from './time-budget.ts'
 import { type Usage, usageOf } from './usage.ts'
 
@@ -37,6 +38,7 @@ export interface Projection {
   readonly blocked: readonly { readonly balancer: string; readonly range: RangeId; readonly reason: string }[]
   /** Why the result may be inaccurate. */
   readonly caveats?: readonly string[]
+  readonly throughput?: Throughput
   /** Whether a key in `moves` or `after` only stands in for one that a future range would choose. Do not show those. */
   readonly isInvented?: (key: Uint8Array) => boolean
   readonly before: Usage
@@ -164,6 +166,7 @@ export async function project(
         after,
         changedNodes: added.length + original.stores.length - survivors.length,
       }),
+      throughput: throughputOf(snapshot.situation, end, lostQuorums.length > 0),
       isInvented: (key) => cluster.inventedKeys.has(key),
       before: usageOf(snapshot.situation),
       after,

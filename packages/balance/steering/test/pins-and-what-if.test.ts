@@ -173,6 +173,17 @@ describe('what-if', () => {
     expect(after.ranges.map(({ bytes, reads }) => [bytes, Math.round(reads)])).toEqual(Array(3).fill([3e6, 3_000]))
   })
 
+  test.each([
+    ['rises', 'writes that three more nodes can share', { addNodes: 3 }, [modelLoad(9_000, 'k')]],
+    ['stays', 'one hot key', { addNodes: 3 }, [modelLoad(9_000, 'x', { keys: 1, splitShare: 0 })]],
+    ['unknown', 'an idle cluster', { addNodes: 3 }, []],
+    ['falls', 'a lost quorum', { loseNodes: ['n1', 'n2'] }, []],
+  ])('the trend of the rate is "%s" for %s', async (trend, _what, scenario, hints) => {
+    const model = oneRange({ size: 1.5e9, hints })
+    for (const store of model.stores.values()) store.diskBytes = 1e12
+    expect(await whatIf(scenario, new Map(), model)).toMatchObject({ converged: true, throughput: { trend } })
+  })
+
   test('the load of a hot key stays in one part of a size split', async () => {
     const model = oneRange({ hints: [modelLoad(4_000, 'x', { keys: 1, splitShare: 0 })] })
     const { after } = await whatIf({}, splitRules({ maxSizePerRange: 50e6 }), model)

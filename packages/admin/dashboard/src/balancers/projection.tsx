@@ -33,6 +33,11 @@ export function ProjectionResult({ projection }: { projection: Projection }) {
         </span>
         {!converged && <Badge tone="warn">Still moving when the simulation ended</Badge>}
       </p>
+      {projection.throughput && (
+        <p class="note">
+          <b>Throughput:</b> {projection.throughput.reason}
+        </p>
+      )}
       {projection.caveats?.map((caveat) => (
         <p key={caveat} class="note muted">
           <b>This result is uncertain:</b> {caveat}

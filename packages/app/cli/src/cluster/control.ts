@@ -206,7 +206,9 @@ export async function add(folder: string, target: string | undefined, say: Say):
   })
   await start(folder, name, say)
   for (const broker of brokers) await startBroker(folder, broker, say)
-  say(`the balancers will move ranges to it: ${programName()} balancer plan${endpointsFlag(needCluster(folder))}\n`)
+  say(
+    `it gets replicas if a range lacks one, or if that spreads the load or the ranges\nto see what will move: ${programName()} balancer what-if${endpointsFlag(needCluster(folder))}\n`,
+  )
 }
 
 /** Deletes a stopped node's data. With `force`, does so even if a range needs it. */

@@ -184,6 +184,7 @@ function projectionText(projection: Projection, names: Names, screen: Screen | n
   })
   return [
     `lost quorums: ${lostQuorums.length}; moves: ${moveCount}; data copied: ${showBytesCount(bytesMoved)}${converged ? '' : '; stopped before converging'} (nothing was changed)\n`,
+    ...(projection.throughput ? [`${projection.throughput.reason}\n`] : []),
     ...(projection.caveats ?? []).map((caveat) => `warning: ${caveat}\n`),
     ...section(
       screen,

@@ -1,0 +1,24 @@
+/** Whether a projected placement can serve more of the present requests, by the estimate that also decides splits and merges. */
+import { BoundaryRelief, RELIEF_SHARE_MIN } from '@base-kv/balancers/internal'
+import { leaderWorkOf, percentText, rangeUsage, type Situation } from '@base-kv/runtime/internal'
+import { LOAD_MIN } from './caveats.ts'
+
+export interface Throughput {
+  readonly trend: 'rises' | 'stays' | 'falls' | 'unknown'
+  readonly reason: string
+}
+
+export function throughputOf(now: Situation, projected: Situation, hasLostQuorum: boolean): Throughput {
+  if (hasLostQuorum) return { trend: 'falls', reason: 'requests to the ranges without a quorum fail' }
+  const load = [...rangeUsage(now.landscape).values()].reduce((sum, usage) => sum + leaderWorkOf(usage, 'current'), 0)
+  if (load < LOAD_MIN)
+    return { trend: 'unknown', reason: 'there is too little load to estimate the highest request rate' }
+  const { before, after } = new BoundaryRelief(now).ofPlacement(projected)
+  const change = Math.abs(after - before) / before
+  const expected = (verb: string, work: string): string =>
+    `the highest request rate is expected to ${verb}, because the present requests would give the busiest node about ${work} work`
+  if (change < RELIEF_SHARE_MIN) return { trend: 'stays', reason: expected('stay the same', 'as much') }
+  return after < before
+    ? { trend: 'rises', reason: expected('rise', `${percentText(change)} less`) }
+    : { trend: 'falls', reason: expected('fall', `${percentText(change)} more`) }
+}
