@@ -107,6 +107,17 @@ test('a slow client costs less than one write for every two messages of its back
   expect(one.calls.filter(({ write }) => write).length).toBeLessThan(100)
 })
 
+test('a QoS 1 backlog waits for the cluster only once after its first window', async () => {
+  const one = await (await startCluster()).broker()
+  await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
+  await stream(one, numbers(200))
+  one.faults.around = (_call, run) => sleep(200).then(run)
+  const client = await one.connect('c')
+  await client.expect('publish', 20)
+  await sleep(300)
+  expect(client.payloads.length).toBe(200)
+})
+
 test('a long QoS 2 backlog costs an MQTT 3 client one write per window, of which it holds only one', async () => {
   const one = await (await startCluster()).broker()
   await (await (await one.connect('c')).subscribe('a/b', 2)).disconnect()

@@ -128,7 +128,11 @@ export class ReadAhead {
   async #read(end: number): Promise<void> {
     const { link, queue, record } = this.#deps
     this.#isReading = true
-    const page = await retryWhileOpen(link.client, () => queue.peek(this.#next))
+    const [page] = await Promise.all([
+      retryWhileOpen(link.client, () => queue.peek(this.#next)),
+      // The first page would otherwise wait for this write after it has been read.
+      this.#isUseful && this.#next >= record.unmarkedEnd && record.saveUnmarkedEnd(this.#next + RECORDED_BEYOND),
+    ])
     if (link.client.closed) return
     if (page.length === 0) this.#emptyAtEnd = end
     const last = page.findLast(needsNoWrite)?.sequence ?? -1
