@@ -22,12 +22,14 @@ const safe = (fields: Fields): LogFields =>
 export function clientLog(log: Log): ClientLog {
   // One budget for each message, so that a flood of one kind does not hide the others.
   const throttles = new Map<string, ReturnType<typeof throttledWarn>>()
+  // Only the lines that pass a throttle are escaped.
+  const escaping: Pick<Log, 'warn'> = { warn: (message, fields) => log.warn(message, safe(fields as Fields)) }
   return {
     debug: (message, fields) => log.debug(message, safe(fields)),
     warn(message, fields) {
-      const warn = throttles.get(message) ?? throttledWarn(log)
+      const warn = throttles.get(message) ?? throttledWarn(escaping)
       throttles.set(message, warn)
-      warn(message, safe(fields))
+      warn(message, fields as LogFields)
     },
   }
 }

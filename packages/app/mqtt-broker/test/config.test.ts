@@ -98,6 +98,14 @@ test('client text in the log is shortened and has no terminal controls', () => {
   expect(lines).toEqual([{ client: 'a\\u009b2J\\u202e', topic: `${'x'.repeat(256)}…` }])
 })
 
+test('a warning beyond the budget of the log is not formatted', () => {
+  const log = clientLog({ warn() {} } as never)
+  let reads = 0
+  for (let at = 0; at < 50; at++) log.warn('full', { client: `c${at}` })
+  log.warn('full', Object.defineProperty({}, 'client', { enumerable: true, get: () => `${reads++}` }))
+  expect(reads).toBe(0)
+})
+
 test('the manual lists exactly the metrics', () => {
   const listed = [...page.matchAll(/^\| `((?:base_kv|process)_\w+)`/gm)].map(([, name]) => name)
   const names = createMetrics().registry.getMetricsAsArray()
