@@ -152,6 +152,7 @@ test('messages dropped from a full queue are counted by drop policy', async () =
   const targets = ['full 1', 'full 2'].map((client) => ({ client, messages: [0, 1, 2] }))
   await call('InboxStore', 'Insert', { messages, targets })
   expect(await dropped()).toEqual([1, 2])
+  expect(await measured('base_kv_mqtt_overflows_total{client="full 1",limit="queue"}')).toBe(1)
 })
 
 test('expired data is garbage-collected in the background, and counted', async () => {

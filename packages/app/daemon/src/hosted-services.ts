@@ -17,7 +17,7 @@ export interface ServiceDeps {
   /** Counted by `inbox.store`. */
   readonly dropped: DroppedMessages
   /** Called by `inbox.store` when a full queue drops its oldest message. */
-  readonly droppedOldest?: (tenant: string, client: string) => void
+  readonly droppedOldest?: (tenant: string, client: string, count: number) => void
   /** Shared by the replicas of `kv.store`. */
   readonly kv: KvRuntime
 }

@@ -25,8 +25,8 @@ export interface DroppedMessages {
 
 export interface DropReports {
   readonly dropped: DroppedMessages
-  /** A queue has dropped its oldest message, which no reply tells a broker. */
-  readonly droppedOldest: (tenant: string, client: string) => void
+  /** A queue has dropped its oldest messages, which no reply tells a broker. */
+  readonly droppedOldest: (tenant: string, client: string, count: number) => void
 }
 
 /**
@@ -41,7 +41,7 @@ export function insert(
 ): v1.InsertReply.$Properties | KvError {
   const counts: DroppedMessages = { oldest: 0, newest: 0 }
   const parsed = request.messages.map(parseHead)
-  const lostOldest = new Set<string>()
+  const lostOldest = new Map<string, number>()
   const insertion = { request, parsed, state, dropped: counts, lostOldest, seen: new Deduplicator(state) }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
@@ -57,7 +57,7 @@ export function insert(
       if (!isLeader) return
       dropped.oldest += counts.oldest
       dropped.newest += counts.newest
-      for (const client of lostOldest) droppedOldest(request.tenant, client)
+      for (const [client, count] of lostOldest) droppedOldest(request.tenant, client, count)
     })
   }
   return { results }
@@ -68,8 +68,8 @@ interface Insertion {
   readonly parsed: readonly EncodedMessage[]
   readonly state: RangeWriter
   readonly dropped: DroppedMessages
-  /** The clients whose oldest message was dropped. */
-  readonly lostOldest: Set<string>
+  /** The number of oldest messages that were dropped, by client. */
+  readonly lostOldest: Map<string, number>
   readonly seen: Deduplicator
 }
 
@@ -100,8 +100,9 @@ function insertOne(
     const one = parsed[at]
     if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, nowMs)) result = LIMIT_REACHED
   }
-  dropped[session.dropOldest ? 'oldest' : 'newest'] += droppedOf(session) - before
-  if (session.dropOldest && droppedOf(session) > before) lostOldest.add(client ?? '')
+  const count = droppedOf(session) - before
+  dropped[session.dropOldest ? 'oldest' : 'newest'] += count
+  if (session.dropOldest && count > 0) lostOldest.set(client ?? '', (lostOldest.get(client ?? '') ?? 0) + count)
   // Once a client has detached or reattached, only its own activity extends the session.
   if (session.version.mod === 0) touch(session, request)
   state.putLate(keys.session, open)

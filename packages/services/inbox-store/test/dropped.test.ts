@@ -30,7 +30,7 @@ test('only the leader counts dropped messages', async () => {
 
 test('only the leader names the clients whose oldest message is dropped', async () => {
   const named: string[] = []
-  const droppedOldest = (tenant: string, client: string): void => void named.push(`${tenant} ${client}`)
+  const droppedOldest = (...report: unknown[]): void => void named.push(report.join(' '))
   const options = { topics: defaultTopicLimits, ...inboxDefaults }
   const { cluster, caller } = await startService(
     'inbox.store',
@@ -40,8 +40,8 @@ test('only the leader names the clients whose oldest message is dropped', async 
   const inboxes = new Inboxes(caller)
   for (const queueMax of [1, 2])
     await inboxes.attach({ tenant: 't', client: `c${queueMax}`, queueMax, dropOldest: true })
-  const targets = ['c1', 'c2'].map((client) => ({ client, messages: [0, 1] }))
+  const targets = ['c1', 'c2', 'c1'].map((client) => ({ client, messages: [0, 1] }))
   await inboxes.insert({ tenant: 't', messages: [{ topic: 'x' }, { topic: 'y' }], targets })
   await converged(cluster)
-  expect(named).toEqual(['t c1'])
+  expect(named).toEqual(['t c1 3'])
 })

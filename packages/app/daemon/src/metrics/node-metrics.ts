@@ -15,6 +15,7 @@ import type { ClusterClock } from '../cluster-clock.ts'
 import type { HealthMonitor } from '../membership/health-monitor.ts'
 import { lastBackupMetric } from '../backup/last-backups.ts'
 import { brokerMetrics } from './broker-metrics.ts'
+import type { QueueOverflows } from './queue-overflows.ts'
 import { metric, ofEach } from './builders.ts'
 import { certificateMetric, type Certificates } from './certificate-metrics.ts'
 import type { ErrorCounts } from './error-counts.ts'
@@ -35,6 +36,7 @@ export interface MetricSources {
   readonly clusterClock: Pick<ClusterClock, 'offsetMs'>
   readonly sweepers: ReadonlyMap<string, Sweeper>
   readonly dropped: DroppedMessages
+  readonly overflows: QueueOverflows
   readonly monitor: HealthMonitor
   readonly balancing: Balancing
   readonly grpcErrors: ErrorCounts
@@ -82,6 +84,7 @@ const componentMetrics = ({
   gateway,
   sweepers,
   dropped,
+  overflows,
 }: MetricSources): MetricFamily[] => [
   ...ofEach(stores, [
     ['base_kv_ranges', 'Replicas on this node', ({ ranges }) => [...ranges].length],
@@ -148,6 +151,7 @@ const componentMetrics = ({
     about: 'MQTT messages dropped from a full session queue: the oldest or the newest',
     readings: Object.entries(dropped).map(([which, value]) => ({ labels: { which }, value })),
   },
+  overflows.metric(),
   metric('base_kv_live_programs', 'Subscribers of the Live service on this node', live.joined),
   metric('base_kv_live_dropped_total', 'Live messages dropped for slow subscribers', live.dropped),
   {

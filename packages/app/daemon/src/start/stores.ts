@@ -5,13 +5,13 @@ import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers, schem
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
-import { throttledWarn } from '@base-kv/rpc/internal'
 import { MemoryBudget, type Storage } from '@base-kv/storage/internal'
 import { Store } from '@base-kv/store/internal'
 import { type CpuUsage, silenceFactor } from '../cpu/cpu-usage.ts'
 import { claimDataDir, OWNER_FILE } from '../data-dir-owner.ts'
 import { serviceOf } from '../hosted-services.ts'
 import { type EvictionOutcome, settleEviction } from '../membership/eviction.ts'
+import { QueueOverflows } from '../metrics/queue-overflows.ts'
 import { resetUnboundStores } from '../unbound-stores.ts'
 import type { NodeContext } from './context.ts'
 import type { Core } from './core.ts'
@@ -20,6 +20,7 @@ import type { Core } from './core.ts'
 export interface Local extends Core {
   readonly storages: ReadonlyMap<string, Storage>
   readonly dropped: DroppedMessages
+  readonly overflows: QueueOverflows
   readonly startedEmpty: boolean
   /** Resolves during the shutdown that follows an eviction. */
   readonly evictionOutcome: Promise<EvictionOutcome>
@@ -30,8 +31,7 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
   const { stores, identity, clusterClock, kv } = core
   const storages = await openStorages(node)
   const dropped = { oldest: 0, newest: 0 }
-  const warn = throttledWarn(log)
-  const droppedOldest = (tenant: string, client: string): void => warn("a client's queue is full", { tenant, client })
+  const overflows = new QueueOverflows(log)
   for (const [name, storage] of storages) {
     const store = new Store(storeOptions(node, name, core.cpu), {
       storage,
@@ -42,7 +42,7 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
       transport: core.peers,
       soon: (run) => void setImmediate(run),
       makeCoprocessor: () =>
-        serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, droppedOldest, kv }),
+        serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, droppedOldest: overflows.report, kv }),
       knownEpoch: () => identity.epochOf(name),
       cpuUsage: () => core.cpu.share,
       loopBusyMs: realLoopBusyMs,
@@ -62,7 +62,7 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
   })
   await resetUnboundStores(storages, (service) => identity.epochOf(service) !== null)
   const startedEmpty = [...stores.values()].every((store) => store.ranges.next().done)
-  return { ...core, storages, dropped, startedEmpty, evictionOutcome: outcome.promise }
+  return { ...core, storages, dropped, overflows, startedEmpty, evictionOutcome: outcome.promise }
 }
 
 /** Opens them concurrently, because each waits for the disk several times. */
