@@ -12,6 +12,18 @@ test.each([1, 2])('a prompt QoS %i subscriber gets a burst of four times its que
   expect(await countInOrder(client)).toBe(4_000)
 })
 
+test('the broker keeps up with messages of which a page holds few', async () => {
+  const [one, two] = await (await startCluster()).brokers({ dropOldest: true, queueMax: 60 })
+  const client = await (await two.connect('c')).subscribe('a/b', 2)
+  const source = await one.connect('source', { clean: true })
+  two.faults.around = (_call, run) => sleep(100).then(run)
+  for (let at = 0; at < 150; at++) {
+    source.send(publish(`0 ${at} `.padEnd(at % 7 ? 100_000 : 10), 2))
+    await sleep(8)
+  }
+  expect(await countInOrder(client)).toBe(150)
+})
+
 const NUMBERS = Array.from({ length: 300 }, (_, at) => `${at}`)
 
 /** Publishes `NUMBERS` to a subscriber with a queue of 10 that acknowledges nothing. */

@@ -16,6 +16,8 @@ const PREFETCHED_BYTES = 2 * 1024 * 1024
 const RECORDED_BEYOND = 1_000
 /** With `dropOldest`, memory holds this multiple of the queue's capacity, which bounds how far a slow client lags. */
 const KEPT_QUEUES = 10
+/** With `dropOldest`, reads must keep up with all publishers, although a page holds few large messages. */
+const CONCURRENT_PAGES = 16
 
 export interface ReadAheadDeps {
   readonly link: Link
@@ -42,6 +44,8 @@ export class ReadAhead {
   #next: number
   /** The estimated end of the queue when a read last found nothing. */
   #emptyAtEnd = -1
+  /** The estimated number of messages in a full page. */
+  #pageLength = Infinity
   #isReading = false
   /** None of the latest messages needed a write, so the next ones probably need none. */
   #isUseful = false
@@ -125,11 +129,30 @@ export class ReadAhead {
 
   readonly #fail = (thrown: unknown): void => this.#deps.link.fail(thrown)
 
+  /** Reads the next messages. Concurrent pages start at estimated positions, so those after a gap are discarded. */
+  async #peek(end: number): Promise<Fetched[]> {
+    const { queue, attached } = this.#deps
+    let next = this.#next
+    if (!attached.dropsOldest) return queue.peek(next)
+    const starts = [next]
+    for (let at = next + this.#pageLength; at < end && starts.length < CONCURRENT_PAGES; at += this.#pageLength)
+      starts.push(at)
+    const pages = await Promise.all(starts.map(async (start) => ({ start, page: await queue.peek(start) })))
+    const messages: Fetched[] = []
+    for (const { start, page } of pages) {
+      if (start > next) break
+      messages.push(...page.filter(({ sequence }) => sequence >= next))
+      next = (messages.at(-1)?.sequence ?? next - 1) + 1
+      if (page.length > this.#pageLength || (page.length > 0 && next < end)) this.#pageLength = page.length
+    }
+    return messages
+  }
+
   async #read(end: number): Promise<void> {
-    const { link, queue, record } = this.#deps
+    const { link, record } = this.#deps
     this.#isReading = true
     const [page] = await Promise.all([
-      retryWhileOpen(link.client, () => queue.peek(this.#next)),
+      retryWhileOpen(link.client, () => this.#peek(end)),
       // The first page would otherwise wait for this write after it has been read.
       this.#isUseful && this.#next >= record.unmarkedEnd && record.saveUnmarkedEnd(this.#next + RECORDED_BEYOND),
     ])
