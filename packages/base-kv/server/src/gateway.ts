@@ -11,6 +11,7 @@ import {
   isRetryable,
   KvError,
   limits,
+  sleep,
   type StoreId,
   type Timers,
   toKvError,
@@ -157,6 +158,8 @@ export class Gateway {
   readonly #parked: ParkedOperations<Parked>
   readonly #pacedBytesMax: number
   #writeBytes = 0
+  /** The unanswered writes that other nodes have forwarded. */
+  #forwardedWrites = 0
   #retryAtMs = Number.POSITIVE_INFINITY
   #cancelRetry: () => void = () => {}
   #closed = false
@@ -194,12 +197,22 @@ export class Gateway {
 
   /** Executes a forwarded operation. Only the originating node parks it for want of a leader. */
   executeForwarded(request: GatewayRequest, hops: number, reply: GatewayReply): void {
-    const query = request.write ? undefined : this.#storeQueries.get(request.store)?.get(request.kind)
+    if (request.write) return this.#writeForwarded(request, hops, reply)
+    const query = this.#storeQueries.get(request.store)?.get(request.kind)
     if (!query) return this.#admit(request, hops, 0, reply)
     const run = (refusal: KvError | null): void =>
       refusal ? reply(refusal) : answerQuery(() => query(request.body), request, this.#reads, reply)
     if (this.#reads.admits(request)) run(null)
     else this.#reads.wait(request, run)
+  }
+
+  #writeForwarded(request: GatewayRequest, hops: number, reply: GatewayReply): void {
+    if (this.#closed) return reply(new KvError('TryLater', 'the node to which the write was forwarded is stopping'))
+    this.#forwardedWrites++
+    this.#admit(request, hops, 0, (error, response, position) => {
+      this.#forwardedWrites--
+      reply(error, response, position)
+    })
   }
 
   /** Makes `queryAt` answer this kind of query whatever its key, also if the store has no replica. */
@@ -290,6 +303,19 @@ export class Gateway {
     this.#reads.close()
     this.#cancelRetry()
     for (const one of this.#parked.list()) if (this.#parked.delete(one)) this.#reject(one)
+  }
+
+  /**
+   * After `close`, waits for the forwarded writes, such as transactions that this node still coordinates. Their senders stop
+   * waiting as soon as their links to this node end.
+   * @internal
+   */
+  async drain(timeoutMs: number): Promise<void> {
+    if (this.#forwardedWrites === 0) return
+    const deadline = this.deadlineIn(timeoutMs)
+    while (this.#forwardedWrites > 0 && deadline.remainingMs() > 0) await sleep(this.#timers, RETRY_MS)
+    // The end of a link must not overtake the last reply, which uses another connection.
+    await sleep(this.#timers, RETRY_MS)
   }
 
   /** An internal write is exempt, because the request that waits for it is counted already. */

@@ -17,6 +17,7 @@ import type { Local } from './stores.ts'
 /** Timeouts of the two rounds of leadership transfers at shutdown. */
 const HAND_OVER_MS = 3_000
 const HAND_OVER_LATE_MS = 500
+const FORWARDED_WRITES_END_MS = 2_000
 
 export async function joinCluster(
   { stopSteps }: NodeContext,
@@ -24,6 +25,7 @@ export async function joinCluster(
   { gateway, overlay, membership, lifecycle, recoveryRecords, stopMembership }: Cluster,
   { server, gate }: { readonly server: RpcServer; readonly gate: StartGate },
 ): Promise<void> {
+  stopSteps.add('forwarded writes', () => gateway.drain(FORWARDED_WRITES_END_MS))
   // Reject parked operations while their connections are open, so that clients learn that they were not applied.
   stopSteps.add('waiting operations', () => gateway.close())
   const kvStore = stores.get(KV_STORE)
