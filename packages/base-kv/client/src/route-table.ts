@@ -115,7 +115,8 @@ function newestById(reports: Iterable<RangeReport>): Map<string, RangeReport> {
 
 function routeOf(report: RangeReport, boundary: Boundary, known: Route | undefined): Route {
   const isSame = known !== undefined && known.verHigh === report.verHigh && known.term === report.term
-  const position = Math.max(report.position, known?.position ?? 0)
+  // Until a split is reported, the route also takes the positions of the other half, which this half would refuse.
+  const position = Math.max(report.position, known?.verHigh === report.verHigh ? known.position : 0)
   return { ...report, boundary, position, movedTo: isSame ? known.movedTo : undefined }
 }
 

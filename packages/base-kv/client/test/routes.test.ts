@@ -38,6 +38,14 @@ describe('the route table', () => {
     expect(leaderOf(table, 'z')).toBe('C')
   })
 
+  test('a half of a split does not keep a position that came from the other half', () => {
+    const table = new RouteTable()
+    table.learn('A', [report('1', null, null)])
+    table.notePosition(Buffer.from('z'), 900, false)
+    table.learn('A', [report('1', null, 'm', { verHigh: 2, position: 10 })])
+    expect(table.find(key('a'))?.position).toBe(10)
+  })
+
   test('a leader hint holds until a newer term', () => {
     const table = new RouteTable()
     table.learn('A', [report('1', null, null)])
