@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
 import { describe, expect, test } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base/internal'
 import type { ClientId, RequestId } from '@base-kv/range/internal'
@@ -10,6 +11,8 @@ import { RequestTable } from '../src/apply/request-table.ts'
 class LocalData {
   readonly pairs = new Map<string, Uint8Array>()
   reads = 0
+  /** A flush may encode it at any time between two entries. */
+  late: LateValue | undefined
 
   get asRange(): RangeData {
     const key = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1')
@@ -19,7 +22,8 @@ class LocalData {
         return this.pairs.get(key(at))
       },
       put: (_: string, at: Uint8Array, value: Uint8Array) => void this.pairs.set(key(at), value),
-      putLate: (_: string, at: Uint8Array, value: LateValue) => void this.pairs.set(key(at), value.encode()),
+      putLate: (_: string, at: Uint8Array, value: LateValue) =>
+        void this.pairs.set(key(at), (this.late = value).encode()),
       delete: (_: string, at: Uint8Array) => void this.pairs.delete(key(at)),
     } as unknown as RangeData
   }
@@ -146,6 +150,28 @@ describe('the request table', () => {
     expect(other.dump).toEqual(data.dump)
     expect(half.position).toBe(1_000)
     expect(apply(half, [requestIdOf(1), requestIdOf(1_001)])).toEqual(['a1', 'new a1001'])
+  })
+
+  test('a merge in steps stores nothing early, and then the same bytes as release 0.5.0', () => {
+    const bounds = { requestsMax: 2_000, bytesMax: limits.requestTableBytesMax }
+    const data = new LocalData()
+    const [left, right] = [new RequestTable(data.asRange, bounds), new RequestTable(new LocalData().asRange, bounds)]
+    const write = (table: RequestTable, at: number) =>
+      apply(table, [requestIdOf(at, { client: clientOf(at % 3), seen: table.position })])
+    for (let at = 1; at <= 1_200; at++) write(left, at)
+    for (let at = 700; at <= 2_500; at++) write(right, at)
+    const stored = () => [left.position, data.dump, data.late?.encode()]
+    const before = stored()
+    let steps = 0
+    for (left.rest(); !left.prepareAbsorb(right.records()); left.rest()) steps++
+    expect(steps).toBeGreaterThan(50)
+    expect(stored()).toEqual(before)
+    left.absorb(right.records())
+    left.settle()
+    expect(createHash('sha256').update(JSON.stringify(data.dump)).digest('base64')).toBe(
+      'K46MJ7gmDlf9Oa2axsTezJ4HE4OJ+xNSfm29e4Y7LDM=',
+    )
+    expect(apply(left, [retry(requestIdOf(1_101, { client: clientOf(0), seen: 1_100 }))])).toEqual(['a1101'])
   })
 
   test('a merge remembers what both did, and the larger position and horizon count', () => {

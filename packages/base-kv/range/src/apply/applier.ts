@@ -50,6 +50,10 @@ export class Applier {
       if (half !== null && !host.roomForHalf(handle, half)) break
       const merge = mergeOf(this.#context.id, machine.state, entry)
       if (merge && !host.mergeeReady(handle, merge)) break
+      if (merge && !machine.prepareMerge(merge)) {
+        this.#context.schedule()
+        break
+      }
       if (!storage.data.hasRoom) {
         this.#resumeWhenRoom()
         break

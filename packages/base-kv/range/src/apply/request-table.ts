@@ -22,7 +22,7 @@
  * requires. Reading them all blocked a node for half a second when many ranges woke together, which deposed its
  * leaders.
  */
-import { KvError, limits } from '@base-kv/base/internal'
+import { assert, KvError, limits } from '@base-kv/base/internal'
 import type { LateValue, Pair, RangeData } from '@base-kv/storage/internal'
 import { otherFormat } from '../format/unsupported-format.ts'
 import { readRequests, RequestPage } from './request-page.ts'
@@ -44,6 +44,8 @@ const HEAD_KEY = Buffer.from(HEAD_NAME)
 const GENERATIONS = 4
 /** Minimum number of pages read back at once, since their neighbours are likely to be needed soon. */
 const PAGES_AT_ONCE = 16
+/** A merge copies a full table in this many steps, each of which takes about a millisecond of CPU time. */
+const ABSORB_STEPS = 64
 
 /** A page that is not evicted. The newest is still being filled. */
 interface Page {
@@ -93,6 +95,21 @@ interface Index {
   bytes: number
 }
 
+/** The copy of a mergee's table. Until `absorb`, it changes only the index, so flushes and snapshots see nothing of it. */
+interface Absorption {
+  /** The head record from before the copy. */
+  readonly head: Uint8Array
+  /** The counters of the merged table. */
+  readonly position: number
+  readonly horizon: number
+  /** The mergee's pages of requests that remain to be copied, oldest first. */
+  readonly remaining: Uint8Array[]
+  /** How many requests of the first remaining page are copied. */
+  copied: number
+  /** The page records that the copy has filled. */
+  readonly filled: Pair[]
+}
+
 export class RequestTable {
   readonly #data: RangeData
   readonly #bounds: RequestTableBounds
@@ -104,6 +121,7 @@ export class RequestTable {
   #pages: Page[] | null = null
   /** Something was recorded in the entry that is being applied. */
   #changed = false
+  #absorption: Absorption | null = null
 
   /** @throws KvError Corrupt, or BadConfig for a newer format */
   constructor(
@@ -148,6 +166,7 @@ export class RequestTable {
 
   /** Evicts old pages and stores the head. Call it at the end of each entry, within its apply step. */
   settle(): void {
+    assert(this.#absorption === null, 'the merge is the next entry after its preparation')
     if (!this.#changed) return
     this.#changed = false
     const index = this.#ready()
@@ -157,6 +176,7 @@ export class RequestTable {
   }
 
   #head({ newest, newestRequests, pages }: Index): Uint8Array {
+    if (this.#absorption) return this.#absorption.head
     const head = Buffer.allocUnsafeSlow(HEAD + newestRequests.length)
     head.writeUInt8(VERSION, 0)
     head.writeDoubleLE(this.#position, 1)
@@ -185,33 +205,65 @@ export class RequestTable {
   }
 
   /**
+   * Does one step of the work of `absorb` in advance. All of it at once would block a slow node for longer than an election
+   * timeout. The merge must be the next entry.
+   * @returns whether no work remains
+   * @throws KvError Corrupt
+   */
+  prepareAbsorb(records: Iterable<Pair>): boolean {
+    const index = this.#ready()
+    const absorption = (this.#absorption ??= this.#beginAbsorption(index, records))
+    const { remaining } = absorption
+    let budget = this.#bounds.requestsMax / ABSORB_STEPS
+    while (budget > 0 && index.unread > 0) {
+      this.#indexPages(index, index.unread - 1)
+      budget -= (index.pages[index.unread] as Page).count
+    }
+    while (budget > 0 && remaining.length > 0) {
+      let count = 0
+      readRequests(remaining[0] as Uint8Array, (client, sequence, answer) => {
+        if (count++ < absorption.copied || budget-- <= 0) return
+        absorption.copied++
+        // Both may come from one range that was split.
+        if (find(index, client, sequence) === undefined) this.#add(index, client, sequence, answer)
+      })
+      if (absorption.copied < count) break
+      remaining.shift()
+      absorption.copied = 0
+    }
+    return remaining.length === 0
+  }
+
+  #beginAbsorption(index: Index, records: Iterable<Pair>): Absorption {
+    const [head, ...pages] = Array.from(records, ([, value]) => value)
+    const { position, horizon, requests } = readHead(head)
+    return {
+      head: this.#head(index),
+      position: Math.max(this.#position, position),
+      horizon: Math.max(this.#horizon, horizon),
+      remaining: [...pages.map((page) => pageRequests(page).requests), requests],
+      copied: 0,
+      filled: [],
+    }
+  }
+
+  /**
    * Adds the records of a mergee's table, within the merge's apply step.
    * @throws KvError Corrupt
    */
   absorb(records: Iterable<Pair>): void {
-    const index = this.#ready()
-    this.#readBack(index, 0)
-    const add = (client: ClientId, sequence: number, answer: Uint8Array | null) => {
-      // Both may come from one range that was split.
-      if (find(index, client, sequence) === undefined) this.#add(index, client, sequence, answer)
-    }
-    let newest: Uint8Array = new Uint8Array(0)
-    for (const [key, value] of records) {
-      if (key.length === HEAD_KEY.length) {
-        const { position, horizon, requests } = readHead(value)
-        this.#position = Math.max(this.#position, position)
-        this.#horizon = Math.max(this.#horizon, horizon)
-        newest = requests
-      } else {
-        readRequests(pageRequests(value).requests, add)
-      }
-    }
-    readRequests(newest, add)
+    while (this.#absorption?.remaining.length !== 0) this.prepareAbsorb(records)
+    const { position, horizon, filled } = this.#absorption
+    this.#absorption = null
+    this.#position = position
+    this.#horizon = horizon
+    for (const [key, value] of filled) this.#data.put('local', key, value)
     this.#changed = true
   }
 
   /** Drops the index until it is needed again. Do not call it while applying an entry. */
   rest(): void {
+    if (this.#absorption) return
     this.#pages = this.#index?.pages ?? this.#pages
     this.#index = null
   }
@@ -231,12 +283,13 @@ export class RequestTable {
 
   #close(index: Index): void {
     const { newest, newestRequests, pages } = index
-    newest.last = this.#position
+    newest.last = this.#absorption?.position ?? this.#position
     const value = Buffer.allocUnsafeSlow(PAGE_HEAD + newestRequests.length)
     value.writeUInt8(VERSION, 0)
     value.writeDoubleLE(newest.last, 1)
     value.set(newestRequests.bytes, PAGE_HEAD)
-    this.#data.put('local', pageKey(newest.number), value)
+    if (this.#absorption) this.#absorption.filled.push([pageKey(newest.number), value])
+    else this.#data.put('local', pageKey(newest.number), value)
     pages.push(newest)
     index.newest = emptyPage(newest.number + 1)
     this.#age(index)
@@ -322,6 +375,13 @@ export class RequestTable {
     if (newest === undefined || newest.last <= seen) return
     let from = Math.max(0, unread - PAGES_AT_ONCE)
     while (from > 0 && (pages[from - 1] as Page).last > seen) from--
+    this.#indexPages(index, from)
+  }
+
+  /** Indexes the unread pages from `pages[from]` on, of which there must be one. */
+  #indexPages(index: Index, from: number): void {
+    const { pages, unread } = index
+    const newest = pages[unread - 1] as Page
     if (index.readBack === null) index.generations.push((index.readBack = { clients: new Map(), count: 0, newest }))
     const generation = index.readBack
     for (const { number } of pages.slice(from, unread)) {

@@ -114,6 +114,15 @@ export class StateMachine {
   }
 
   /**
+   * Does a part of the work of the next entry, which commits this merge.
+   * @returns whether the entry can now be applied quickly
+   * @throws KvError Corrupt
+   */
+  prepareMerge({ right }: MergePlan): boolean {
+    return this.#readyRequests().prepareAbsorb(this.#mergee(right).records())
+  }
+
+  /**
    * Applies the next entry.
    * @throws KvError Corrupt if it reads corrupt data; the replica must then be replaced
    */
@@ -133,7 +142,9 @@ export class StateMachine {
       if (entry.type === EntryType.command) {
         const begun = this.service.beginEntry()
         decodeCommands(entry.data, (kind, body, requestId) => {
-          if (requestId && requests.isOld(requestId.seen)) (needsPosition ??= new Set()).add(answers.length)
+          // The gateway passes a refusal with a position to the client, but that of a frozen range must wait for the merge.
+          if (requestId && !isFrozen && requests.isOld(requestId.seen))
+            (needsPosition ??= new Set()).add(answers.length)
           if (kind < RangeCommand.confirmEpoch) {
             answers.push(isFrozen ? refuse.frozen(this.#id) : this.#mutateOnce(kind, body, requestId))
             return

@@ -38,8 +38,8 @@ export const splitMergeMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'apply/state-machine.ts',
-        find: 'requests.absorb(this.#mergee(right).records())',
-        replace: '',
+        find: 'prepareAbsorb(this.#mergee(right).records())',
+        replace: 'prepareAbsorb([])',
       },
     ],
     seed: 85,

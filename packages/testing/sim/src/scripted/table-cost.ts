@@ -13,23 +13,24 @@ const REQUEST_CPU_MS = 70 / 100_000
 
 /** @param coreShare the mean share of a core that a node gets. Each time, it gets up to half more or less. */
 export function chargeForRequestTables(coreShare: number): Disposable {
-  const { absorb } = Object.getOwnPropertyDescriptors(RequestTable.prototype)
+  const { prepareAbsorb } = Object.getOwnPropertyDescriptors(RequestTable.prototype)
   const { add } = Object.getOwnPropertyDescriptors(RequestPage.prototype)
   let added = 0
   RequestPage.prototype.add = function (...args) {
     added++
     add.value?.apply(this, args)
   }
-  RequestTable.prototype.absorb = function (...args) {
+  RequestTable.prototype.prepareAbsorb = function (...args) {
     added = 0
-    absorb.value?.apply(this, args)
+    const isDone = prepareAbsorb.value?.apply(this, args) === true
     const [process, scale] = [currentActor(), productLimits.requestTableMax / limits.requestTableMax]
-    if (!(process instanceof Process)) return
+    if (!(process instanceof Process)) return isDone
     process.machine.block((added * scale * REQUEST_CPU_MS) / (coreShare * process.random.between(0.5, 1.5)))
+    return isDone
   }
   return {
     [Symbol.dispose]() {
-      Object.defineProperties(RequestTable.prototype, { absorb })
+      Object.defineProperties(RequestTable.prototype, { prepareAbsorb })
       Object.defineProperties(RequestPage.prototype, { add })
     },
   }
