@@ -9,8 +9,6 @@ import type { NodePeers } from './node-peers.ts'
 
 /** Ready cycles that a former leader waits to learn its successor. */
 const NEW_LEADER_CYCLES_MAX = 200
-/** Timeout for one merge step, such as moving replicas. */
-const MERGE_STEP_MS = 60_000
 
 /**
  * Executes a balancer command and resolves when it completes.
@@ -36,7 +34,7 @@ export async function executeCommand(
       await range.admin.split(command.key, command.ver)
       return
     case 'merge':
-      return merge(range, { right: command.right.range, ver: command.ver, timeoutMs: MERGE_STEP_MS }, at)
+      return merge(range, { right: command.right.range, ver: command.ver, timeoutMs: Infinity }, at)
   }
 }
 
@@ -127,6 +125,6 @@ export function merge(
       wire: (one) => rangeToWire(one.describe()),
     },
     left,
-    { ...call, timeoutMs: Math.min(call.timeoutMs, MERGE_STEP_MS) },
+    call,
   )
 }

@@ -19,6 +19,9 @@ import { sameMembers, type Store } from '@base-kv/store/internal'
 import { configFromWire } from './descriptor-from-wire.ts'
 import { path } from './store-calls.ts'
 
+/** Bounds the steps that copy nothing. The leader of the right range itself ends a copy that makes no progress. */
+const STEP_TIMEOUT_MS = 60_000
+
 export interface MergeDeps {
   readonly store: Store
   /** The service's stores on other connected nodes. */
@@ -42,7 +45,8 @@ export interface MergeCall {
  */
 export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, timeoutMs }: MergeCall): Promise<void> {
   const { store } = deps
-  const found = await findLeader(deps, right, timeoutMs)
+  const stepMs = Math.min(timeoutMs, STEP_TIMEOUT_MS)
+  const found = await findLeader(deps, right, stepMs)
   refuse(left, right, found)
   const target = left.describe().config
   const current = configFromWire(found.config ?? {})
@@ -55,7 +59,7 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
       voters: [...target.voters],
       learners: [...target.learners],
     }).catch((thrown: unknown) => {
-      // Copying a large range takes longer than the call. It continues, and repeating the merge is harmless.
+      // The copy has outlasted the caller's timeout. It continues, and repeating the merge is harmless.
       throw thrown instanceof KvError && thrown.code === 'DeadlineExceeded' ? moving() : thrown
     })
     throw new KvError(
@@ -68,7 +72,7 @@ export async function mergeRanges(deps: MergeDeps, left: Range, { right, ver, ti
   }
   if (found.leader !== store.id && target.voters.includes(store.id)) {
     // Best effort: a merge works with any leaders, but with both here the merged range serves immediately.
-    await manage(deps, found, 'TransferLeadership', timeoutMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
+    await manage(deps, found, 'TransferLeadership', stepMs, { rangeId: right, storeId: store.id, pinMs: 0 }).catch(
       () => {},
     )
   }
@@ -164,7 +168,8 @@ async function manage(
   const type = method === 'ChangeReplicaConfig' ? v1.ChangeReplicaConfigRequest : v1.TransferLeadershipRequest
   const metadata = { store_name: store.options.name }
   const body = type.encode(request).finish()
-  const reply = v1.ManagementReply.decode(await channel.unary(path(method), body, { metadata, deadlineMs: timeoutMs }))
+  const options = { metadata, ...(timeoutMs < Infinity && { deadlineMs: timeoutMs }) }
+  const reply = v1.ManagementReply.decode(await channel.unary(path(method), body, options))
   if (reply.code !== 'Ok') {
     throw new KvError(reply.code === 'BadRequest' ? 'BadRequest' : 'TryLater', reply.message || `${method} was refused`)
   }
