@@ -13,6 +13,8 @@ export interface ClientFlags extends CredentialFlags {
   /** The service. */
   readonly store?: string
   readonly timeout?: string
+  /** Set for the commands whose work grows with the data. */
+  readonly isTimeoutDefault?: boolean
   readonly output?: string
 }
 
@@ -50,6 +52,16 @@ export function addClientOptions(
     .option('--token-file <file>', 'file with a bearer token (default: BASE_KV_TOKEN, else BASE_KV_TOKEN_FILE)')
   for (const option of command.options.slice(own)) option.helpGroup('Client options:')
   return command
+}
+
+/** Like `addClientOptions`, for a command whose work grows with the data. */
+export function addLongCommandOptions(command: Command, options: Parameters<typeof addClientOptions>[1]): Command {
+  for (const option of addClientOptions(command, options).options)
+    if (option.long === '--timeout') option.description += '; the default is extended while the work continues'
+  return command.hook(
+    'preAction',
+    () => void command.setOptionValue('isTimeoutDefault', command.getOptionValueSource('timeout') === 'default'),
+  )
 }
 
 export const isClientOption = ({ flags }: Option): boolean =>

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { addClientOptions } from './client-options.ts'
+import { addClientOptions, addLongCommandOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples } from './command.ts'
 
 /** Adds the commands that manage the nodes of any cluster over the network. */
@@ -32,7 +32,7 @@ export function addLifecycleCommands(
     .option('--no-wait', 'return once the request is accepted')
     .action(async (names, flags) => (await lifecycle()).changeLifecycle('decommission', names, flags))
   withExamples(decommission, 'node decommission n3', 'node decommission --machine m4')
-  groups.node.addCommand(addClientOptions(decommission, { withStore: false, timeout: '1h' }))
+  groups.node.addCommand(addLongCommandOptions(decommission, { withStore: false, timeout: '1h' }))
 
   const canStop = withSelection(
     command('can-stop', 'Check that every range keeps its quorum without these nodes; exit code 3 if not'),
@@ -66,5 +66,5 @@ export function addLifecycleCommands(
     'cluster recover --lost n2,n3 --recreate kv.store --accept-data-loss',
     'cluster recover --retire retain.store --accept-data-loss',
   )
-  groups.cluster.addCommand(addClientOptions(recover, { withStore: false, timeout: '10m' }))
+  groups.cluster.addCommand(addLongCommandOptions(recover, { withStore: false, timeout: '10m' }))
 }

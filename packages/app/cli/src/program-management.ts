@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { addClientOptions } from './client-options.ts'
+import { addClientOptions, addLongCommandOptions } from './client-options.ts'
 import { addRenamedOption, command, type ExitSlot, withExamples, withLiteral } from './command.ts'
 import { printWarning } from './output/print-warning.ts'
 
@@ -110,17 +110,11 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
 
   for (const one of [transfer, replicas, split, merge, compact]) withLiteralKey(one)
   for (const one of [list, transfer, split]) range.addCommand(addClientOptions(one))
-  for (const one of [replicas, merge]) {
-    one.hook(
-      'preAction',
-      () => void one.setOptionValue('isTimeoutDefault', one.getOptionValueSource('timeout') === 'default'),
-    )
-    range.addCommand(addClientOptions(one, { timeout: COPYING }))
-  }
-  range.addCommand(addClientOptions(compact, { timeout: '10m' }))
+  for (const one of [replicas, merge]) range.addCommand(addLongCommandOptions(one, { timeout: COPYING }))
+  range.addCommand(addLongCommandOptions(compact, { timeout: '10m' }))
   // Here the former name of --service is taken.
   recover.option('--service <name>', 'service that owns the range', 'kv.store')
-  range.addCommand(addClientOptions(recover, { withStore: false }))
+  range.addCommand(addLongCommandOptions(recover, { withStore: false }))
   for (const one of [status, members, landscape]) root.addCommand(addClientOptions(one))
   root.addCommand(range)
 }

@@ -133,8 +133,12 @@ export class Node {
   }
 
   /** @throws (rejects) KvError */
-  async unary(path: string, request: Uint8Array, timeoutMs: number): Promise<Buffer> {
-    return this.#openedChannel().unary(path, request, { metadata: this.#metadata, deadlineMs: Math.ceil(timeoutMs) })
+  async unary(path: string, request: Uint8Array, timeoutMs: number, signal?: AbortSignal): Promise<Buffer> {
+    return this.#openedChannel().unary(path, request, {
+      metadata: this.#metadata,
+      deadlineMs: Math.ceil(timeoutMs),
+      ...(signal && { signal }),
+    })
   }
 
   serverStream(path: string, request: Uint8Array, signal: AbortSignal): AsyncIterable<Buffer> {

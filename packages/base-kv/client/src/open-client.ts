@@ -28,6 +28,7 @@ import {
   type SplitOptions,
   splitRange,
   type SplitResult,
+  type Timed,
   type TransferOptions,
   transferLeadership,
 } from './admin/management.ts'
@@ -276,11 +277,11 @@ class ClusterClient implements SnapshotClient {
   }
 
   async changeReplicas(options: ChangeReplicasOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return changeReplicas(this.#router, this.#withTimeout(options))
+    return changeReplicas(this.#router, this.#withTimeout(options, options?.rangeId))
   }
 
   async merge(options: MergeOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return mergeRanges(this.#router, this.#withTimeout(options))
+    return mergeRanges(this.#router, this.#withTimeout(options, options?.rightId))
   }
 
   async split(options: SplitOptions): Promise<SplitResult> {
@@ -317,8 +318,11 @@ class ClusterClient implements SnapshotClient {
     return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
-  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T): T & { readonly timeoutMs: number } {
-    return { ...options, timeoutMs: coerceTimeout(options?.timeoutMs) ?? this.#settings.timeoutMs }
+  /** @param copiedRange the range that the call may copy, whose progress extends the default timeout */
+  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T, copiedRange?: string): Timed<T> {
+    const timeoutMs = coerceTimeout(options?.timeoutMs)
+    if (timeoutMs !== undefined) return { ...options, timeoutMs }
+    return { ...options, timeoutMs: this.#settings.timeoutMs, watchedRange: copiedRange }
   }
 
   #call<T>(

@@ -112,6 +112,8 @@ export interface RangeStatistics {
   /** While the replica receives a snapshot: the key and value bytes that have arrived, and their recent rate. */
   readonly copiedBytes?: number
   readonly copyBytesPerSecond?: number
+  /** While a recovery verifies the replica's tables: the bytes read so far. */
+  readonly verifiedBytes?: number
   /** Mean load over a time scale. Only gossiped; read it with `loadHistoryOf`. */
   readonly [mean: `${'reads' | 'writes'}.${number}s`]: number
 }

@@ -1,6 +1,11 @@
 /** Administrative operations on a range, called on its leader by operators and balancers. */
 import { assert, KvError, type RangeId, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
-import { type RangeVersion, type ReplicaDescriptor, storeLabel } from '@base-kv/landscape/internal'
+import {
+  type RangeStatistics,
+  type RangeVersion,
+  type ReplicaDescriptor,
+  storeLabel,
+} from '@base-kv/landscape/internal'
 import { commitReshapes, type LoggedReshapes } from './change/logged-reshapes.ts'
 import { takesBack } from './change/recovery-plan.ts'
 import { alignSplit, encodeSplit } from './change/split.ts'
@@ -18,6 +23,8 @@ import { crashOnBug } from './throw-uncaught.ts'
 export class RangeAdmin {
   readonly #context: ReplicaContext
   readonly #parts: ReplicaParts
+  #verification: Promise<void> | undefined
+  #verifiedBytes = 0
 
   constructor(context: ReplicaContext, parts: ReplicaParts) {
     this.#context = context
@@ -107,13 +114,21 @@ export class RangeAdmin {
   }
 
   /**
-   * Verifies the tables of this replica at full speed.
+   * Verifies the tables of this replica at full speed. Concurrent calls share the work.
    * @throws KvError Corrupt, StorageFailed, TryLater
    */
   async verifyFiles(): Promise<void> {
-    await this.#context.machine.data?.checkFiles(async () => {
+    const count = async (bytes: number): Promise<void> => {
       if (this.#context.closed) throw this.#context.closed
-    })
+      this.#verifiedBytes += bytes
+    }
+    this.#verification ??= this.#context.machine.data?.checkFiles(count).finally(() => (this.#verification = undefined))
+    await this.#verification
+  }
+
+  /** The progress of `verifyFiles`, while it runs. */
+  statistics(): RangeStatistics {
+    return this.#verification ? { verifiedBytes: this.#verifiedBytes } : {}
   }
 
   /** Whether this replica missed the split that created `other`, so that recovering it would reclaim those keys. */

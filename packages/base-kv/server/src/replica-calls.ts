@@ -23,7 +23,7 @@ import {
 
 /** How long a replica waits for its Raft group to confirm its removal. A group with a quorum answers at once. */
 const QUIT_TIMEOUT_MS = 3_000
-/** Ready cycles allowed for a recovered replica to elect itself and apply its log. */
+/** Ready cycles allowed for a recovered replica to elect itself, or to apply a further entry. */
 const RECOVERED_CYCLES_MAX = 200
 
 export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
@@ -168,7 +168,9 @@ function refuseTakingBack(
 async function serves(range: Range, highBefore: number): Promise<void> {
   for (let cycle = 0; cycle < RECOVERED_CYCLES_MAX; cycle++) {
     if (range.isLeader && range.ver.high > highBefore) return
+    const { applied } = range
     await range.admin.nextCycle()
+    if (range.applied > applied) cycle = 0
   }
   throw new KvError('OutcomeUnknown', `range ${shortRangeId(range.id)} is recovered but not serving yet`, {
     hint: 'see `base-kv range list`',

@@ -166,6 +166,7 @@ export class Store {
         statistics: {
           ...this.#sizes.of(range.id),
           ...range.driver.snapshots.incoming.statistics(),
+          ...range.admin.statistics(),
           walSize: log.bytes(range.id),
         },
         hlc,

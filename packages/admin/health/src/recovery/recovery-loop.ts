@@ -9,6 +9,7 @@ import type { ClusterDescription, RecoverOptions, RecoveryClient } from '../desc
 export const RECOVERY_CONCURRENCY = 16
 /** How long to keep trying after the last progress. */
 const STALL_TIMEOUT_MS = 20_000
+/** How long the recovered replicas may apply no entry. */
 const APPLY_TIMEOUT_MS = 10_000
 const POLL_MS = 200
 
@@ -44,21 +45,29 @@ export async function runRecovery(
     else if (round.length > 0) await inParallel(round, RECOVERY_CONCURRENCY, recover)
     else return
 
-    const deadlineMs = performance.now() + APPLY_TIMEOUT_MS
-    let description: ClusterDescription
-    do {
-      await sleep(POLL_MS)
-      description = await planner.describe()
-    } while (!areApplied(description, logEnds) && performance.now() < deadlineMs)
-    round = planner.plan(description)
+    round = planner.plan(await untilApplied(planner, logEnds))
     if (logEnds.size > 0) progressMs = performance.now()
   }
 }
 
-const areApplied = ({ nodes }: ClusterDescription, logEnds: ReadonlyMap<string, number>): boolean =>
-  nodes.every(({ store }) =>
-    (store?.ranges ?? []).every(({ id, role, appliedIndex }) => {
+async function untilApplied(
+  planner: RecoveryPlanner,
+  logEnds: ReadonlyMap<string, number>,
+): Promise<ClusterDescription> {
+  for (let least = Infinity, progressMs = 0; ;) {
+    await sleep(POLL_MS)
+    const description = await planner.describe()
+    const left = stepsLeft(description, logEnds).reduce((sum, steps) => sum + steps, 0)
+    if (left < least) [least, progressMs] = [left, performance.now()]
+    if (left === 0 || performance.now() - progressMs >= APPLY_TIMEOUT_MS) return description
+  }
+}
+
+/** For each recovered replica, the entries that it has yet to apply, plus one until it leads. */
+const stepsLeft = ({ nodes }: ClusterDescription, logEnds: ReadonlyMap<string, number>): number[] =>
+  nodes.flatMap(({ store }) =>
+    (store?.ranges ?? []).map(({ id, role, appliedIndex }) => {
       const end = logEnds.get(`${store?.id} ${id}`)
-      return end === undefined || (role === 'Leader' && (appliedIndex ?? 0) >= end)
+      return end === undefined ? 0 : Number(role !== 'Leader') + Math.max(0, end - (appliedIndex ?? 0))
     }),
   )

@@ -39,6 +39,7 @@ import { numberOf } from './ports.ts'
 import { isAlive } from './process-identity.ts'
 import { stopNodes } from './stop-nodes.ts'
 
+/** The removal fails after a period of this length in which no replica has moved or advanced its copy. */
 const MOVED_WITHIN_MS = 10 * 60_000
 const DESCRIBE_TIMEOUT_MS = 5_000
 const RETRY_MS = 200
@@ -135,6 +136,7 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
   let certainMs = performance.now()
   let why = ''
   let shown = ''
+  let [leastHeld, hasProgressed] = [Infinity, true]
   const moveSome = async (): Promise<boolean> => {
     const observation = await observe(client)
     const node = findNode(needCluster(folder), name)
@@ -145,6 +147,10 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
       .filter(({ members, replicas }) => own.some((store) => members.includes(store) || replicas.has(store))).length
     // A range without a reachable replica is invisible, so the count is reliable only if every key is served.
     if (held === 0 && surveys.every(isFullyServed)) return true
+    const replicas = observation.stores.flatMap(({ ranges }) => ranges ?? [])
+    hasProgressed ||= held < leastHeld && leastHeld < Infinity
+    hasProgressed ||= replicas.some(({ statistics }) => statistics?.copyBytesPerSecond)
+    leastHeld = Math.min(leastHeld, held)
     if (held > 0 || isAlive(node)) certainMs = performance.now()
     else if (performance.now() - certainMs > ELECTION_WAIT_MS) {
       throw new KvError('TryLater', `${name} is not running and may hold the only copy of some ${storeName} data`, {
@@ -161,7 +167,10 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     why = [...failures, ...stuck].find((failure) => failure !== '') ?? why
     return false
   }
-  if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: MOVED_WITHIN_MS })) return
+  while (hasProgressed) {
+    hasProgressed = false
+    if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: MOVED_WITHIN_MS })) return
+  }
   throw new KvError('TryLater', `${name} still holds ranges of ${storeName}${why && `: ${why}`}`, {
     hint: 'see `base-kv range list`; repeat the command to continue',
   })

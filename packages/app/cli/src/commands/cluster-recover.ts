@@ -7,6 +7,7 @@ import type { ClientFlags } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { type Format, parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
+import { showingProgress } from '../show-progress.ts'
 
 interface RecoverFlags extends ClientFlags {
   readonly lost?: string
@@ -36,8 +37,8 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
     ...(flags.recreate && { recreate: names(flags.recreate) }),
     ...(flags.retire && { retire: names(flags.retire) }),
   }
-  const call = (mode: object) =>
-    callAdmin<RecoveryReport>(coordinator, {
+  const call = (mode: object, at = coordinator) =>
+    callAdmin<RecoveryReport>(at, {
       method: 'PUT',
       path: '/cluster/recover',
       body: { ...request, ...mode },
@@ -48,7 +49,10 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
   if (!flags.dryRun) {
     const { length } = report.ranges
     if (length > 0) process.stderr.write(`recovering ${length} ${length === 1 ? 'range' : 'ranges'}\n`)
-    report = await call({ acceptDataLoss: true })
+    // The coordinator itself gives up on a range that makes no progress.
+    const at = flags.isTimeoutDefault ? { ...coordinator, timeout: '24h' } : coordinator
+    const services = report.ranges.map(({ service }) => service)
+    report = await showingProgress(coordinator, { services }, call({ acceptDataLoss: true }, at))
   }
   await print(format, { json: report, table: () => showReport(report, format), raw: () => `${report.ranges.length}\n` })
   const failed = [...report.ranges, ...(report.recreated ?? [])].filter(({ outcome }) => outcome === 'failed')

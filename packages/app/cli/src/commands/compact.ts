@@ -10,7 +10,8 @@ export async function compact(flags: ClientFlags & RangeSelector & { node?: stri
   const format = parseFormat(flags.output)
   const nodes = await withClient(flags, async (client) => {
     const rangeId = (flags.range ?? flags.key) === undefined ? undefined : await chosenRange(client, flags)
-    return client.compact({ rangeId, node: flags.node, timeoutMs: parseDuration(flags.timeout) })
+    const timeoutMs = flags.isTimeoutDefault ? undefined : parseDuration(flags.timeout)
+    return client.compact({ rangeId, node: flags.node, timeoutMs })
   })
   const rows = (show: (bytes: number) => string): string[][] =>
     nodes.map(({ node, bytesBefore, bytesAfter, error }) => [

@@ -25,6 +25,7 @@ interface Progress {
   /** The names of the selected nodes, separated by commas. */
   readonly node: string
   readonly lifecycle: NodeLifecycle
+  readonly replicas: number
   readonly done: boolean
   readonly waitingFor: string
 }
@@ -72,15 +73,19 @@ export async function changeLifecycle(
   flags: LifecycleFlags,
 ): Promise<void> {
   const format = parseFormat(flags.output)
-  const deadlineMs = performance.now() + parseDuration(flags.timeout)
+  let deadlineMs = performance.now() + parseDuration(flags.timeout)
   let { coordinator, progress } = await request(action, selectionOf(names, flags), flags)
   const { node: selected } = progress
   const node = showNames(selected)
   const areSeveral = selected.includes(',')
-  for (let shown = '', polls = 1; flags.wait && !progress.done; polls++) {
+  for (let shown = '', polls = 1, { replicas } = progress; flags.wait && !progress.done; polls++) {
     if (progress.waitingFor !== shown)
       process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
     shown = progress.waitingFor
+    if (performance.now() > deadlineMs && flags.isTimeoutDefault) {
+      if (progress.replicas < replicas || (await isCopying(coordinator))) deadlineMs += parseDuration(flags.timeout)
+      replicas = progress.replicas
+    }
     if (performance.now() > deadlineMs) {
       throw new KvError('DeadlineExceeded', `${node} ${areSeveral ? 'are' : 'is'} still waiting for ${shown}`, {
         hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\``,
@@ -116,6 +121,9 @@ export async function changeLifecycle(
 
 const healthAt = (coordinator: Partial<ClientFlags>): Promise<ClusterHealth | null> =>
   callAdmin<ClusterHealth>({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(() => null)
+
+const isCopying = async (coordinator: ClientFlags): Promise<boolean> =>
+  (await healthAt(coordinator))?.copies?.some(({ bytesPerSecond }) => bytesPerSecond > 0) ?? false
 
 async function warnOfStoppedNodes(names: readonly string[], coordinator: ClientFlags): Promise<void> {
   const health = await healthAt(coordinator)

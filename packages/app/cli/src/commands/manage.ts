@@ -9,12 +9,11 @@ import { names } from '../endpoints.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { boundaryCells, namesFor } from '../output/show-names.ts'
-import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
+import { showingProgress } from '../show-progress.ts'
 
 type Range = v1.RangeDescriptor.$Properties
-type CopyFlags = ClientFlags & { readonly isTimeoutDefault?: boolean }
 
 /** The longest that the client library accepts. */
 const TIMEOUT_MS_MAX = 24 * 3_600_000
@@ -33,7 +32,7 @@ export async function transfer(flags: ClientFlags & RangeSelector & { to: string
 }
 
 export async function replicas(
-  flags: CopyFlags & RangeSelector & { voters: string; learners?: string },
+  flags: ClientFlags & RangeSelector & { voters: string; learners?: string },
 ): Promise<void> {
   const format = parseFormat(flags.output)
   const voters = names(flags.voters)
@@ -41,12 +40,8 @@ export async function replicas(
     throw new KvError('BadRequest', 'a range needs at least one voter', { hint: 'give --voters n1,n2,n3' })
   await withClient(flags, async (client) => {
     const rangeId = await chosenRange(client, flags)
-    const range = await client.changeReplicas({
-      rangeId,
-      ...(await timeoutForCopying(client, rangeId, flags)),
-      voters,
-      learners: names(flags.learners ?? ''),
-    })
+    const target = { rangeId, voters, learners: names(flags.learners ?? '') }
+    const range = await copying(client, rangeId, flags, (one, timeout) => one.changeReplicas({ ...target, ...timeout }))
     await printRange(client, format, range)
   })
 }
@@ -66,7 +61,7 @@ export async function split(flags: ClientFlags & { key: string; range?: string; 
   })
 }
 
-export async function merge(flags: CopyFlags & { key?: string; left?: string; right?: string }): Promise<void> {
+export async function merge(flags: ClientFlags & { key?: string; left?: string; right?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   await withClient(flags, async (client) => {
     const pair = await chosenPair(client, flags)
@@ -75,25 +70,28 @@ export async function merge(flags: CopyFlags & { key?: string; left?: string; ri
         hint: 'give --key K, or --left ID --right ID',
       })
     }
-    await printRange(
-      client,
-      format,
-      await client.merge({ ...pair, ...(await timeoutForCopying(client, pair.rightId, flags)) }),
-    )
+    const range = await copying(client, pair.rightId, flags, (one, timeout) => one.merge({ ...pair, ...timeout }))
+    await printRange(client, format, range)
   })
 }
 
-/** The default timeout grows to a second for each MiB of the range, which a busy cluster needs at most. */
-async function timeoutForCopying(client: KvClient, rangeId: string, flags: CopyFlags): Promise<{ timeoutMs?: number }> {
-  if (!flags.isTimeoutDefault) return {}
-  const { ranges } = clusterView(await client.describe({ rangeIds: [rangeId] }))
+/**
+ * Makes a change that may copy a range. The default timeout counts from the last progress. It grows to a second for each MiB
+ * of the range, because the copy may first have to wait for others.
+ */
+async function copying(
+  client: KvClient,
+  rangeId: string,
+  flags: ClientFlags,
+  change: (client: KvClient, timeout: { timeoutMs?: number }) => Promise<Range>,
+): Promise<Range> {
+  const watched = { rangeIds: [rangeId] }
+  const timeoutMs = parseDuration(flags.timeout)
+  if (!flags.isTimeoutDefault) return showingProgress(flags, watched, change(client, { timeoutMs }))
+  const { ranges } = clusterView(await client.describe(watched))
   const bytes = ranges.find(({ id }) => id === rangeId)?.sizeBytes ?? 0
-  const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.ceil((1_000 * bytes) / 2 ** 20))
-  if (timeoutMs <= parseDuration(flags.timeout)) return {}
-  process.stderr.write(
-    `the range has ${showBytesCount(bytes)}; if it must be copied, this waits up to ${Math.ceil(timeoutMs / 60_000)} minutes\n`,
-  )
-  return { timeoutMs }
+  const stallMs = Math.min(TIMEOUT_MS_MAX, Math.max(timeoutMs, Math.ceil((1_000 * bytes) / 2 ** 20)))
+  return withClient({ ...flags, timeout: `${stallMs}ms` }, (one) => showingProgress(flags, watched, change(one, {})))
 }
 
 /** Prints the changed range, with the version from the reply and the leader that the nodes report now. */

@@ -22,6 +22,7 @@ import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
 import { asTyped } from '../program-name.ts'
+import { showingProgress } from '../show-progress.ts'
 import { printRange } from './manage.ts'
 
 export interface RecoverFlags extends ClientFlags {
@@ -47,22 +48,21 @@ export async function recover(given: RecoverFlags): Promise<void> {
     throw new KvError('BadRequest', '--all and --range are mutually exclusive')
   }
   await withClient(flags, async (client) => {
-    if (flags.all) return recoverAll(client, { survivor: survivorName, lost: flags.lost, format })
+    if (flags.all) return recoverAll(client, flags, survivorName)
     const id = await chosenRange(client, { range: flags.range })
     const recovery = await prepareRecovery(client, id, survivorName)
     const { survivor, lost } = recovery
     process.stderr.write(warning(recovery, service))
     confirmLost(lost, flags.lost === undefined ? await typed(lost) : names(flags.lost))
-    const recovered = await client.recover({ rangeId: id, store: survivor, lost: lost.map(({ store }) => store) })
-    await printRange(client, format, recovered)
+    const recovering = client.recover({ rangeId: id, store: survivor, lost: lost.map(({ store }) => store) })
+    await printRange(client, format, await showingProgress(flags, { rangeIds: [id] }, recovering))
   })
 }
 
 /** Recovers every range without a quorum whose most recent replica is on `survivor`, after a single confirmation. */
-async function recoverAll(
-  client: KvClient,
-  { survivor, lost, format }: { survivor: string; lost: string | undefined; format: ReturnType<typeof parseFormat> },
-): Promise<void> {
+async function recoverAll(client: KvClient, flags: Omit<RecoverFlags, 'node'>, survivor: string): Promise<void> {
+  const { lost } = flags
+  const format = parseFormat(flags.output)
   const description = await client.describe()
   const view = clusterView(description)
   const store = findStore(description, survivor)
@@ -81,7 +81,7 @@ async function recoverAll(
     ranges.map((range) => ({ rangeId: range.id, store, lost: lostMembers(range).map((one) => one.store) }))
   const isConfirmed = (range: RangeView): boolean =>
     recoveryRefusal(range, store) === null && lostMembers(range).every((ref) => missing.has(ref.store))
-  await runRecovery(client, round(chosen), {
+  const recovering = runRecovery(client, round(chosen), {
     // After a failure, an empty description ends the loop, so that the result is printed even if no node answers.
     describe: () => (failed.length > 0 ? Promise.resolve({ nodes: [], ranges: [] }) : client.describe()),
     plan: (now) => round(clusterView(now).ranges.filter(isConfirmed)),
@@ -91,6 +91,7 @@ async function recoverAll(
       else if (error.code !== 'NotFound') failed.push({ id, error: error.message })
     },
   })
+  await showingProgress(flags, {}, recovering)
   const count = recovered.size
   process.stderr.write(asTyped('This command covers one service. `base-kv status` shows whether others need it too.\n'))
   await print(format, {

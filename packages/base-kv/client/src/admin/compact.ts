@@ -3,9 +3,9 @@ import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base/in
 import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { describeCluster } from './describe-cluster.ts'
+import { TIMEOUT_MAX_MS } from './progress-deadline.ts'
 import type { Router } from '../router.ts'
 
-const TIMEOUT_MS = 600_000
 const DESCRIBE_MS = 5_000
 
 export interface CompactOptions {
@@ -13,7 +13,7 @@ export interface CompactOptions {
   readonly rangeId?: string | undefined
   /** A node name, a store ID or a unique prefix of one. Default: every node. */
   readonly node?: string | undefined
-  /** Default 10 minutes. A node finishes its compaction even after the timeout. */
+  /** Default: a day. A node finishes its compaction even after the timeout. */
   readonly timeoutMs?: number | undefined
 }
 
@@ -29,7 +29,7 @@ export interface NodeCompaction {
 /** @throws KvError NotFound if no selected node holds the range; Unreachable if the node, or every node, does not respond */
 export async function compactStores(
   router: Router,
-  { rangeId, node, timeoutMs = TIMEOUT_MS }: CompactOptions,
+  { rangeId, node, timeoutMs = TIMEOUT_MAX_MS }: CompactOptions,
 ): Promise<NodeCompaction[]> {
   if (rangeId !== undefined && !parseRangeId(rangeId))
     throw new KvError('BadRequest', `"${rangeId}" is not a valid range ID`)

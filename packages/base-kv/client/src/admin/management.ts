@@ -9,6 +9,7 @@ import { checkRangeId } from '../check-arguments.ts'
 import { managementBackoff } from '../back-off.ts'
 import { coerceBound } from '../coerce-arguments.ts'
 import { type ClusterDescription, describeCluster, type RangeSelection } from './describe-cluster.ts'
+import { ProgressDeadline, type ProgressDeadlineOptions } from './progress-deadline.ts'
 import { StalledMembers } from './stalled-members.ts'
 import type { Bytes } from '../options.ts'
 import { ownBytes } from '../request.ts'
@@ -19,7 +20,7 @@ export const STORE = '/basekv.v1.BaseKVStore/'
 
 type Range = v1.RangeDescriptor.$Properties
 /** Options whose default timeout has been applied. */
-export type Timed<Options> = Options & { readonly timeoutMs: number }
+export type Timed<Options> = Options & ProgressDeadlineOptions
 
 /** Expected range version. The change fails with `BadVersion` if the range has a different one. */
 export interface ExpectedVersion {
@@ -60,6 +61,7 @@ export interface MergeOptions {
   readonly rightId: string
   /** Expected version of the left range. */
   readonly ver?: ExpectedVersion
+  /** Without it, the client's timeout applies, and restarts whenever the copy of the range makes progress. */
   readonly timeoutMs?: number
 }
 
@@ -69,6 +71,7 @@ export interface ChangeReplicasOptions {
   readonly voters: readonly string[]
   readonly learners?: readonly string[]
   readonly ver?: ExpectedVersion
+  /** Without it, the client's timeout applies, and restarts whenever the copy of the range makes progress. */
   readonly timeoutMs?: number
 }
 
@@ -189,16 +192,16 @@ async function manage(
   router: Router,
   method: string,
   selection: RangeSelection,
-  { timeoutMs, ver }: { readonly timeoutMs: number; readonly ver?: ExpectedVersion | undefined },
+  { timeoutMs, watchedRange, ver }: Timed<{ readonly ver?: ExpectedVersion | undefined }>,
   request: (description: ClusterDescription, route: Route) => Uint8Array,
 ): Promise<v1.ManagementReply> {
   const isExact = ver !== undefined
-  const sinceMs = router.nowMs
+  const deadline = new ProgressDeadline({ timeoutMs, watchedRange }, router)
   let refusal: KvError | null = null
   for (;;) {
-    const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
     // An unresponsive node must not use up the whole timeout.
-    const description = await describeCluster(router, leftMs() / 2, selection)
+    const description = await describeCluster(router, deadline.leftMs / 2, selection)
+    deadline.observe(description)
     const route = chosenRoute(description, selection)
     const body = request(description, route)
     try {
@@ -208,7 +211,7 @@ async function manage(
           hint: 'see `base-kv status`',
         })
       }
-      const reply = v1.ManagementReply.decode(await router.nodeAt(address).unary(STORE + method, body, leftMs()))
+      const reply = v1.ManagementReply.decode(await deadline.call(address, STORE + method, body))
       // Even a rejection carries the range's latest descriptor.
       if (reply.range) router.updateRoute(reply.range)
       return checkReply(reply)
@@ -217,7 +220,7 @@ async function manage(
       if (error.applied === 'unknown') throw unanswered(error, refusal)
       if (error.code === 'BadVersion' && isExact) throw error
       refusal = error
-      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
+      await router.pauseAfter(error, deadline.sinceMs, timeoutMs, managementBackoff)
     }
   }
 }

@@ -5,6 +5,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import { managementBackoff } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, inNodeNames, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
+import { ProgressDeadline } from './progress-deadline.ts'
 import type { Router } from '../router.ts'
 
 export interface RecoverOptions {
@@ -14,6 +15,7 @@ export interface RecoverOptions {
   /** Store IDs of all unreachable members. They must never rejoin. */
   readonly lost: readonly string[]
   readonly ver?: ExpectedVersion
+  /** Restarts whenever the survivor makes progress in verifying its data. */
   readonly timeoutMs?: number
 }
 
@@ -22,23 +24,22 @@ export async function recoverRange(
   router: Router,
   { rangeId, store, lost, ver, timeoutMs }: Timed<RecoverOptions>,
 ): Promise<v1.RangeDescriptor.$Properties> {
-  const sinceMs = router.nowMs
-  const leftMs = (): number => Math.max(sinceMs + timeoutMs - router.nowMs, 1)
+  const deadline = new ProgressDeadline({ timeoutMs, watchedRange: rangeId }, router)
   for (;;) {
     // An unresponsive node must not use up the whole timeout.
-    const description = await describeCluster(router, leftMs() / 2, { rangeIds: [rangeId] })
+    const description = await describeCluster(router, deadline.leftMs / 2, { rangeIds: [rangeId] })
     const storeId = findStore(description, store)
     const node = description.nodes.find((one) => one.store?.id === storeId)
     const request = { rangeId, storeId, lostStores: [...lost], acceptDataLoss: true, ...wireVersion(ver) }
     try {
       if (!node) throw new KvError('Unreachable', `store ${storeId} is unreachable`)
       const body = v1.RecoverRequest.encode(request).finish()
-      const reply = await router.nodeAt(node.address).unary(`${STORE}Recover`, body, leftMs())
+      const reply = await deadline.call(node.address, `${STORE}Recover`, body)
       return checkReply(v1.ManagementReply.decode(reply)).range ?? {}
     } catch (thrown) {
       const error = inNodeNames(toKvError(thrown), description)
       if (error.applied === 'unknown') throw error
-      await router.pauseAfter(error, sinceMs, timeoutMs, managementBackoff)
+      await router.pauseAfter(error, deadline.sinceMs, timeoutMs, managementBackoff)
     }
   }
 }

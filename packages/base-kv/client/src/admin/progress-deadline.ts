@@ -1,0 +1,70 @@
+/** The deadline of a management call. If the call copies or verifies a range, the timeout can count from its last progress. */
+import { KvError } from '@base-kv/base/internal'
+import { type ClusterDescription, describeCluster } from './describe-cluster.ts'
+import type { Router } from '../router.ts'
+import { CallAlarm } from '../wheel.ts'
+
+/** The longest timeout that the library accepts. */
+export const TIMEOUT_MAX_MS = 24 * 3_600_000
+const POLL_MAX_MS = 2_000
+
+export interface ProgressDeadlineOptions {
+  readonly timeoutMs: number
+  /** The range whose progress restarts the timeout. Without it, the deadline is fixed. */
+  readonly watchedRange?: string | undefined
+}
+
+export class ProgressDeadline {
+  /** The start of the call, or its last progress. */
+  sinceMs: number
+  readonly #options: ProgressDeadlineOptions
+  readonly #router: Router
+  /** The most bytes that each store has reported. A copy that keeps starting again makes no progress. */
+  readonly #bytes = new Map<unknown, number>()
+
+  constructor(options: ProgressDeadlineOptions, router: Router) {
+    this.#options = options
+    this.#router = router
+    this.sinceMs = router.nowMs
+  }
+
+  /** At least 1. */
+  get leftMs(): number {
+    return Math.max(this.sinceMs + this.#options.timeoutMs - this.#router.nowMs, 1)
+  }
+
+  observe({ nodes }: ClusterDescription): void {
+    for (const { store } of nodes) {
+      const statistics = store?.ranges?.find(({ id }) => id === this.#options.watchedRange)?.statistics
+      const bytes = statistics?.copiedBytes ?? statistics?.verifiedBytes ?? 0
+      if (bytes <= (this.#bytes.get(store?.id) ?? 0)) continue
+      this.#bytes.set(store?.id, bytes)
+      this.sinceMs = this.#router.nowMs
+    }
+  }
+
+  /** @throws KvError */
+  async call(address: string, path: string, body: Uint8Array): Promise<Uint8Array> {
+    const { watchedRange, timeoutMs } = this.#options
+    const node = this.#router.nodeAt(address)
+    if (watchedRange === undefined) return node.unary(path, body, this.leftMs)
+    const router = this.#router
+    const ended = new AbortController()
+    const stalled = new Promise<null>((resolve) => {
+      const pollMs = (): number => Math.min(POLL_MAX_MS, timeoutMs / 4, this.leftMs)
+      const poll = async (): Promise<void> => {
+        const description = await describeCluster(router, pollMs(), { rangeIds: [watchedRange] }).catch(() => null)
+        if (description) this.observe(description)
+        if (this.leftMs <= 1) resolve(null)
+        else if (!ended.signal.aborted && !router.isClosed) router.wheel.set(alarm, pollMs())
+      }
+      const alarm = new CallAlarm(() => void poll())
+      router.wheel.set(alarm, pollMs())
+      ended.signal.addEventListener('abort', () => router.wheel.cancel(alarm))
+    })
+    const answered = node.unary(path, body, TIMEOUT_MAX_MS, ended.signal)
+    const reply = await Promise.race([answered, stalled]).finally(() => ended.abort())
+    if (reply) return reply
+    throw new KvError('DeadlineExceeded', `${address} did not answer within ${timeoutMs} ms, and reported no progress`)
+  }
+}
