@@ -20,11 +20,15 @@ import type { ReplicaParts } from './replica-parts.ts'
 import { BackupHold } from './snapshot/backup-hold.ts'
 import { crashOnBug } from './throw-uncaught.ts'
 
+/** A recovery that is refused after a long verification is retried, and must not read everything again. */
+const VERIFIED_FOR_MS = 60_000
+
 export class RangeAdmin {
   readonly #context: ReplicaContext
   readonly #parts: ReplicaParts
   #verification: Promise<void> | undefined
   #verifiedBytes = 0
+  #verifiedAtMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, parts: ReplicaParts) {
     this.#context = context
@@ -118,12 +122,15 @@ export class RangeAdmin {
    * @throws KvError Corrupt, StorageFailed, TryLater
    */
   async verifyFiles(): Promise<void> {
+    if (this.#context.nowMs() - this.#verifiedAtMs < VERIFIED_FOR_MS) return
+    if (!this.#verification) this.#verifiedBytes = 0
     const count = async (bytes: number): Promise<void> => {
       if (this.#context.closed) throw this.#context.closed
       this.#verifiedBytes += bytes
     }
     this.#verification ??= this.#context.machine.data?.checkFiles(count).finally(() => (this.#verification = undefined))
     await this.#verification
+    this.#verifiedAtMs = this.#context.nowMs()
   }
 
   /** The progress of `verifyFiles`, while it runs. */
