@@ -96,7 +96,6 @@ export class Outbound {
         free: (ids) => buffer.free(ids),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
-        hasMemory: (messagesMax) => this.#hasMemory(messagesMax),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
         sendUnqueued: (packet) => this.#sendOverflowed(packet),
       })
@@ -221,12 +220,6 @@ export class Outbound {
 
   #updateBudget(): void {
     if (!this.#link.client.closed) this.#budget.use(this.#bufferedBytes + (this.sender?.overflow.bytes ?? 0))
-  }
-
-  #hasMemory(messagesMax: number): boolean {
-    this.#updateBudget()
-    const { buffered } = this.backlog
-    return buffered < messagesMax && this.#budget.hasRoom(buffered)
   }
 
   #deliver(packet: LivePacket, atQos0: boolean, wasDeferred = false): void {

@@ -12,7 +12,7 @@ import type { Host, Link } from '../host.ts'
 import { Overflow } from './overflow.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
 import type { Packet } from '../packets/packet.ts'
-import { needsNoWrite, ReadAhead, type ReadAheadDeps } from './read-ahead.ts'
+import { needsNoWrite, ReadAhead } from './read-ahead.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
 import { type Fetched, fetchedOf, type QueueEntry, type StoredQueue } from './stored-queue.ts'
 import { retryWhileOpen } from '../retry.ts'
@@ -47,7 +47,6 @@ export interface QueueSenderDeps {
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
-  readonly hasMemory: ReadAheadDeps['hasMemory']
 }
 
 interface InFlight extends QueueEntry {
@@ -102,8 +101,8 @@ export class QueueSender {
   #isSendingAhead = false
 
   constructor(deps: QueueSenderDeps) {
-    const { link, queue, attached, record, hasMemory } = (this.#deps = deps)
-    this.#ahead = new ReadAhead({ link, queue, record, attached, hasMemory, pageRead: () => this.#schedule() })
+    const { link, queue, attached, record } = (this.#deps = deps)
+    this.#ahead = new ReadAhead({ link, queue, record, pageRead: () => this.#schedule() })
     this.#next = attached.start
     this.#end = attached.end
   }
@@ -124,10 +123,9 @@ export class QueueSender {
     return this.#unsent === 'new' && this.#room === 0
   }
 
-  /** The messages that wait in memory because they are not in the queue, or because it may drop them. */
+  /** The messages that wait in memory because they are not in the queue. */
   get overflow(): Pick<Overflow, 'count' | 'bytes'> {
-    if (!this.#deps.attached.dropsOldest) return this.#overflow
-    return { count: this.#overflow.count + this.#ahead.count, bytes: this.#overflow.bytes + this.#ahead.bytes }
+    return this.#overflow
   }
 
   isInFlight(messageId: number): boolean {
@@ -271,7 +269,7 @@ export class QueueSender {
   #schedule(): void {
     const { link } = this.#deps
     if (this.#flow === 'failed' || link.client.closed) return
-    this.#prefetch()
+    if (this.#readsAhead && !this.#isTaking) this.#ahead.fill(this.#end, link.receiveMax)
     if (!this.#isSendingAhead && this.#maySendAhead) void this.#sendAhead()
     if (this.#round) return
     if (this.#limit > 0 || this.#release.size > 0 || this.#ackWait === 'due' || this.#remove.length >= ACK_BATCH) {
@@ -282,13 +280,6 @@ export class QueueSender {
         this.#schedule()
       }, ACK_DELAY_MS)
     }
-  }
-
-  #prefetch(): void {
-    const { link, attached } = this.#deps
-    if (attached.dropsOldest) {
-      if (this.#flow === 'sending') this.#ahead.keepBacklog(this.#end)
-    } else if (this.#readsAhead && !this.#isTaking) this.#ahead.fill(this.#end, link.receiveMax)
   }
 
   #endAckWait(): void {
@@ -382,9 +373,7 @@ export class QueueSender {
     if (isEnd) this.#end += this.#next - endBefore
     // Live messages were missed, so the backlog can have any size.
     else if (this.#end <= this.#next) this.#end = this.#next + fetched.length + 1
-    const dropped = this.#ahead.takeDropped(fetched[0]?.sequence ?? this.#next)
     this.#ahead.delivered(fetched, this.#next)
-    for (const { stored } of dropped) this.#sendUnqueued([...this.#overflow.takeBefore(stored), stored])
     for (const one of fetched) this.#send(one)
     if (isEnd) this.#sendUnqueued(this.#overflow.takeArrived(arrivals))
     else this.#unsent = 'backlog'

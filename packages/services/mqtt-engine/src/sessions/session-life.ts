@@ -30,7 +30,6 @@ export interface AttachedQueue {
   readonly start: number
   readonly end: number
   readonly capacity: number
-  readonly dropsOldest: boolean
   /** An earlier connection may have sent the messages below this sequence number without marking them. */
   readonly unmarkedEnd: number
 }
@@ -120,7 +119,6 @@ export class SessionLife {
       start: session?.qos12?.start ?? 0,
       end: session?.qos12?.next ?? 0,
       capacity: session?.queueMax ?? 0,
-      dropsOldest: options.dropOldest,
       unmarkedEnd: 0,
     }
     if (!wasPresent) return { owned, queue, isClean, wasPresent, subscriptions: [], exchanges: [] }
