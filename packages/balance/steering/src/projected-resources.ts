@@ -1,4 +1,5 @@
 /** The free disk space and the CPU usage of stores, as replicas and leaders move between them. */
+import { CPU_SHORT } from '@base-kv/balancers/internal'
 import type { StoreId } from '@base-kv/base/internal'
 import type { Landscape, StoreDescriptor } from '@base-kv/landscape/internal'
 import { rangeUsage, workOf } from '@base-kv/runtime/internal'
@@ -16,9 +17,13 @@ const CPU_PER_WORK_MAX = 1 / 1_000
 export class ProjectedResources {
   readonly #before: ReadonlyMap<StoreId, Share>
   readonly #cpuPerWork: number
+  /** The lowest CPU usage of a store with work. The clients of saturated nodes send more once those are relieved. */
+  readonly #busyCpuMin: number
 
   constructor(original: Landscape) {
     this.#before = sharesOf(original)
+    const isSaturated = original.stores.some(({ statistics }) => statistics['cpu.usage'] >= CPU_SHORT.merge)
+    this.#busyCpuMin = isSaturated ? CPU_SHORT.split : 0
     let [cpu, work] = [0, 0]
     for (const { id, statistics } of original.stores) {
       cpu += statistics['cpu.usage']
@@ -34,7 +39,8 @@ export class ProjectedResources {
       const { id, statistics } = store
       const [before, after] = [this.#before.get(id) ?? NOTHING, shares.get(id) ?? NOTHING]
       const free = upTo(statistics['disk.total'], statistics['disk.free'] + before.bytes - after.bytes)
-      const cpu = upTo(1, statistics['cpu.usage'] + this.#cpuPerWork * (after.work - before.work))
+      const needed = upTo(1, statistics['cpu.usage'] + this.#cpuPerWork * (after.work - before.work))
+      const cpu = Math.max(needed, after.work > 0 ? this.#busyCpuMin : 0)
       return { ...store, statistics: { ...statistics, 'disk.free': free, 'cpu.usage': cpu } }
     })
   }

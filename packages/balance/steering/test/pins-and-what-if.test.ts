@@ -184,6 +184,14 @@ describe('what-if', () => {
     expect(await whatIf(scenario, new Map(), model)).toMatchObject({ converged: true, throughput: { trend } })
   })
 
+  test('saturated nodes stay busy, so no splits are projected that pay only with idle time', async () => {
+    const writes = modelLoad(1_500, 'k', { ioDensity: 16 })
+    const model = oneRange({ hints: [writes, { ...writes, type: 'kv_io_query' }] })
+    for (const store of model.stores.values()) store.cpu = 0.95
+    const { after, throughput } = await whatIf({ addNodes: 3 }, new Map(), model)
+    expect([after.ranges.length, throughput!.trend]).toEqual([2, 'rises'])
+  })
+
   test('the load of a hot key stays in one part of a size split', async () => {
     const model = oneRange({ hints: [modelLoad(4_000, 'x', { keys: 1, splitShare: 0 })] })
     const { after } = await whatIf({}, splitRules({ maxSizePerRange: 50e6 }), model)
@@ -205,12 +213,14 @@ describe('what-if', () => {
     expect((await whatIf({}, new Map(), model)).after.ranges.map(({ bytes }) => bytes)).toEqual([12e6])
   })
 
-  test('CPU usage follows the load, and saturated nodes cause a warning', async () => {
+  test('CPU usage follows the load, but saturated nodes stay busy and cause a warning', async () => {
     const model = cluster()
     for (const range of model.ranges) range.hints = [modelLoad(500)]
+    for (const store of model.stores.values()) store.cpu = 0.8
+    for (const { cpu } of (await whatIf({ addNodes: 3 }, new Map(), model)).after.nodes) expect(cpu).toBeCloseTo(0.4)
     for (const store of model.stores.values()) store.cpu = 0.96
     const { after, caveats } = await whatIf({ addNodes: 3 }, new Map(), model)
-    for (const { cpu } of after.nodes) expect(cpu).toBeCloseTo(0.48)
+    for (const { cpu } of after.nodes) expect(cpu).toBeCloseTo(0.6)
     expect(caveats).toContainEqual(expect.stringContaining('3 of 3 nodes are short of CPU'))
   })
 

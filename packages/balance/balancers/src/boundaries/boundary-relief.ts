@@ -29,7 +29,7 @@ const LOAD_PER_ROUND = { min: 16, max: 512 }
 /** One leader collects larger log entries than several would, so its entries count as no larger than this many units. */
 const WRITES_PER_ROUND_MAX = 64
 /** From this CPU usage on, a store's rounds count as they are. Splits raise the usage, so merges need the higher threshold. */
-const CPU_SHORT = { split: 0.6, merge: 0.9 }
+export const CPU_SHORT = { split: 0.6, merge: 0.9 }
 /** Bounds the work of one estimate. The other ranges stay where they are. */
 const MOVABLE_MAX = 8
 
