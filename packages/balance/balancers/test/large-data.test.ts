@@ -162,6 +162,15 @@ test('a spare node that is almost full does not repeat splits and merges', () =>
   expect(counts).toEqual({ split: 1, merge: 0 })
 })
 
+test('on nine crowded disks, ranges become small enough to move', () => {
+  const { model, balance } = start(16)
+  for (let n = 4; n <= 9; n++) join(model, n)
+  for (const store of model.stores.values()) Object.assign(store, { diskBytes: 50 * GIB, free: 0.2 })
+  for (const range of model.ranges) range.size = 7.5 * GIB
+  for (let i = 0; i < 3; i++) balance()
+  expect(model.ranges).toHaveLength(64)
+})
+
 test('small ranges on six nodes merge where that copies nothing', () => {
   const { model, balance } = start(8)
   for (const n of [4, 5, 6]) join(model, n)

@@ -10,9 +10,11 @@ import { isDecommissioning } from '../eligible.ts'
 const GIB = 2 ** 30
 /** A busy node repairs a range of the first size in about a minute, and moves one of the second for balance in half an hour. */
 const COPY_BYTES = { min: 2 * GIB, max: 16 * GIB }
-/** The data forms at least this many ranges for each group of stores, so that no range exceeds a store's share of three replicas. */
-const GROUP = { ranges: 3, stores: 9 }
-/** A disk that is nearly full lowers the limit no further than to this size, or to this many ranges for each group of stores. */
+/** Between those sizes, the data forms at least this many ranges, and no range exceeds a store's share. */
+const RANGES_MIN = 3
+/** A store's share assumes this many replicas, whatever the ranges have now, so that a missing voter changes no limit. */
+const REPLICAS = 3
+/** A disk that is nearly full lowers the limit no further than to this size, or to this many ranges for each store. */
 const FLOOR = { bytes: GIB / 4, ranges: 16 }
 /** A follower that needs a snapshot holds the range twice, so a range takes at most this share of a store's spare space. */
 const SPARE_SHARE_MAX = 0.5
@@ -86,7 +88,8 @@ export class SplitDefaults {
   }
 
   #limit(range: RangeDescriptor, storeCount: number, spareShare: number, spareElsewhere: number): SizeLimit {
-    const byTime = Math.min(COPY_BYTES.max, Math.max(COPY_BYTES.min, this.#groupBytes(storeCount) / GROUP.ranges))
+    const part = Math.min(this.#bytes / RANGES_MIN, this.#shareBytes(storeCount))
+    const byTime = Math.min(COPY_BYTES.max, Math.max(COPY_BYTES.min, part))
     const spare = Math.min(spareElsewhere, ...membersOf(range).flatMap((id) => this.#spare.get(id) ?? []))
     const byDisk = Math.max(this.#floorBytes(storeCount), spareShare * spare)
     return byDisk < byTime
@@ -108,11 +111,11 @@ export class SplitDefaults {
   }
 
   #floorBytes(storeCount: number): number {
-    return Math.max(FLOOR.bytes, this.#groupBytes(storeCount) / FLOOR.ranges)
+    return Math.max(FLOOR.bytes, this.#shareBytes(storeCount) / FLOOR.ranges)
   }
 
-  #groupBytes(storeCount: number): number {
-    return this.#bytes / Math.max(1, storeCount / GROUP.stores)
+  #shareBytes(storeCount: number): number {
+    return this.#bytes / Math.max(1, storeCount / REPLICAS)
   }
 }
 

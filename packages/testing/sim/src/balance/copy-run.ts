@@ -76,8 +76,9 @@ export function runCopySeed(seed: number, say: (line: string) => void = () => {}
 
 /** The ranges that keep a lost voter, although another store has room for at least a part of them. */
 function unrepaired(model: DiskCluster, bytes: number): string[] {
-  const partBytes = Math.max(2 ** 28, bytes / 16)
-  const roomy = [...model.stores].filter(([n, { leaving }]) => leaving === 'no' && model.fill(n, partBytes) < 0.9)
+  const staying = [...model.stores].filter(([, { leaving }]) => leaving === 'no')
+  const partBytes = Math.max(2 ** 28, bytes / Math.max(1, staying.length / 3) / 16)
+  const roomy = staying.filter(([n]) => model.fill(n, partBytes) < 0.9)
   return model.ranges.flatMap(({ id, voters }) => {
     const live = voters.filter((n) => model.stores.has(n)).length
     const isRepairable = live < voters.length && 2 * live > voters.length && roomy.some(([n]) => !voters.includes(n))
