@@ -96,7 +96,9 @@ describe('splits', () => {
     expect(first(balancer('range-split', set), model)).toMatchObject({
       rule: 'maxSizePerRange',
       limit: limitMiB * 2 ** 20,
-      ...(limitMiB < 100 ? isSplit : { status: 'ok', reason: expect.stringContaining('to keep copies short') }),
+      ...(limitMiB < 100
+        ? isSplit
+        : { status: 'ok', reason: expect.stringContaining('so that a replica is quick to copy') }),
     })
   })
 

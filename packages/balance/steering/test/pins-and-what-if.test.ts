@@ -184,6 +184,12 @@ describe('what-if', () => {
     expect(await whatIf(scenario, new Map(), model)).toMatchObject({ converged: true, throughput: { trend } })
   })
 
+  test('a load that has just begun gives no trend', async () => {
+    const statistics = loadStatistics({ reads: [0, 0, 0, 0, 0], writes: [6_000, 900, 100, 10, 1] })
+    const model = oneRange({ hints: [modelLoad(9_000, 'k')], statistics })
+    expect((await whatIf({ addNodes: 3 }, new Map(), model)).throughput!.reason).toContain('changed or moved')
+  })
+
   test('saturated nodes stay busy, so no splits are projected that pay only with idle time', async () => {
     const writes = modelLoad(1_500, 'k', { ioDensity: 16 })
     const model = oneRange({ hints: [writes, { ...writes, type: 'kv_io_query' }] })

@@ -207,7 +207,7 @@ export async function add(folder: string, target: string | undefined, say: Say):
   await start(folder, name, say)
   for (const broker of brokers) await startBroker(folder, broker, say)
   say(
-    `it gets replicas if a range lacks one, or if that spreads the load or the ranges\nto see what will move: ${programName()} balancer what-if${endpointsFlag(needCluster(folder))}\n`,
+    `it gets replicas if a range lacks one, or if that spreads the load or the ranges\nto see what moves if the load stays as it is: ${programName()} balancer what-if${endpointsFlag(needCluster(folder))}\n`,
   )
 }
 

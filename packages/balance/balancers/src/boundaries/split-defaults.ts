@@ -94,7 +94,7 @@ export class SplitDefaults {
     const byDisk = Math.max(this.#floorBytes(storeCount), spareShare * spare)
     return byDisk < byTime
       ? { limit: Math.round(byDisk), basis: 'to leave disk space for a copy' }
-      : { limit: Math.round(byTime), basis: 'to keep copies short' }
+      : { limit: Math.round(byTime), basis: 'so that a replica is quick to copy' }
   }
 
   /** The most spare space on a store that lacks the range; Infinity if there is no such store. */
