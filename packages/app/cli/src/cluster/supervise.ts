@@ -39,8 +39,6 @@ export async function supervise({ folder, spawned, interrupted, say }: Supervise
     states: new Map(Array.from(spawned, ([name, { pid }]) => [name, `serves ${pid}`])),
     served: new Set(spawned.keys()),
   }
-  // A node that stays down has not exited, and must not get the advice to restart it.
-  for (const { name, pid } of readCluster(folder)?.nodes ?? []) if (pid === 0) reported.states.set(name, 'stopped 0')
   const rangeEvents = new RangeEvents()
   const report = (text: string): void => say(`${new Date().toISOString().slice(11, 19)} ${text}\n`)
   while (interrupted.exitCode === null) {
@@ -109,6 +107,8 @@ function reportState(
   const again = served.has(name) ? ' again' : ''
   if (state === 'serves') served.add(name)
   if (state === 'stopped') {
+    // A node without a process has not exited: `cluster add` is about to start it, or it must stay down.
+    if (pid === 0) return
     // Read again, because a removal may have begun or ended during this poll.
     const cluster = readCluster(folder)
     if (!cluster || cluster.removingPid === pid || !isListed(cluster, name)) return
