@@ -1,5 +1,5 @@
 /** Log lines about clients. Their text is shortened and escaped, and the warnings that they can cause are throttled. */
-import type { Log, LogFields } from '@base-kv/base/internal'
+import { type Log, type LogFields, silentLog } from '@base-kv/base/internal'
 import { throttledWarn } from '@base-kv/rpc/internal'
 
 const TEXT_MAX = 256
@@ -23,7 +23,7 @@ export function clientLog(log: Log): ClientLog {
   // One budget for each message, so that a flood of one kind does not hide the others.
   const throttles = new Map<string, ReturnType<typeof throttledWarn>>()
   // Only the lines that pass a throttle are escaped.
-  const escaping: Pick<Log, 'warn'> = { warn: (message, fields) => log.warn(message, safe(fields as Fields)) }
+  const escaping: Log = { ...silentLog, warn: (message, fields) => log.warn(message, safe(fields as Fields)) }
   return {
     debug: (message, fields) => log.debug(message, safe(fields)),
     warn(message, fields) {

@@ -4,7 +4,7 @@ const WINDOW_MS = 60_000
 const LINES_PER_WINDOW_MAX = 50
 
 /** For warnings that a remote party can cause at will: each distinct line once a minute, and at most 50 lines a minute. */
-export function throttledWarn(log: Pick<Log, 'warn'>): (message: string, fields: LogFields) => void {
+export function throttledWarn(log: Log): (message: string, fields: LogFields) => void {
   const logged = new Set<string>()
   let windowEnd = 0
   return (message, fields) => {
