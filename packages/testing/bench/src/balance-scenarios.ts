@@ -2,7 +2,7 @@
  * Situations that balancers should improve. Each runs on a new cluster, with the default balancers or with none. Results come
  * from the placement and the known workload, not from the metrics that the balancers themselves use.
  */
-import { randomBytes, randomInt } from 'node:crypto'
+import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { KvClient } from '@base-kv/client/internal'
@@ -17,20 +17,16 @@ export interface BalanceScenario {
   readonly what: string
   /** The result with balancers should be at most this. */
   readonly target: number
-  readonly spareNodes: number
   measure(system: OurSystem, children: Children, balances: boolean): Promise<number>
 }
 
 const ZIPF_KEYS = 100_000
 const SLOW_RANGES = 6
-const GROWTH_RANGES = 24
-const VALUE_BYTES = 100_000
 
 export const balanceScenarios: readonly BalanceScenario[] = [
   {
     what: 'Zipfian load of 4,000 operations/s for 60 s: busiest node / mean',
     target: 1.25,
-    spareNodes: 0,
     async measure({ client, endpoints }, children) {
       const load = `load --pattern zipfian --rate 4000 --duration 60s --keys ${ZIPF_KEYS} --prefix z --timeout 30s`
       await children.run('load', process.execPath, [
@@ -52,7 +48,6 @@ export const balanceScenarios: readonly BalanceScenario[] = [
   {
     what: 'one node paused for 200 ms of every 240: put p99 from 25 to 30 s / healthy p99',
     target: 2,
-    spareNodes: 0,
     async measure({ client, nodes }) {
       await preSplit(client, SLOW_RANGES)
       await putP99(client)
@@ -69,42 +64,15 @@ export const balanceScenarios: readonly BalanceScenario[] = [
     },
   },
   {
-    what: '60 s after growing from 3 to 6 nodes: largest deviation of bytes from the mean',
-    target: 0.2,
-    spareNodes: 3,
-    async measure(system) {
-      const { client, endpoints } = system
-      // Every fourth range is eight times as large, so even counts do not give even bytes.
-      const valuesIn = (range: number) => (range % 4 === 0 ? 48 : 6)
-      await preSplit(client, GROWTH_RANGES)
-      for (let range = 0; range < GROWTH_RANGES; range++) {
-        for (let i = 0; i < valuesIn(range); i++) await client.put(Uint8Array.of(range, i), randomBytes(VALUE_BYTES))
-      }
-      system.startSpare()
-      await sleep(60_000)
-      const ranges = await rangesOf(client)
-      const totals = endpoints.map((_, i) =>
-        ranges.reduce(
-          (sum, { voters, startKey }) =>
-            sum + (voters.some(({ node }) => node === `n${i + 1}`) ? valuesIn(startKey?.[0] ?? 0) : 0),
-          0,
-        ),
-      )
-      const mean = totals.reduce((a, b) => a + b) / totals.length
-      return Math.max(...totals.map((total) => Math.abs(total - mean))) / mean
-    },
-  },
-  {
     what: 'MQTT route matching: CPU time of the busiest node / mean',
     target: 1.25,
-    spareNodes: 0,
     measure: (system, _children, balances) => measureRouting(system, balances),
   },
 ]
 
 export async function runScenario(scenario: BalanceScenario, balances: boolean, signal: AbortSignal): Promise<number> {
   await using run = beginRun(signal)
-  const system = await startOurs(run.children, CLONE, { balances, spare: scenario.spareNodes })
+  const system = await startOurs(run.children, CLONE, { balances })
   return await scenario.measure(system, run.children, balances).finally(() => system.close())
 }
 

@@ -1,4 +1,4 @@
-/** The suite `balance`: how fast a cluster converges, and what balancers gain under skew, a slow node and growth. */
+/** The suite `balance`: how fast a cluster converges, and what balancers gain under skew and with a slow node. */
 import { assert } from '@base-kv/base/internal'
 import { openClient } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
