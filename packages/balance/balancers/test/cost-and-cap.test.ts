@@ -52,6 +52,12 @@ describe('load splits', () => {
     ],
     ['the same with the rule set', hot({ spanShare: 0.6 }), set, splitAt('m')],
     ['transactions span the key', hot({ commandSpanShare: 0.4 }), {}, { status: 'blocked', rule: 'commandSpanShare' }],
+    [
+      'a new leader has seen the keys of the writes, but not yet those of the reads',
+      [{ ...modelReads(5_000, '', { keys: 0, splitShare: 0 }), splitKey: null }, modelLoad(200, 'm')],
+      {},
+      { status: 'waiting', reason: expect.stringContaining('not yet measured') },
+    ],
     ['the cost is on one key', hot({ splitShare: 0, keys: 1 }), {}, { status: 'blocked', rule: 'splitShare' }],
   ])('%s', (_name, hints, rules, expected) => {
     expect(first(balancer('range-split', rules), cluster(1, hints))).toMatchObject(expected)

@@ -271,14 +271,11 @@ function ageMsOf(usage: RangeUsage): number {
 function dividingHint({ store, range }: RouteEntry): SplitHint | Finding {
   const byCost = hintOf(range, 'cost_split')
   if (byCost) return spanningRequests(store, byCost) ?? (divides(range, byCost) ? byCost : indivisible(range, byCost))
-  // A split or merge keeps the load, but not the keys.
-  if (
-    levelOf(range) >= featureLevels.crossRangeBatches &&
-    range.hints.every(({ splitKey, load }) => splitKey === null && load.keys !== 1)
-  )
+  const hints = range.hints.toSorted((a, b) => sustainedCost([b]) - sustainedCost([a]))
+  // A split or merge keeps the load, but not the keys. A new leader knows only the keys of the writes.
+  if (levelOf(range) >= featureLevels.crossRangeBatches && !hints[0]?.splitKey && hints[0]?.load.keys !== 1)
     return { status: 'waiting', rule: 'splitShare', reason: 'its leader has not yet measured where to split it' }
   // Older nodes, and ranges with little load, report only the median keys of reads and of writes.
-  const hints = range.hints.toSorted((a, b) => sustainedCost([b]) - sustainedCost([a]))
   const divisible = hints.filter((hint) => divides(range, hint))
   if (2 * sustainedCost(divisible) <= sustainedCost(hints))
     return indivisible(
