@@ -136,6 +136,14 @@ describe('outages', () => {
     expect(sixOutages(1).copies).toBe(0)
   })
 
+  test('a node with more than its share of the data is waited for no longer than one with its share', () => {
+    const cluster = start(disks(9, 1_000), 1, onTriples(1))
+    cluster.model.ranges[0]!.size = 6 * GIB
+    cluster.nodes.kill(1)
+    expect(cluster.pass(2)).toBe(0)
+    expect(cluster.pass(0.5)).toBe(1)
+  })
+
   test('a node that keeps returning is replaced only the first time', () => {
     const cluster = sixOutages(0.1)
     expect(cluster.copies).toBe(6)

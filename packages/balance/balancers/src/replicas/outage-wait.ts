@@ -23,14 +23,21 @@ export interface OutageWait {
 
 export class OutageWaits {
   readonly #view: View
+  /** The data of each store that is down. */
   readonly #bytes = new Map<StoreId, number>()
+  /** Data is not spread evenly. A store counts with at most the mean, so that the fullest ones are not rebuilt last. */
+  readonly #meanBytes: number
 
   constructor(view: View) {
     this.#view = view
-    for (const { range } of rangeUsage(view.landscape).values())
+    let totalBytes = 0
+    for (const { range } of rangeUsage(view.landscape).values()) {
+      const bytes = range.statistics.dataSize ?? 0
+      totalBytes += bytes * range.config.voters.length
       for (const id of range.config.voters)
-        if (view.health.get(id)?.isLive === false)
-          this.#bytes.set(id, (this.#bytes.get(id) ?? 0) + (range.statistics.dataSize ?? 0))
+        if (view.health.get(id)?.isLive === false) this.#bytes.set(id, (this.#bytes.get(id) ?? 0) + bytes)
+    }
+    this.#meanBytes = totalBytes / (view.landscape.stores.length + this.#bytes.size)
   }
 
   /** @param sharesMachine whether the replacement would be on a machine that has another voter of the range */
@@ -54,12 +61,13 @@ export class OutageWaits {
     const { health } = this.#view
     if (awaitsMachine)
       return { limit: SHARED_MACHINE_WAIT_MS, reason: 'and its replacement would share a machine with another voter' }
-    const forData = least.limit + Math.floor((this.#bytes.get(store) ?? 0) / 2 ** 30) * WAIT_MS_PER_GIB
+    const bytes = this.#bytes.get(store) ?? 0
+    const forData = least.limit + Math.floor(Math.min(bytes, this.#meanBytes) / 2 ** 30) * WAIT_MS_PER_GIB
     const forReturn = OUTAGE_FACTOR * (health.get(store)?.outageMs ?? 0)
     const limit = Math.min(OUTAGE_MAX_MS, Math.max(forData, forReturn))
     if (forReturn > forData) return { limit, reason: 'and has returned from such an outage before' }
     return limit > least.limit
-      ? { limit, reason: `and holds ${formatSize(this.#bytes.get(store) ?? 0)} that would have to be copied` }
+      ? { limit, reason: `and holds ${formatSize(bytes)} that would have to be copied` }
       : least
   }
 
