@@ -27,7 +27,10 @@ export interface RecoverOptions {
 }
 
 export interface RecoveryClient {
-  describe(options?: { readonly rangeIds?: readonly string[] }): Promise<ClusterDescription>
+  describe(options?: {
+    readonly rangeIds?: readonly string[]
+    readonly timeoutMs?: number
+  }): Promise<ClusterDescription>
   recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties>
   recreate?(options: {
     readonly address: string

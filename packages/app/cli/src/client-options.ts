@@ -79,6 +79,10 @@ export function parseDuration(text = DEFAULT_TIMEOUT): number {
   })
 }
 
+/** The call options of a long command. Only a timeout that the user has given is a fixed limit. */
+export const givenTimeout = (flags: ClientFlags): { readonly timeoutMs?: number } =>
+  flags.isTimeoutDefault ? {} : { timeoutMs: parseDuration(flags.timeout) }
+
 /** Undefined if the default applies. */
 export const givenEndpoints = ({ endpoints }: ClientFlags): string | undefined =>
   endpoints ?? (process.env.BASE_KV_ENDPOINTS || undefined)

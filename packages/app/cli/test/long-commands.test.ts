@@ -37,6 +37,15 @@ test.each([
   await c.client.put('a', '')
 })
 
+test.each(['range recover --node n1', 'range recover --node n1 --all'])('%s keeps to --timeout', async (command) => {
+  const c = await loseMajority(20)
+  const { code, stdout, stderr } = await run(c, `${command} --lost n2,n3 --accept-data-loss --timeout 4s`)
+  expect(code).not.toBe(0)
+  expect(stdout + stderr).toMatch(/deadline|within/i)
+  c.named('n1').disk.enlargeTables(0)
+  await run(c, `${command} --lost n2,n3 --accept-data-loss`)
+})
+
 /** A merge must first copy the right range, which takes that long. */
 async function separateRanges(seconds: number) {
   const c = await startFilled(2)

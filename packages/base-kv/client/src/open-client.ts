@@ -293,7 +293,7 @@ class ClusterClient implements SnapshotClient {
   }
 
   async recover(options: RecoverOptions): Promise<v1.RangeDescriptor.$Properties> {
-    return recoverRange(this.#router, this.#withTimeout(options))
+    return recoverRange(this.#router, this.#withTimeout(options, options?.rangeId))
   }
 
   async recreate(options: RecreateOptions): Promise<string[]> {
@@ -318,11 +318,11 @@ class ClusterClient implements SnapshotClient {
     return this.#call(() => request, decode, options, PUT_OPTIONS)
   }
 
-  /** @param copiedRange the range that the call may copy, whose progress extends the default timeout */
-  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T, copiedRange?: string): Timed<T> {
+  /** @param watchedRange the range that the call may copy or verify, whose progress extends the default timeout */
+  #withTimeout<T extends { readonly timeoutMs?: number }>(options: T, watchedRange?: string): Timed<T> {
     const timeoutMs = coerceTimeout(options?.timeoutMs)
     if (timeoutMs !== undefined) return { ...options, timeoutMs }
-    return { ...options, timeoutMs: this.#settings.timeoutMs, watchedRange: copiedRange }
+    return { ...options, timeoutMs: this.#settings.timeoutMs, watchedRange }
   }
 
   #call<T>(

@@ -19,7 +19,8 @@ import {
 } from './recover-plan.ts'
 import { RECOVERY_CONCURRENCY, type RecoveryRound, runRecovery } from './recovery-loop.ts'
 
-const RANGE_TIMEOUT_MS = 30_000
+/** A node that takes longer to describe itself counts as unreachable. */
+const DESCRIBE_TIMEOUT_MS = 5_000
 /** The size of the spans in one request to re-create keys, and what a span adds to that of its keys. */
 const SPANS_BYTES_MAX = 128 * 1024
 const SPAN_OVERHEAD_BYTES = 128
@@ -71,7 +72,7 @@ export interface RecoveryReport {
 }
 
 export interface RecoveryDeps {
-  /** One for each service that has a reachable store. */
+  /** One for each service that has a reachable store. Its timeout limits how long a range may make no progress. */
   readonly clients: readonly RecoveryClient[]
   /** The cluster's known stores. */
   readonly members: readonly ClusterMember[]
@@ -249,12 +250,7 @@ class ServiceRecovery {
     const { stuck } = this.plan
     if (!this.hasWork) return []
     if (stuck.length === 0) return () => this.#recreate(client)
-    return stuck.map(({ range, survivor, lost }) => ({
-      rangeId: range.id,
-      store: survivor,
-      lost,
-      timeoutMs: RANGE_TIMEOUT_MS,
-    }))
+    return stuck.map(({ range, survivor, lost }) => ({ rangeId: range.id, store: survivor, lost }))
   }
 
   async #recreate(client: RecoveryClient): Promise<boolean> {
@@ -272,7 +268,6 @@ class ServiceRecovery {
         spans,
         lost: absent,
         live: survey.stores.flatMap(({ id }) => id ?? []),
-        timeoutMs: RANGE_TIMEOUT_MS,
       })
       const done = { service: this.#service, node: creator?.node ?? '', outcome: 'recreated', error: '' } as const
       this.#recreated.push(...spans.map((keys) => ({ ...done, keys: showSpan(keys) })))
@@ -304,7 +299,7 @@ class ServiceRecovery {
 
 /** Empty if no node of the client's service answers. */
 const describeOrEmpty = (client: RecoveryClient): Promise<ClusterDescription> =>
-  client.describe().catch((thrown: unknown) => {
+  client.describe({ timeoutMs: DESCRIBE_TIMEOUT_MS }).catch((thrown: unknown) => {
     if (isOutage(toKvError(thrown))) return { nodes: [], ranges: [] }
     throw thrown
   })

@@ -17,7 +17,7 @@ import {
   type StoreRef,
 } from '@base-kv/health/internal'
 import { findStore } from '@base-kv/landscape/internal'
-import { type ClientFlags, withClient } from '../client-options.ts'
+import { type ClientFlags, givenTimeout, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
@@ -54,7 +54,8 @@ export async function recover(given: RecoverFlags): Promise<void> {
     const { survivor, lost } = recovery
     process.stderr.write(warning(recovery, service))
     confirmLost(lost, flags.lost === undefined ? await typed(lost) : names(flags.lost))
-    const recovering = client.recover({ rangeId: id, store: survivor, lost: lost.map(({ store }) => store) })
+    const target = { rangeId: id, store: survivor, lost: lost.map(({ store }) => store) }
+    const recovering = client.recover({ ...target, ...givenTimeout(flags) })
     await printRange(client, format, await showingProgress(flags, { rangeIds: [id] }, recovering))
   })
 }
@@ -78,7 +79,12 @@ async function recoverAll(client: KvClient, flags: Omit<RecoverFlags, 'node'>, s
   const recovered = new Set<string>()
   const failed: { id: string; error: string }[] = []
   const round = (ranges: readonly RangeView[]) =>
-    ranges.map((range) => ({ rangeId: range.id, store, lost: lostMembers(range).map((one) => one.store) }))
+    ranges.map((range) => ({
+      rangeId: range.id,
+      store,
+      lost: lostMembers(range).map((one) => one.store),
+      ...givenTimeout(flags),
+    }))
   const isConfirmed = (range: RangeView): boolean =>
     recoveryRefusal(range, store) === null && lostMembers(range).every((ref) => missing.has(ref.store))
   const recovering = runRecovery(client, round(chosen), {

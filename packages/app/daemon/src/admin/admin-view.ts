@@ -25,8 +25,8 @@ import type { Membership } from '../membership/membership.ts'
 
 /** A range change may have to move data first. */
 const CHANGE_WITHIN_MS = 60_000
-/** A node that takes longer to describe itself counts as unreachable in a recovery. */
-const DESCRIBE_WITHIN_MS = 5_000
+/** How long a step of a cluster recovery may make no progress. */
+const RECOVERY_STEP_MS = 30_000
 /** An HTTP caller cannot set the timeout of a request for keys, so it is longer while the disk is slow. */
 const KEYS_WITHIN_MS = 5_000
 const SLOW_KEYS_WITHIN_MS = 25_000
@@ -127,7 +127,7 @@ export class AdminView implements AdminNode {
       overlay,
       roster: membership.roster,
       monitor,
-      openClient: (storeName, endpoints) => this.#openClient({ endpoints, storeName, timeoutMs: DESCRIBE_WITHIN_MS }),
+      openClient: (storeName, endpoints) => this.#openClient({ endpoints, storeName, timeoutMs: RECOVERY_STEP_MS }),
     })
   }
 

@@ -15,16 +15,16 @@ export interface RecoverOptions {
   /** Store IDs of all unreachable members. They must never rejoin. */
   readonly lost: readonly string[]
   readonly ver?: ExpectedVersion
-  /** Restarts whenever the survivor makes progress in verifying its data. */
+  /** Without it, the client's timeout applies, and restarts whenever the survivor makes progress in verifying its data. */
   readonly timeoutMs?: number
 }
 
 /** @returns the range as the survivor, now its only member, sees it */
 export async function recoverRange(
   router: Router,
-  { rangeId, store, lost, ver, timeoutMs }: Timed<RecoverOptions>,
+  { rangeId, store, lost, ver, timeoutMs, watchedRange }: Timed<RecoverOptions>,
 ): Promise<v1.RangeDescriptor.$Properties> {
-  const deadline = new ProgressDeadline({ timeoutMs, watchedRange: rangeId }, router)
+  const deadline = new ProgressDeadline({ timeoutMs, watchedRange }, router)
   for (;;) {
     // An unresponsive node must not use up the whole timeout.
     const description = await describeCluster(router, deadline.leftMs / 2, { rangeIds: [rangeId] })
