@@ -1,7 +1,7 @@
 /** Commands whose work grows with the data wait while it progresses, and show that. */
 import { expect } from '@jest/globals'
 import { limits, toKvError } from '@base-kv/base/internal'
-import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { type ClusterNode, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
 import { run } from './simulated-cli.ts'
 
@@ -80,4 +80,28 @@ test('a copy that makes no progress times out', async () => {
   using scene = await separateRanges(10_000)
   const error = await scene.c.client.merge(scene.pair).catch(toKvError)
   expect(error).toMatchObject({ code: 'DeadlineExceeded', message: expect.stringContaining('no progress') })
+})
+
+/** Makes the node report that it has received this much of each range. */
+function reportCopy({ store }: ClusterNode, bytesAt: (second: number) => number): void {
+  const [describe, startMs] = [store.describe.bind(store), performance.now()]
+  store.describe = (choice) => {
+    const described = describe(choice)
+    const copiedBytes = bytesAt(Math.floor((performance.now() - startMs) / 1_000))
+    return { ...described, ranges: described.ranges.map((range) => ({ ...range, statistics: { copiedBytes } })) }
+  }
+}
+
+test('a copy that keeps starting again times out', async () => {
+  using scene = await separateRanges(10_000)
+  reportCopy(scene.c.named('n1'), (second) => 1 + (second % 10))
+  const startMs = performance.now()
+  await expect(scene.c.client.merge(scene.pair)).rejects.toMatchObject({ code: 'DeadlineExceeded' })
+  expect(performance.now() - startMs).toBeLessThan(70_000)
+})
+
+test('a call waits for a copy that has started again', async () => {
+  using scene = await separateRanges(70)
+  reportCopy(scene.c.named('n1'), (second) => 1 + (second % 35))
+  await scene.c.client.merge(scene.pair)
 })

@@ -7,6 +7,8 @@ import { CallAlarm } from '../wheel.ts'
 /** The longest timeout that the library accepts. */
 export const TIMEOUT_MAX_MS = 24 * 3_600_000
 const POLL_MAX_MS = 2_000
+/** A copy starts again when the leader changes. One that keeps starting again makes no progress. */
+const RESTARTS_MAX = 3
 
 export interface ProgressDeadlineOptions {
   readonly timeoutMs: number
@@ -19,8 +21,8 @@ export class ProgressDeadline {
   sinceMs: number
   readonly #options: ProgressDeadlineOptions
   readonly #router: Router
-  /** The most bytes that each store has reported. A copy that keeps starting again makes no progress. */
-  readonly #bytes = new Map<unknown, number>()
+  /** By store, the bytes at its last progress, and how often its work has started again. */
+  readonly #progress = new Map<unknown, { readonly bytes: number; readonly restarts: number }>()
 
   constructor(options: ProgressDeadlineOptions, router: Router) {
     this.#options = options
@@ -37,8 +39,10 @@ export class ProgressDeadline {
     for (const { store } of nodes) {
       const statistics = store?.ranges?.find(({ id }) => id === this.#options.watchedRange)?.statistics
       const bytes = statistics?.copiedBytes ?? statistics?.verifiedBytes ?? 0
-      if (bytes <= (this.#bytes.get(store?.id) ?? 0)) continue
-      this.#bytes.set(store?.id, bytes)
+      const last = this.#progress.get(store?.id) ?? { bytes: 0, restarts: 0 }
+      const restarts = last.restarts + Number(bytes < last.bytes)
+      if (bytes === 0 || bytes === last.bytes || restarts > RESTARTS_MAX) continue
+      this.#progress.set(store?.id, { bytes, restarts })
       this.sinceMs = this.#router.nowMs
     }
   }
