@@ -1,14 +1,32 @@
 /** Commands whose work grows with the data wait while it progresses, and show that. */
-import { expect } from '@jest/globals'
-import { limits, toKvError } from '@base-kv/base/internal'
-import { type ClusterNode, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, jest } from '@jest/globals'
+import { KvError, limits, toKvError } from '@base-kv/base/internal'
+import {
+  type ClusterNode,
+  noBalancers,
+  sleep,
+  type NodeCluster,
+  type Settings,
+  startNodes,
+  test,
+  withBalancers,
+} from '@base-kv/sim/nodes'
 import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
-import { run } from './simulated-cli.ts'
+import { writeCluster } from '../src/cluster/cluster-folder.ts'
+import { identify } from '../src/cluster/process-identity.ts'
+import { run, useCluster } from './simulated-cli.ts'
+
+// These must load after simulated-cli.ts has replaced the network.
+const { remove } = await import('../src/cluster/remove.ts')
+const { changeLifecycle } = await import('../src/commands/lifecycle.ts')
 
 const [VALUES, VALUE_BYTES] = [64, 4_096]
 
-async function startFilled(nodes: number) {
-  const c = await startNodes(nodes, { settings: noBalancers })
+async function startFilled(nodes: number, settings: Settings = noBalancers) {
+  const c = await startNodes(nodes, { settings })
   await Promise.all(Array.from({ length: VALUES }, (_, at) => c.client.put(`x${at}`, Buffer.alloc(VALUE_BYTES))))
   await sleep(5_000)
   return c
@@ -46,6 +64,16 @@ test.each(['range recover --node n1', 'range recover --node n1 --all'])('%s keep
   await run(c, `${command} --lost n2,n3 --accept-data-loss`)
 })
 
+/** A copy of all values takes that long. */
+function slowCopies(seconds: number): Disposable {
+  const [usualLimits, usualPace] = [{ ...limits }, { ...defaultSnapshotPace }]
+  Object.assign(defaultSnapshotPace, { bytesPerSecondMax: (VALUES * VALUE_BYTES) / seconds })
+  Object.assign(limits, { snapshotChunkBytes: VALUE_BYTES })
+  return {
+    [Symbol.dispose]: () => void [Object.assign(limits, usualLimits), Object.assign(defaultSnapshotPace, usualPace)],
+  }
+}
+
 /** A merge must first copy the right range, which takes that long. */
 async function separateRanges(seconds: number) {
   const c = await startFilled(2)
@@ -54,11 +82,7 @@ async function separateRanges(seconds: number) {
   await c.client.changeReplicas({ rangeId: pair.leftId, voters: ['n1'] })
   await c.client.changeReplicas({ rangeId: rightId, voters: ['n2'] })
   await sleep(2_000)
-  const [usualLimits, usualPace] = [{ ...limits }, { ...defaultSnapshotPace }]
-  Object.assign(defaultSnapshotPace, { bytesPerSecondMax: (VALUES * VALUE_BYTES) / seconds })
-  Object.assign(limits, { snapshotChunkBytes: VALUE_BYTES })
-  const restore = () => void [Object.assign(limits, usualLimits), Object.assign(defaultSnapshotPace, usualPace)]
-  return { c, pair, [Symbol.dispose]: restore }
+  return { c, pair, ...slowCopies(seconds) }
 }
 
 test('range merge waits for a copy that outlasts its default timeout', async () => {
@@ -104,4 +128,72 @@ test('a call waits for a copy that has started again', async () => {
   using scene = await separateRanges(70)
   reportCopy(scene.c.named('n1'), (second) => 1 + (second % 35))
   await scene.c.client.merge(scene.pair)
+})
+
+/** Three nodes with one replica of each range. n1 has the empty left range or the right one, and n2 has the other. */
+async function oneRangeOnN1(which: 'left' | 'right') {
+  const c = await startFilled(3, withBalancers({ 'replica-count': { votersPerRange: 1 } }))
+  const { left, rightId } = await c.client.split({ key: 'm' })
+  await c.client.changeReplicas({ rangeId: left.id ?? '', voters: [which === 'left' ? 'n1' : 'n2'] })
+  await c.client.changeReplicas({ rangeId: rightId, voters: [which === 'left' ? 'n2' : 'n1'] })
+  await sleep(2_000)
+  return { c, rightId }
+}
+
+/** The replicas of n1 cannot move, while the right range is copied from n2 to n3. */
+async function stuckBesideCopy(seconds: number) {
+  const { c, rightId } = await oneRangeOnN1('left')
+  c.named('n1').rangeAt('a')!.admin.changeReplicas = () => Promise.reject(new KvError('TryLater', 'stuck'))
+  const slow = slowCopies(seconds)
+  void c.client.changeReplicas({ rangeId: rightId, voters: ['n3'] }).catch(() => {})
+  return { c, ...slow }
+}
+
+/** As `node decommission n1`, with a default timeout of 20 s instead of an hour. */
+async function decommission(c: NodeCluster): Promise<void> {
+  useCluster(c)
+  using _progress = jest.spyOn(process.stderr, 'write').mockReturnValue(true)
+  using _result = jest
+    .spyOn(process.stdout, 'write')
+    .mockImplementation((_, done) => (typeof done === 'function' && done(), true))
+  const endpoints = c.nodes.map(({ address }) => address).join()
+  const flags = { endpoints, wait: true, timeout: '20s', isTimeoutDefault: true, output: 'raw' }
+  await changeLifecycle('decommission', ['n1'], flags)
+}
+
+test('a decommission waits for a copy that outlasts its default timeout', async () => {
+  const { c } = await oneRangeOnN1('right')
+  using _slow = slowCopies(50)
+  await decommission(c)
+})
+
+test('the copy of another range does not extend a stuck decommission', async () => {
+  using scene = await stuckBesideCopy(100)
+  const startMs = performance.now()
+  await expect(decommission(scene.c)).rejects.toMatchObject({ code: 'DeadlineExceeded' })
+  expect(performance.now() - startMs).toBeLessThan(25_000)
+})
+
+/** As `cluster remove n1`, which may make no progress for 100 s instead of 10 minutes. */
+async function removeN1(c: NodeCluster): Promise<void> {
+  useCluster(c)
+  const folder = mkdtempSync(join(tmpdir(), 'base-kv-remove-'))
+  // The command needs running nodes that stay, and must have no process to signal for the one that leaves.
+  const processOf = (name: string) => (name === 'n1' ? { pid: 0, startTicks: 0 } : identify(process.pid))
+  const nodes = c.nodes.map(({ name, address }) => ({ name, rpc: address, admin: address, ...processOf(name) }))
+  writeCluster(folder, { nodes, basePort: 0, supervisor: null })
+  await remove(folder, 'n1', () => {}, 100_000).finally(() => rmSync(folder, { recursive: true }))
+}
+
+test('cluster remove waits for a long copy', async () => {
+  const { c } = await oneRangeOnN1('right')
+  using _slow = slowCopies(200)
+  await removeN1(c)
+})
+
+test('the copy of another range does not extend a stuck cluster remove', async () => {
+  using scene = await stuckBesideCopy(300)
+  const startMs = performance.now()
+  await expect(removeN1(scene.c)).rejects.toThrow('n1 still holds ranges')
+  expect(performance.now() - startMs).toBeLessThan(200_000)
 })

@@ -39,7 +39,7 @@ import { numberOf } from './ports.ts'
 import { isAlive } from './process-identity.ts'
 import { stopNodes } from './stop-nodes.ts'
 
-/** The removal fails after a period of this length in which no replica has moved or advanced its copy. */
+/** The removal fails after a period of this length in which none of the node's replicas has moved or advanced its copy. */
 const MOVED_WITHIN_MS = 10 * 60_000
 const DESCRIBE_TIMEOUT_MS = 5_000
 const RETRY_MS = 200
@@ -50,7 +50,12 @@ const GOSSIP_WAIT_MS = 2_000
 const CONCURRENCY = 4
 
 /** @throws KvError, in which case no data is lost and the command can be repeated */
-export async function remove(folder: string, name: string, say: (text: string) => void): Promise<void> {
+export async function remove(
+  folder: string,
+  name: string,
+  say: (text: string) => void,
+  movedWithinMs = MOVED_WITHIN_MS,
+): Promise<void> {
   if (isBrokerName(name)) return removeBroker(folder, name, say)
   const cluster = needCluster(folder)
   const node = findNode(cluster, name)
@@ -72,7 +77,8 @@ export async function remove(folder: string, name: string, say: (text: string) =
     for (const { client } of clients) requireSafeMoves(await observe(client), folder, name)
     // Empty stores too, or the others would expect them back. `emptyStore` reports a failure that matters.
     await Promise.allSettled(clients.map(({ storeName }) => markLeaving(node, storeName)))
-    for (const { client, storeName } of clients) await emptyStore(client, { folder, name, storeName }, say)
+    for (const { client, storeName } of clients)
+      await emptyStore(client, { folder, name, storeName, movedWithinMs }, say)
   } finally {
     for (const { client } of clients) client.close()
   }
@@ -129,10 +135,11 @@ interface Leaving {
   readonly folder: string
   readonly name: string
   readonly storeName: string
+  readonly movedWithinMs: number
 }
 
 async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string) => void): Promise<void> {
-  const { folder, name, storeName } = leaving
+  const { folder, name, storeName, movedWithinMs } = leaving
   let certainMs = performance.now()
   let why = ''
   let shown = ''
@@ -142,14 +149,17 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     const node = findNode(needCluster(folder), name)
     const surveys = surveyServices(observation)
     const own = allMembers(observation).flatMap((member) => (member.node === name ? member.id : []))
-    const held = surveys
+    const heldRanges = surveys
       .flatMap(({ ranges }) => ranges)
-      .filter(({ members, replicas }) => own.some((store) => members.includes(store) || replicas.has(store))).length
+      .filter(({ members, replicas }) => own.some((store) => members.includes(store) || replicas.has(store)))
+    const held = heldRanges.length
     // A range without a reachable replica is invisible, so the count is reliable only if every key is served.
     if (held === 0 && surveys.every(isFullyServed)) return true
     const replicas = observation.stores.flatMap(({ ranges }) => ranges ?? [])
     hasProgressed ||= held < leastHeld && leastHeld < Infinity
-    hasProgressed ||= replicas.some(({ statistics }) => statistics?.copyBytesPerSecond)
+    hasProgressed ||= replicas.some(
+      ({ id, statistics }) => statistics?.copyBytesPerSecond && heldRanges.some((one) => one.id === id),
+    )
     leastHeld = Math.min(leastHeld, held)
     if (held > 0 || isAlive(node)) certainMs = performance.now()
     else if (performance.now() - certainMs > ELECTION_WAIT_MS) {
@@ -169,7 +179,7 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
   }
   while (hasProgressed) {
     hasProgressed = false
-    if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: MOVED_WITHIN_MS })) return
+    if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: movedWithinMs })) return
   }
   throw new KvError('TryLater', `${name} still holds ranges of ${storeName}${why && `: ${why}`}`, {
     hint: 'see `base-kv range list`; repeat the command to continue',

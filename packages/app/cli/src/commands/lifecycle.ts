@@ -1,10 +1,10 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import { type ClusterHealth, type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
+import { type ClusterHealth, clusterView, type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
-import { type ClientFlags, parseDuration } from '../client-options.ts'
+import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -83,7 +83,8 @@ export async function changeLifecycle(
       process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
     shown = progress.waitingFor
     if (performance.now() > deadlineMs && flags.isTimeoutDefault) {
-      if (progress.replicas < replicas || (await isCopying(coordinator))) deadlineMs += parseDuration(flags.timeout)
+      if (progress.replicas < replicas || (await isCopying(coordinator, selected.split(','))))
+        deadlineMs += parseDuration(flags.timeout)
       replicas = progress.replicas
     }
     if (performance.now() > deadlineMs) {
@@ -122,8 +123,18 @@ export async function changeLifecycle(
 const healthAt = (coordinator: Partial<ClientFlags>): Promise<ClusterHealth | null> =>
   callAdmin<ClusterHealth>({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(() => null)
 
-const isCopying = async (coordinator: ClientFlags): Promise<boolean> =>
-  (await healthAt(coordinator))?.copies?.some(({ bytesPerSecond }) => bytesPerSecond > 0) ?? false
+/** Whether a range that one of these nodes holds is being copied. */
+async function isCopying(coordinator: ClientFlags, names: readonly string[]): Promise<boolean> {
+  const { nodes = [], copies = [] } = (await healthAt(coordinator)) ?? {}
+  const own = new Set(nodes.flatMap(({ name, stores }) => (names.includes(name) ? stores.map(({ id }) => id) : [])))
+  for (const { service, range } of copies.filter(({ bytesPerSecond }) => bytesPerSecond > 0)) {
+    const flags = { ...coordinator, store: service, timeout: POLL_TIMEOUT }
+    const description = await withClient(flags, (client) => client.describe({ rangeIds: [range] })).catch(() => null)
+    const copied = description && clusterView(description).ranges.find(({ id }) => id === range)
+    if (copied && [...copied.voters, ...copied.learners].some(({ store }) => own.has(store))) return true
+  }
+  return false
+}
 
 async function warnOfStoppedNodes(names: readonly string[], coordinator: ClientFlags): Promise<void> {
   const health = await healthAt(coordinator)
