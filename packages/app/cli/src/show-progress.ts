@@ -1,4 +1,4 @@
-/** Shows how far the nodes are with copying or verifying the ranges that a command waits for. */
+/** Shows how far the nodes are with copying, verifying or compacting the ranges that a command waits for. */
 import { formatSize, shortRangeId } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { type ClientFlags, withClient } from './client-options.ts'
@@ -32,11 +32,16 @@ export async function showingProgress<T>(flags: ClientFlags, watched: Watched, w
 
 async function progressLines(client: KvClient, rangeIds: Watched['rangeIds']): Promise<string[]> {
   const { nodes } = await client.describe({ timeoutMs: DESCRIBE_TIMEOUT_MS, ...(rangeIds && { rangeIds }) })
-  return nodes.flatMap(({ store }) =>
+  const compactions = nodes.flatMap(({ store }) => {
+    const bytes = store?.statistics?.['disk.compactedBytes']
+    return bytes ? `${store?.node} has compacted ${formatSize(bytes)}` : []
+  })
+  const replicas = nodes.flatMap(({ store }) =>
     (store?.ranges ?? []).flatMap(({ id, statistics }) => {
       const { copiedBytes, verifiedBytes } = statistics ?? {}
       const [verb, bytes] = copiedBytes ? ['received', copiedBytes] : ['verified', verifiedBytes]
       return bytes ? `${store?.node} has ${verb} ${formatSize(bytes)} of range ${shortRangeId(id ?? '')}` : []
     }),
   )
+  return [...replicas, ...compactions]
 }

@@ -197,3 +197,27 @@ test('the copy of another range does not extend a stuck cluster remove', async (
   await expect(removeN1(scene.c)).rejects.toThrow('n1 still holds ranges')
   expect(performance.now() - startMs).toBeLessThan(200_000)
 })
+
+/** The node's compaction takes 11 minutes. */
+async function slowCompaction(bytesPerMs: number): Promise<NodeCluster> {
+  const c = await startFilled(1)
+  const [{ storage }, startMs] = [c.named('n1'), performance.now()]
+  storage.compact = () => sleep(11 * 60_000).then(() => ({ bytesBefore: 2, bytesAfter: 1 }))
+  storage.compactedBytes = () => 1 + bytesPerMs * (performance.now() - startMs)
+  return c
+}
+
+test('range compact waits for a compaction that advances, and shows it', async () => {
+  expect(await run(await slowCompaction(1), 'range compact')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('kv.store: n1 has compacted'),
+  })
+})
+
+test.each([
+  ['range compact', 0, 'no progress'],
+  ['range compact --timeout 4s', 1, /deadline|within/i],
+])('%s gives up on a compaction at %d bytes per ms', async (command, bytesPerMs, reason) => {
+  const result = await run(await slowCompaction(bytesPerMs), command)
+  expect(result).toMatchObject({ code: 1, stdout: expect.stringMatching(reason) })
+})

@@ -132,6 +132,8 @@ export interface StoreStatistics {
   readonly 'disk.logStalledMs'?: number
   /** The bytes per second that compaction allows; present only while the store is in deep debt. */
   readonly 'disk.writeLimit'?: number
+  /** The size of the tables that a requested compaction has rewritten; present only while it runs. */
+  readonly 'disk.compactedBytes'?: number
   /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
   readonly 'disk.freeMin'?: number
   readonly 'cpu.cores'?: number

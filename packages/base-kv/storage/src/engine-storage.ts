@@ -40,7 +40,7 @@ export interface Disk {
   readonly keepAside: (data: RangeData, replica: ReplicaId) => Promise<void>
   /** Records store-wide corruption, so that it survives a crash before every replica is marked. */
   readonly recordCorruption: (reasons: readonly string[]) => Promise<void>
-  readonly compact: (slices: readonly EngineSlice[]) => Promise<Compacted>
+  readonly compact: (slices: readonly EngineSlice[], onStep: (bytes: number) => void) => Promise<Compacted>
   /** Stops background work on the databases, before they are closed. */
   readonly stopMaintenance: () => Promise<void>
   readonly release: () => Promise<void>
@@ -62,6 +62,8 @@ interface Parts {
 }
 
 export class EngineStorage implements Storage {
+  /** The requested compactions that have not ended, and the bytes rewritten since there was none. */
+  readonly #compactions = { count: 0, bytes: 0 }
   readonly #parts: Parts
   #identity: StoreIdentity
   /** Serializes writes of the identity. Never rejects. */
@@ -208,11 +210,25 @@ export class EngineStorage implements Storage {
 
   async compact(range?: RangeId): Promise<Compacted> {
     await this.data.flushNow()
-    if (range === undefined) return this.#parts.disk.compact([dataKeys.slots])
+    if (range === undefined) return this.#compact([dataKeys.slots])
     const stored = this.data.stored(range)
     if (stored === undefined) throw new KvError('NotFound', `no data of range ${range} on this store`)
     const slices = stored.segments.map(({ slot, boundary }) => slotRange(slot, boundary.start, boundary.end))
-    return this.#parts.disk.compact([...slices, slotRange(stored.localSlot, null, null)])
+    return this.#compact([...slices, slotRange(stored.localSlot, null, null)])
+  }
+
+  compactedBytes(): number {
+    return this.#compactions.bytes
+  }
+
+  async #compact(slices: readonly EngineSlice[]): Promise<Compacted> {
+    const compactions = this.#compactions
+    compactions.count++
+    try {
+      return await this.#parts.disk.compact(slices, (bytes) => (compactions.bytes += bytes))
+    } finally {
+      if (--compactions.count === 0) compactions.bytes = 0
+    }
   }
 
   /** Stops the store as a failed write does. */

@@ -201,6 +201,8 @@ export interface Storage {
    * @throws KvError NotFound, NoSpace (no room for the temporary files), Corrupt, TryLater (shutting down)
    */
   compact(range?: RangeId): Promise<Compacted>
+  /** The size of the tables that `compact` has rewritten so far; 0 while no call is in progress. */
+  compactedBytes?(): number
   /** The latest measurement. It is refreshed by `checkSpace`, and automatically before the disk could fill up. */
   readonly space: DiskSpace
   checkSpace(): Promise<DiskSpace>

@@ -70,9 +70,9 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
         isOnRecord = true
         return recordCorruption(directory, reasons)
       },
-      compact: (slices) => {
+      compact: (slices, onStep) => {
         assert(maintenance !== null, 'the storage is open')
-        return maintenance.compact(slices)
+        return maintenance.compact(slices, onStep)
       },
       stopMaintenance: async () => maintenance?.stop(),
       release: async () => {

@@ -125,6 +125,21 @@ test('a requested compaction frees overwritten values, even if both versions are
   await storage.close()
 })
 
+test('a requested compaction reports its progress until it ends', async () => {
+  await using folder = await temporaryFolder()
+  const storage = await filled(folder.path, MANUAL)
+  const reported: (number | undefined)[] = []
+  // The size is measured before the first step and after the last.
+  using _sizes = jest.spyOn(LevelEngine.prototype, 'approximateSize').mockImplementation(async () => {
+    return reported.push(storage.compactedBytes?.())
+  })
+  await storage.compact()
+  expect(reported[0]).toBe(0)
+  expect(reported.at(-1)).toBeGreaterThan(TOTAL)
+  expect(storage.compactedBytes?.()).toBe(0)
+  await storage.close()
+})
+
 test('an idle LevelDB log frees its compacted entries, over several batches', async () => {
   await using folder = await temporaryFolder()
   let storage = await open(folder.path, { logEngine: 'leveldb' })

@@ -176,6 +176,7 @@ export class Store {
     const leaving = this.#leaving
     const { pacer } = this.#parts
     const nowMs = clock.monotonicMs()
+    const compactedBytes = storage.compactedBytes?.() ?? 0
     const statistics = {
       'cpu.usage': cpuUsage(),
       'disk.free': space.freeBytes,
@@ -186,6 +187,7 @@ export class Store {
         'disk.logStalledMs': Math.round(nowMs - (log.busySinceMs ?? nowMs)),
       }),
       ...(pacer.isInDeepDebt && { 'disk.writeLimit': Math.ceil(pacer.limit.bytesPerSecond) }),
+      ...(compactedBytes > 0 && { 'disk.compactedBytes': compactedBytes }),
     }
     const lowSpace = space.low
     return {

@@ -3,9 +3,10 @@ import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base/in
 import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { describeCluster } from './describe-cluster.ts'
-import { TIMEOUT_MAX_MS } from './progress-deadline.ts'
+import { ProgressDeadline } from './progress-deadline.ts'
 import type { Router } from '../router.ts'
 
+const TIMEOUT_MS = 600_000
 const DESCRIBE_MS = 5_000
 
 export interface CompactOptions {
@@ -13,7 +14,7 @@ export interface CompactOptions {
   readonly rangeId?: string | undefined
   /** A node name, a store ID or a unique prefix of one. Default: every node. */
   readonly node?: string | undefined
-  /** Default: a day. A node finishes its compaction even after the timeout. */
+  /** Default: 10 minutes from each node's last progress. A node finishes its compaction even after the timeout. */
   readonly timeoutMs?: number | undefined
 }
 
@@ -29,11 +30,12 @@ export interface NodeCompaction {
 /** @throws KvError NotFound if no selected node holds the range; Unreachable if the node, or every node, does not respond */
 export async function compactStores(
   router: Router,
-  { rangeId, node, timeoutMs = TIMEOUT_MAX_MS }: CompactOptions,
+  { rangeId, node, timeoutMs }: CompactOptions,
 ): Promise<NodeCompaction[]> {
   if (rangeId !== undefined && !parseRangeId(rangeId))
     throw new KvError('BadRequest', `"${rangeId}" is not a valid range ID`)
-  const description = await describeCluster(router, Math.min(timeoutMs, DESCRIBE_MS))
+  const timeout = { timeoutMs: timeoutMs ?? TIMEOUT_MS, watchesCompaction: timeoutMs === undefined }
+  const description = await describeCluster(router, Math.min(timeout.timeoutMs, DESCRIBE_MS))
   const only = node === undefined ? undefined : findStore(description, node)
   const selected = description.nodes.filter(({ store }) => only === undefined || store?.id === only)
   if (selected.length === 0) {
@@ -49,7 +51,11 @@ export async function compactStores(
       try {
         const peer = peers.find((one) => one.address === address)
         if (error) throw peer ? new KvError(error.code, `node ${peer.node}: ${error.message}`) : error
-        const reply = await router.nodeAt(address).unary('/basekv.v1.BaseKVStore/Compact', request, timeoutMs)
+        const reply = await new ProgressDeadline(timeout, router).call(
+          address,
+          '/basekv.v1.BaseKVStore/Compact',
+          request,
+        )
         const { bytesBefore, bytesAfter } = v1.CompactReply.decode(reply)
         return [{ node: name, bytesBefore, bytesAfter, error: null }]
       } catch (thrown) {

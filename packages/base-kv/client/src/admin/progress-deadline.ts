@@ -1,19 +1,21 @@
-/** The deadline of a management call. If the call copies or verifies a range, the timeout can count from its last progress. */
+/** The deadline of a management call. If the call copies, verifies or compacts data, the timeout can count from its last progress. */
 import { KvError } from '@base-kv/base/internal'
 import { type ClusterDescription, describeCluster } from './describe-cluster.ts'
 import type { Router } from '../router.ts'
 import { CallAlarm } from '../wheel.ts'
 
 /** The longest timeout that the library accepts. */
-export const TIMEOUT_MAX_MS = 24 * 3_600_000
+const TIMEOUT_MAX_MS = 24 * 3_600_000
 const POLL_MAX_MS = 2_000
 /** A copy starts again when the leader changes. One that keeps starting again makes no progress. */
 const RESTARTS_MAX = 3
 
 export interface ProgressDeadlineOptions {
   readonly timeoutMs: number
-  /** The range whose progress restarts the timeout. Without it, the deadline is fixed. */
+  /** The range whose progress restarts the timeout. */
   readonly watchedRange?: string | undefined
+  /** Whether the progress of the called node's compaction restarts the timeout. If nothing is watched, the deadline is fixed. */
+  readonly watchesCompaction?: boolean
 }
 
 export class ProgressDeadline {
@@ -35,10 +37,11 @@ export class ProgressDeadline {
     return Math.max(this.sinceMs + this.#options.timeoutMs - this.#router.nowMs, 1)
   }
 
-  observe({ nodes }: ClusterDescription): void {
+  observe({ nodes }: Pick<ClusterDescription, 'nodes'>): void {
     for (const { store } of nodes) {
       const statistics = store?.ranges?.find(({ id }) => id === this.#options.watchedRange)?.statistics
-      const bytes = statistics?.copiedBytes ?? statistics?.verifiedBytes ?? 0
+      const compacted = this.#options.watchesCompaction ? store?.statistics?.['disk.compactedBytes'] : undefined
+      const bytes = compacted ?? statistics?.copiedBytes ?? statistics?.verifiedBytes ?? 0
       const last = this.#progress.get(store?.id) ?? { bytes: 0, restarts: 0 }
       const restarts = last.restarts + Number(bytes < last.bytes)
       if (bytes === 0 || bytes === last.bytes || restarts > RESTARTS_MAX) continue
@@ -49,15 +52,20 @@ export class ProgressDeadline {
 
   /** @throws KvError */
   async call(address: string, path: string, body: Uint8Array): Promise<Uint8Array> {
-    const { watchedRange, timeoutMs } = this.#options
+    const { watchedRange, watchesCompaction, timeoutMs } = this.#options
     const node = this.#router.nodeAt(address)
-    if (watchedRange === undefined) return node.unary(path, body, this.leftMs)
+    if (watchedRange === undefined && !watchesCompaction) return node.unary(path, body, this.leftMs)
     const router = this.#router
     const ended = new AbortController()
     const stalled = new Promise<null>((resolve) => {
       const pollMs = (): number => Math.min(POLL_MAX_MS, timeoutMs / 4, this.leftMs)
+      const describe = async (): Promise<Pick<ClusterDescription, 'nodes'>> => {
+        if (watchedRange !== undefined) return describeCluster(router, pollMs(), { rangeIds: [watchedRange] })
+        const { store } = await node.describeSome({ routes: true, limit: 1 }, pollMs())
+        return { nodes: store ? [{ address, store }] : [] }
+      }
       const poll = async (): Promise<void> => {
-        const description = await describeCluster(router, pollMs(), { rangeIds: [watchedRange] }).catch(() => null)
+        const description = await describe().catch(() => null)
         if (description) this.observe(description)
         if (this.leftMs <= 1) resolve(null)
         else if (!ended.signal.aborted && !router.isClosed) router.wheel.set(alarm, pollMs())

@@ -67,8 +67,8 @@ export class Maintenance {
     saveLater()
   }
 
-  compact(slices: readonly EngineSlice[]): Promise<Compacted> {
-    return this.#data.compact(slices)
+  compact(slices: readonly EngineSlice[], onStep: (bytes: number) => void): Promise<Compacted> {
+    return this.#data.compact(slices, onStep)
   }
 
   async stop(): Promise<void> {

@@ -90,16 +90,17 @@ export class SpaceReclaimer {
 
   /**
    * Compacts these slices at full speed, after earlier requests.
+   * @param onStep gets the size of the tables that each step has rewritten
    * @throws KvError NoSpace, Corrupt, TryLater
    */
-  compact(slices: readonly EngineSlice[]): Promise<Compacted> {
+  compact(slices: readonly EngineSlice[], onStep?: (bytes: number) => void): Promise<Compacted> {
     if (this.#requestCount >= REQUESTS_MAX)
       return Promise.reject(new KvError('TryLater', 'too many pending compactions'))
     this.#requestCount++
     const done = this.#requests.then(async () => {
       await this.#prepare(this.#requested)
       const bytesBefore = await this.#sizeOf(slices)
-      for (const slice of slices) await this.#compact(slice, this.#requested)
+      for (const slice of slices) await this.#compact(slice, this.#requested, { onStep })
       return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
     })
     this.#requests = done.catch(() => {}).finally(() => this.#requestCount--)
@@ -145,7 +146,7 @@ export class SpaceReclaimer {
       this.#spans.byPrefix.delete(prefix)
       try {
         await this.#prepare(this.#automatic)
-        await this.#compact(sliceOf(span), this.#automatic, this.#throttle)
+        await this.#compact(sliceOf(span), this.#automatic, { throttle: this.#throttle })
       } catch (thrown) {
         this.#spans.add(span.first, span.last, span.bytes)
         throw thrown
@@ -166,13 +167,18 @@ export class SpaceReclaimer {
     await engine.flushMemtable()
   }
 
-  async #compact(slice: EngineSlice, timer: TaskTimer, throttle?: WorkThrottle): Promise<void> {
+  async #compact(
+    slice: EngineSlice,
+    timer: TaskTimer,
+    { throttle, onStep }: { readonly throttle?: WorkThrottle; readonly onStep?: ((bytes: number) => void) | undefined },
+  ): Promise<void> {
     const { engine, clock, space } = this.#deps
     for (const { start, end, bytes } of await compactionSteps(engine, slice)) {
       timer.throwIfStopped()
       await this.#requireSpace(bytes)
       const startMs = clock.monotonicMs()
       await engine.rewriteRange(start, end)
+      onStep?.(bytes)
       const { low } = await space.check()
       await timer.sleep(low || !throttle ? 0 : throttle.pauseAfter(clock.monotonicMs() - startMs))
     }
