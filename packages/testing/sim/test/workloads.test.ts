@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { WorkloadResult } from '../src/balance/workload-command.ts'
+import { runWorkload } from '../src/balance/workload-run.ts'
 import { workloadResults } from './workload-results.ts'
 
 test('balancers meet the targets under bursts and hot spots', async () => {
@@ -32,6 +33,28 @@ test('six nodes stay at two ranges although the split was uneven', async () => {
   for (const { on } of await workloadResults(['grow-uneven'], 3))
     expect(on).toMatchObject({ ranges: 2, splits: 1, merges: 0, copies: 3 })
 }, 300_000)
+
+test.each([1, 2, 3])(
+  'leaders are evenly spread after three nodes grow to seven (seed %i)',
+  (seed) => {
+    const nodes = [1, 2, 3, 4, 5, 6, 7]
+    const writes = { keysPerSecond: 5_000, writeShare: 0.9, costPerKey: 1.27, shareBefore: (at: number) => at }
+    const load = { seconds: 500, phaseS: Infinity, noise: 0.2, streams: () => [writes], bytes: () => 400e6 }
+    const cluster = { name: 'seven', about: '', nodes: 3, ranges: 1, events: [{ atS: 60, start: nodes.slice(3) }] }
+    let led: number[] = []
+    runWorkload(
+      { ...cluster, ...load },
+      {
+        seed,
+        balances: true,
+        observe: (_, { ranges }) => void (led = nodes.map((n) => ranges.filter(({ leader }) => leader === n).length)),
+      },
+    )
+    expect(led.filter(Boolean).length).toBeGreaterThan(3)
+    expect(Math.max(...led) - Math.min(...led)).toBeLessThanOrEqual(1)
+  },
+  300_000,
+)
 
 test('saturated nodes merge large ranges whose boundaries gain nothing, and do not split them again', async () => {
   const [result] = await workloadResults(['oversplit-large'])

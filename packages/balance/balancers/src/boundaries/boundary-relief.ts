@@ -205,10 +205,10 @@ export class BoundaryRelief {
       ]
       const peakWith = (option: Piece): number =>
         replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, rounds))))
-      const targets = (copies ? this.#otherVoters(piece, loads, placed) : []).filter((voters) =>
+      const target = (copies ? this.#otherVoters(piece, loads, placed) : []).find((voters) =>
         narrowsGap(piece, voters, loads, sorted.slice(at)),
       )
-      const options = [piece.voters, ...targets].flatMap((voters) =>
+      const options = (target ? [piece.voters, target] : [piece.voters]).flatMap((voters) =>
         this.#view.disabledMoves?.transfers
           ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
           : voters.flatMap((leader) =>
@@ -227,7 +227,7 @@ export class BoundaryRelief {
     return { peak, bytes }
   }
 
-  /** The voters around the lightest store that lacks the piece: those of its busy ranges, as in a copyset, or else the lightest. */
+  /** Sets of voters around the lightest store that lacks the piece: first those of its busy ranges, as in a copyset, then the lightest. */
   #otherVoters({ voters, learners }: Piece, loads: NodeLoads, placed: readonly Piece[]): (readonly StoreId[])[] {
     const lightest = (stores: readonly StoreId[], beside: readonly StoreId[]): StoreId | undefined =>
       leastOf(stores, (id) => [this.#domains.overlap(id, beside), loads.of(id, 0)], compareText)
@@ -240,10 +240,10 @@ export class BoundaryRelief {
             [],
           )
     if (first === undefined) return []
-    const free = [...new Set([...this.#mayHost, ...voters])]
     const known = [...loads.heldBy(first), ...placed].find((piece) => piece.voters.includes(first))?.voters
     // `replica-count` keeps to the set even if its leader has no CPU time to spare.
-    if (known?.every((id) => voters.includes(id) || this.#healthy.has(id))) return [known]
+    const sets = known?.every((id) => voters.includes(id) || this.#healthy.has(id)) ? [known] : []
+    const free = [...new Set([...this.#mayHost, ...voters])]
     const set = [first]
     while (set.length < voters.length)
       set.push(
@@ -252,7 +252,9 @@ export class BoundaryRelief {
           set,
         ) as StoreId,
       )
-    return this.#domains.totalOverlap(set) <= this.#domains.totalOverlap(voters) ? [set] : []
+    // Once there are copysets, `replica-count` moves a range from one to another, and not replica by replica.
+    const isPartial = sets.length > 0 && set.some((id) => voters.includes(id))
+    return isPartial || this.#domains.totalOverlap(set) > this.#domains.totalOverlap(voters) ? sets : [...sets, set]
   }
 
   /** Whether a boundary of this range costs clients throughput, and not only idle time. */
@@ -294,18 +296,18 @@ export class BoundaryRelief {
 }
 
 /**
- * Whether the move leaves its stores no further apart than they were. `replica-count` makes no other, however well it would
- * spread the leaders.
+ * Whether each replica that moves leaves its source and its target no further apart than they were. `replica-count` makes no other
+ * move, however well it would spread the leaders.
  * @param unplaced the pieces that `loads` lacks, including this one
  */
 function narrowsGap(piece: Piece, next: readonly StoreId[], loads: NodeLoads, unplaced: readonly Piece[]): boolean {
   const share = replicaShareOf(piece)
   const heldBy = (id: StoreId): number =>
     unplaced.reduce((sum, one) => sum + (one.voters.includes(id) ? replicaShareOf(one) : 0), loads.replicaLoadOf(id))
-  let gap = 0
-  for (const id of piece.voters) if (!next.includes(id)) gap += heldBy(id) / loads.speedOf(id)
-  for (const id of next) if (!piece.voters.includes(id)) gap -= (heldBy(id) + share) / loads.speedOf(id)
-  return Math.round(gap) >= 0
+  const ascending = (stores: readonly StoreId[], except: readonly StoreId[], added: number): number[] =>
+    stores.flatMap((id) => (except.includes(id) ? [] : (heldBy(id) + added) / loads.speedOf(id))).sort((a, b) => a - b)
+  const sources = ascending(piece.voters, next, 0)
+  return ascending(next, piece.voters, share).every((target, at) => Math.round((sources[at] ?? 0) - target) >= 0)
 }
 
 /** Runs `read` while `loads` has `next` instead of `old`. */
