@@ -84,7 +84,7 @@ export class ReadAhead {
     const [page] = await Promise.all([
       retryWhileOpen(link.client, () => queue.peek(this.#next)),
       // The first page would otherwise wait for this write after it has been read.
-      this.#isUseful && this.#next >= record.unmarkedEnd && record.saveUnmarkedEnd(this.#next + RECORDED_BEYOND),
+      this.#next >= record.unmarkedEnd && record.saveUnmarkedEnd(this.#next + RECORDED_BEYOND),
     ])
     if (link.client.closed) return
     const last = page.at(-1)?.sequence ?? -1
