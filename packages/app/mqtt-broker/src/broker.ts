@@ -8,12 +8,18 @@ import { type BrokerState, openBrokerState } from '@base-kv/broker-state/interna
 import { type FollowedFiles, processLimits, realClock, realTimers } from '@base-kv/config/internal'
 import { answerQuestions, ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
-import { expiryMsOf, parseCertificates, type TlsOptions, transportOf } from '@base-kv/rpc/internal'
+import {
+  type ClientLog,
+  clientLog,
+  expiryMsOf,
+  parseCertificates,
+  type TlsOptions,
+  transportOf,
+} from '@base-kv/rpc/internal'
 import { Access } from './access.ts'
 import { createAdminServer } from './admin-server.ts'
 import { Admission } from './admission.ts'
 import { ClientCas } from './client-cas.ts'
-import { type ClientLog, clientLog } from './client-log.ts'
 import { type Peer, reportOf } from './client-report.ts'
 import { ClusterProbe, untilClusterAnswers } from './cluster-probe.ts'
 import type { BrokerConfig } from './config.ts'

@@ -2,7 +2,7 @@
 import { type OverflowedLimit, Reason } from '@base-kv/mqtt-engine/internal'
 import prometheus from 'prom-client'
 import { DROP_REASONS } from './admission.ts'
-import { safeText } from './client-log.ts'
+import { safeText } from '@base-kv/rpc/internal'
 
 /** Bounds the number of time series for each limit. Further clients share an empty label. */
 const NAMED_CLIENTS_MAX = 1_000

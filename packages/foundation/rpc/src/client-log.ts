@@ -1,6 +1,6 @@
-/** Log lines about clients. Their text is shortened and escaped, and the warnings that they can cause are throttled. */
+/** Log lines about MQTT clients, for brokers and nodes. Their text is shortened and escaped, and the warnings that they can cause are throttled. */
 import { type Log, type LogFields, silentLog } from '@base-kv/base/internal'
-import { throttledWarn } from '@base-kv/rpc/internal'
+import { throttledWarn } from './throttled-warn.ts'
 
 const TEXT_MAX = 256
 /** JSON leaves C1 controls, line separators and bidirectional overrides as they are. */
