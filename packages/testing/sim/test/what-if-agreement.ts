@@ -8,8 +8,8 @@ import type { Trial } from './what-if-trial.ts'
 const BAND = { idle: 0.08, loaded: 0.25 }
 /** Moves that start before a node knows all of a change are detours. They may add this share, and one more range. */
 const DETOUR_SHARE = 0.25
-/** Under load, a node that is overloaded while moves are in progress may split a range: this share of them, and one more. */
-const LOAD_SPLIT_SHARE = 0.2
+/** Under load, the order of the moves decides which splits pay. The ranges may differ by this share of the higher count, and one more. */
+const LOAD_SPLIT_SHARE = 0.25
 const VOTERS = 3
 /** With the caveat that says so, moves between one split, loss or join and the next may add this share of the stored bytes. */
 const UNEVEN_SHARE = 0.25
@@ -29,8 +29,11 @@ export function disagreementsOf({ about, load, largestMib, projection, projected
 
   compare('nodes', projected.mib.length, actual.mib.length, 0)
   compare('lost quorums', projected.lostQuorums, actual.lostQuorums, 0)
+  // Large idle neighbours merge only if they are on the same nodes, which a move can bring about.
+  const chanceMerges = actual.copiedMib > 0 && actual.ranges < projected.ranges ? 1 : 0
+  const loadSplits = 1 + LOAD_SPLIT_SHARE * Math.max(projected.ranges, actual.ranges)
   if (!isSkewed && !merges && !warns('close to the size limit'))
-    compare('ranges', projected.ranges, actual.ranges, load === 'idle' ? 0 : 1 + LOAD_SPLIT_SHARE * actual.ranges)
+    compare('ranges', projected.ranges, actual.ranges, load === 'idle' ? chanceMerges : loadSplits)
   for (const [i, mib] of isFrozen ? [] : actual.mib.entries()) {
     compare(`MiB of node ${i}`, projected.mib[i]!, mib, largestMib + band * mean(actual.mib))
     // Each range more or less accounts for one replica.
