@@ -22,6 +22,7 @@ export const slowUnitFiles: readonly string[] = [
     'degraded',
     'fault-matrix',
     'feature-levels',
+    'long-commands',
     'machines',
     'outages',
     'planned-changes',

@@ -149,22 +149,23 @@ async function stuckBesideCopy(seconds: number) {
   return { c, ...slow }
 }
 
-/** As `node decommission n1`, with a default timeout of 20 s instead of an hour. */
-async function decommission(c: NodeCluster): Promise<void> {
+/** As `node decommission n1`, with a default timeout of 20 s instead of an hour. It returns the progress lines. */
+async function decommission(c: NodeCluster): Promise<string> {
   useCluster(c)
-  using _progress = jest.spyOn(process.stderr, 'write').mockReturnValue(true)
+  using progress = jest.spyOn(process.stderr, 'write').mockReturnValue(true)
   using _result = jest
     .spyOn(process.stdout, 'write')
     .mockImplementation((_, done) => (typeof done === 'function' && done(), true))
   const endpoints = c.nodes.map(({ address }) => address).join()
   const flags = { endpoints, wait: true, timeout: '20s', isTimeoutDefault: true, output: 'raw' }
   await changeLifecycle('decommission', ['n1'], flags)
+  return progress.mock.calls.join('')
 }
 
-test('a decommission waits for a copy that outlasts its default timeout', async () => {
+test('a decommission waits for a copy that outlasts its default timeout, and shows it', async () => {
   const { c } = await oneRangeOnN1('right')
   using _slow = slowCopies(50)
-  await decommission(c)
+  expect(await decommission(c)).toMatch(/kv\.store: n\d has received /)
 })
 
 test('the copy of another range does not extend a stuck decommission', async () => {
@@ -185,10 +186,12 @@ async function removeN1(c: NodeCluster): Promise<void> {
   await remove(folder, 'n1', () => {}, 100_000).finally(() => rmSync(folder, { recursive: true }))
 }
 
-test('cluster remove waits for a long copy', async () => {
+test('cluster remove waits for a long copy, and shows it', async () => {
   const { c } = await oneRangeOnN1('right')
   using _slow = slowCopies(200)
+  using progress = jest.spyOn(process.stderr, 'write').mockReturnValue(true)
   await removeN1(c)
+  expect(progress.mock.calls.join('')).toMatch(/kv\.store: n\d has received /)
 })
 
 test('the copy of another range does not extend a stuck cluster remove', async () => {

@@ -23,6 +23,7 @@ import { callAdmin } from '../call-admin.ts'
 import { warnOfTooFewNodes } from '../commands/lifecycle.ts'
 import { poll } from '../poll.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
+import { showingProgress } from '../show-progress.ts'
 import { removeBroker } from './brokers.ts'
 import {
   clusterCommand,
@@ -77,8 +78,10 @@ export async function remove(
     for (const { client } of clients) requireSafeMoves(await observe(client), folder, name)
     // Empty stores too, or the others would expect them back. `emptyStore` reports a failure that matters.
     await Promise.allSettled(clients.map(({ storeName }) => markLeaving(node, storeName)))
-    for (const { client, storeName } of clients)
-      await emptyStore(client, { folder, name, storeName, movedWithinMs }, say)
+    for (const { client, storeName } of clients) {
+      const emptying = emptyStore(client, { folder, name, storeName, movedWithinMs }, say)
+      await showingProgress({ endpoints: endpoints.join(), store: storeName }, {}, emptying)
+    }
   } finally {
     for (const { client } of clients) client.close()
   }

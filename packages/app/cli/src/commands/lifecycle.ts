@@ -8,6 +8,7 @@ import { type ClientFlags, parseDuration, withClient } from '../client-options.t
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
+import { showingProgress } from '../show-progress.ts'
 
 const POLL_MS = 500
 const POLL_TIMEOUT = '10s'
@@ -67,7 +68,16 @@ function explainEarlierRelease(thrown: unknown, selection: Selection): unknown {
 
 const showNames = (node: string): string => node.replaceAll(',', ', ')
 
-export async function changeLifecycle(
+export function changeLifecycle(
+  action: keyof typeof actions,
+  names: readonly string[],
+  flags: LifecycleFlags,
+): Promise<void> {
+  const changing = changeAndWait(action, names, flags)
+  return action === 'decommission' ? showingProgress(flags, {}, changing) : changing
+}
+
+async function changeAndWait(
   action: keyof typeof actions,
   names: readonly string[],
   flags: LifecycleFlags,
