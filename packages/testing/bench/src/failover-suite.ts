@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Child, Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
+import { SerialPuts, SteadyPuts } from './failover-clients.ts'
 import { Connection } from './load/connection.ts'
 import { splitKeys } from './load/data-set.ts'
 import { put } from './load/requests.ts'
@@ -24,12 +25,8 @@ const FAULTS = {
 } as const
 type Signal = (typeof FAULTS)[keyof typeof FAULTS]
 
-/** Between two puts of one key. With many keys it is longer, so that the load stays light. */
-const putIntervalMs = (keyCount: number): number => Math.max(5, 2 * keyCount)
 /** Of load before each fault. A restarted node catches up meanwhile. */
 const STEADY_MS = 2_000
-/** A node closes a connection that exceeds its limit of concurrent calls. */
-const CALLS_PER_CONNECTION_MAX = 200
 const RECOVERS_WITHIN_MS = 60_000
 
 export interface FailoverResults {
@@ -37,8 +34,18 @@ export interface FailoverResults {
   readonly machine: Machine
   readonly rounds: number
   readonly versions: Readonly<Record<string, string>>
-  /** The outage of each round in milliseconds, by fault and system. */
-  readonly outages: Readonly<Record<string, Readonly<Record<string, readonly number[]>>>>
+  /** For a client that does not wait for its earlier puts. */
+  readonly outages: Outages
+  /** For a client that writes one key at a time. */
+  readonly serialOutages: Outages
+}
+
+/** The outage of each round in milliseconds, by fault and system. */
+type Outages = Readonly<Record<string, Readonly<Record<string, readonly number[]>>>>
+
+interface Outage {
+  readonly steadyMs: number
+  readonly serialMs: number
 }
 
 interface Subject {
@@ -63,18 +70,20 @@ export async function runFailoverBench(options: BenchOptions, { say, signal }: B
     await sleep(1_000 * warmUpSeconds)
   }
   const outages: Record<string, Record<string, number[]>> = {}
+  const serialOutages: typeof outages = {}
   for (let round = 0; round < rounds; round++) {
     for (const [fault, faultSignal] of Object.entries(FAULTS)) {
       for (const subject of subjects) {
-        const outageMs = Math.round(await measureOutage(subject, faultSignal, round))
-        ;((outages[fault] ??= {})[subject.label] ??= []).push(outageMs)
-        say(`${fault}, ${subject.label}: ${outageMs} ms`)
+        const { steadyMs, serialMs } = await measureOutage(subject, faultSignal, round)
+        ;((outages[fault] ??= {})[subject.label] ??= []).push(steadyMs)
+        ;((serialOutages[fault] ??= {})[subject.label] ??= []).push(serialMs)
+        say(`${fault}, ${subject.label}: ${steadyMs} ms, and ${serialMs} ms for one put at a time`)
       }
     }
   }
   for (const { system } of subjects) await system.close()
   const versions = Object.fromEntries(subjects.map(({ label, system }) => [label, system.version]))
-  return { startedAt: run.startedAt, machine: run.machine, rounds, versions, outages }
+  return { startedAt: run.startedAt, machine: run.machine, rounds, versions, outages, serialOutages }
 }
 
 async function startSubjects({ sides, rangeCounts, baseline }: BenchOptions, children: Children): Promise<Subject[]> {
@@ -108,21 +117,25 @@ async function startSubjects({ sides, rangeCounts, baseline }: BenchOptions, chi
 
 /**
  * Causes one fault and ends it.
- * @returns the longest time for which one of the victim's ranges acknowledged no put
+ * @returns for each client, the longest time for which one of its keys had no put acknowledged
  */
-async function measureOutage({ system, prepare }: Subject, signal: Signal, round: number): Promise<number> {
+async function measureOutage({ system, prepare }: Subject, signal: Signal, round: number): Promise<Outage> {
   const { victim, keys } = await prepare()
   const survivors = system.endpoints.filter((_, at) => system.nodes[at] !== victim)
-  let outageMs: number
+  const address = survivors[round % survivors.length] ?? ''
+  let outage: Outage
   {
-    using load = new SteadyPuts(system, survivors[round % survivors.length] ?? '', keys)
+    using steady = new SteadyPuts(system, address, keys)
+    using serial = new SerialPuts(system, address, keys[0] ?? 0)
     await sleep(STEADY_MS)
     const faultMs = performance.now()
     process.kill(victim.pid, signal)
     if (signal !== 'SIGSTOP') await victim.exited()
     const goneMs = performance.now()
-    await until('a put after the fault', RECOVERS_WITHIN_MS, async () => load.hasServedSince(goneMs) || undefined)
-    outageMs = Math.max(...load.acknowledged.map((timesMs) => longestGapMs(timesMs, faultMs)))
+    const haveServed = (): boolean => steady.hasServedSince(goneMs) && serial.hasServedSince(goneMs)
+    await until('a put after the fault', RECOVERS_WITHIN_MS, async () => haveServed() || undefined)
+    const gapMs = (timesMs: readonly number[]): number => Math.round(longestGapMs(timesMs, faultMs))
+    outage = { steadyMs: Math.max(...steady.acknowledged.map(gapMs)), serialMs: gapMs(serial.acknowledged) }
   }
   if (signal === 'SIGSTOP') process.kill(victim.pid, 'SIGCONT')
   else victim.restart()
@@ -131,7 +144,7 @@ async function measureOutage({ system, prepare }: Subject, signal: Signal, round
     const connection = new Connection(system.endpoints[system.nodes.indexOf(victim)] ?? '')
     return (await connection.call(put(system.side, 0)).finally(() => connection.close())) || undefined
   })
-  return outageMs
+  return outage
 }
 
 /** The longest interval between consecutive times, of those intervals that end after `fromMs`. */
@@ -143,65 +156,24 @@ export const longestGapMs = (timesMs: readonly number[], fromMs: number): number
   )
 
 /**
- * Puts each key at a fixed interval, without waiting for earlier puts. A put that went to the failed leader can wait for seconds in
- * either system, so a serial client would measure its own timeout.
- */
-class SteadyPuts implements Disposable {
-  /** For each key, when its puts were acknowledged. */
-  readonly acknowledged: readonly number[][]
-  /** For each key, when the newest of its acknowledged puts was sent. */
-  readonly #servedMs: number[]
-  readonly #connections: { readonly connection: Connection; calls: number }[] = []
-  readonly #timer: NodeJS.Timeout
-  #failure: unknown
-
-  constructor({ side }: System, address: string, keys: readonly number[]) {
-    this.acknowledged = keys.map(() => [])
-    this.#servedMs = keys.map(() => 0)
-    const send = async (key: number, at: number): Promise<void> => {
-      const sentMs = performance.now()
-      let free = this.#connections.find(({ calls }) => calls < CALLS_PER_CONNECTION_MAX)
-      if (!free) this.#connections.push((free = { connection: new Connection(address), calls: 0 }))
-      free.calls++
-      const isAcknowledged = await free.connection.call(put(side, key))
-      free.calls--
-      if (!isAcknowledged) return
-      this.acknowledged[at]?.push(performance.now())
-      this.#servedMs[at] = Math.max(this.#servedMs[at] ?? 0, sentMs)
-    }
-    this.#timer = setInterval(
-      () => void Promise.all(keys.map(send)).catch((thrown: unknown) => (this.#failure = thrown)),
-      putIntervalMs(keys.length),
-    )
-  }
-
-  /** @throws if the connection has closed */
-  hasServedSince(sinceMs: number): boolean {
-    if (this.#failure) throw this.#failure
-    return this.#servedMs.every((sentMs) => sentMs > sinceMs)
-  }
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer)
-    for (const { connection } of this.#connections) connection.close()
-  }
-}
-
-/**
  * Each ratio compares the median before it with etcd's.
  * @param hasSpread adds the shortest and the longest outage
  */
-export function failoverTable({ outages }: FailoverResults, hasSpread = true): Table {
+export function failoverTable({ outages, serialOutages }: FailoverResults, hasSpread = true): Table {
   const labels = Object.keys(Object.values(outages)[0] ?? {})
   const hasRatio = (label: string): boolean => label !== 'etcd' && labels.includes('etcd')
-  const rows = Object.entries(outages).map(([fault, bySystem]) => [
-    fault,
+  const row = (fault: string, client: string, bySystem: Outages[string] = {}): string[] => [
+    `${fault}: ${client}`,
     ...labels.flatMap((label) => {
       const all = bySystem[label] ?? []
       const spread = hasSpread ? ` (${count(Math.min(...all))} to ${count(Math.max(...all))})` : ''
       const cell = `${count(median(all))}${spread}`
       return hasRatio(label) ? [cell, roughRatio(median(bySystem['etcd'] ?? []), median(all))] : [cell]
     }),
+  ]
+  const rows = Object.keys(outages).flatMap((fault) => [
+    row(fault, 'new puts', outages[fault]),
+    row(fault, 'one put at a time', serialOutages[fault]),
   ])
   return [
     [

@@ -7,7 +7,7 @@ import type { Machine } from '../machine.ts'
 import { type BenchOptions, mqttCases } from '../options.ts'
 import { startOurs } from '../our-cluster.ts'
 import { cpuSeconds } from '../process-stat.ts'
-import { columns, count, type Table } from '../report.ts'
+import { columns, count, roughRatio, type Table } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { median } from '../statistics.ts'
 import { beginRun, checkCheckout, CLONE, versionOf } from '../suite-run.ts'
@@ -175,7 +175,7 @@ async function measureIdle(ports: BrokerPorts, nodes: readonly Child[]): Promise
 const ratioRow = (name: string, one: readonly number[], other: readonly number[] = []): string[] => [
   name,
   count(median(one)),
-  ...(other.length > 0 ? [count(median(other)), (median(one) / median(other)).toFixed(2)] : ['-', '-']),
+  ...(other.length > 0 ? [count(median(other)), roughRatio(median(one), median(other))] : ['-', '-']),
 ]
 
 const scaleRows = (results: readonly ScaleResult[] = []): string[][] =>
