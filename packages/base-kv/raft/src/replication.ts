@@ -168,11 +168,11 @@ export function onFollowerAlive(core: Core, leading: LeaderState, peer: PeerProg
   peer.respondedMs = core.nowMs
   peer.syncMs = syncMs
   const isBehind = peer.match < core.log.last
-  if (peer.state === 'probe') peer.paused = false
-  else if (peer.state === 'snapshot') {
+  if (peer.state === 'snapshot') {
     // The offer may be lost, or the pull failed.
     if (core.nowMs - peer.offeredMs >= core.options.electionTimeoutMs) offerSnapshot(core, peer)
-  } else if (isBehind && peer.match === peer.matchAtHeartbeat) {
+  } else if (peer.state === 'probe' ? peer.paused : isBehind && peer.match === peer.matchAtHeartbeat) {
+    // Without entries, because heartbeats overtake appends: those that were sent may still be on their way.
     if (peer.next - 1 < core.log.snapshotIndex) offerSnapshot(core, peer)
     else sendAppend(core, peer, noEntries)
   }
