@@ -15,10 +15,13 @@ import { type Message, MessageType } from './types.ts'
 /** Election timeouts of inactivity before the leader proposes hibernation. */
 const IDLE_ELECTION_TIMEOUTS = 2
 
+export const isAskingToHibernate = ({ nowMs, options }: Core, { sleepSentMs }: LeaderState): boolean =>
+  nowMs - sleepSentMs < options.electionTimeoutMs
+
 /** Asks the followers of an idle group to hibernate. Called after each heartbeat. */
 export function proposeHibernation(core: Core, leading: LeaderState): void {
   // Ask at most once per election timeout: while one follower keeps declining, each heartbeat wakes the others again.
-  if (core.nowMs - leading.sleepSentMs < core.options.electionTimeoutMs || !canHibernate(core, leading)) return
+  if (isAskingToHibernate(core, leading) || !canHibernate(core, leading)) return
   leading.sleepSentMs = core.nowMs
   // Postpone the next heartbeat, which would wake the followers. With many groups, responses can take over an interval.
   leading.heartbeatDueMs = core.nowMs + core.options.electionTimeoutMs / 2

@@ -6,7 +6,7 @@ import { assert, limits, type LogIndex, type Random, type StoreId, type Term } f
 import { Core } from './core.ts'
 import { campaign, onVotePersisted, tallyPreVotes } from './election.ts'
 import { installSnapshot } from './follower.ts'
-import { proposeHibernation, wakeUp } from './hibernation.ts'
+import { isAskingToHibernate, proposeHibernation, wakeUp } from './hibernation.ts'
 import { forgetLeader } from './lost-leader.ts'
 import { changeMembers, quorumIndex } from './membership.ts'
 import { quorumValue } from './quorum.ts'
@@ -316,7 +316,9 @@ class Raft implements RaftMachine {
     abortLateTransfer(core, leading)
     giveWayIfStuck(core, leading, hasWork)
     if (nowMs < leading.heartbeatDueMs) return
-    if (needsRounds(core, leading) || !leading.voters.some((peer) => isShared(core, peer))) {
+    // A follower that has agreed to hibernate refuses shared heartbeats, which the leader learns only a round trip later.
+    const isSharing = !isAskingToHibernate(core, leading) && leading.voters.some((peer) => isShared(core, peer))
+    if (needsRounds(core, leading) || !isSharing) {
       sendHeartbeats(core, leading)
       joinRound(core, leading)
       leading.dirty = true
