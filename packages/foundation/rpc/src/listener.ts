@@ -29,6 +29,8 @@ export interface ServerConnection {
   callsMax?: number
   /** `performance.now()` when the connection was accepted or its last call ended. */
   usedAt: number
+  /** `performance.now()` when the client was last told that its requests are arriving. */
+  confirmedAt?: number
   /** Reply bytes that the client has not taken yet. */
   unreadBytes: number
 }

@@ -2,12 +2,16 @@
 import { KvError } from '@base-kv/base/internal'
 import type grpc from '@grpc/grpc-js'
 import type { ServerHttp2Stream } from 'node:http2'
+import type { ServerConnection } from './listener.ts'
 import type { Method } from './method-table.ts'
 import type { ServerBudget } from './server-budget.ts'
 
 const PREFIX_BYTES = 5
 /** A chunk may hold the end of one message and the start of the next. */
 const CHUNK_BYTES_MAX = 64 * 1024
+/** A client is pinged when this much has arrived on a call, but at most once per interval. */
+const PING_AFTER_BYTES = 16 * 1024
+const PING_INTERVAL_MS = 250
 
 export interface RequestSink {
   received(request: Buffer): void
@@ -18,6 +22,7 @@ export interface RequestSink {
 interface RequestReaderDeps {
   readonly call: grpc.ServerInterceptingCallInterface
   readonly stream: ServerHttp2Stream
+  readonly connection: ServerConnection
   readonly budget: ServerBudget
   readonly sink: RequestSink
 }
@@ -30,6 +35,7 @@ export class RequestReader {
   readonly #isCompressed: boolean
   readonly #deps: RequestReaderDeps
   #chargedBytes = 0
+  #unconfirmedBytes = 0
   /** What grpc-js has delivered and the sink has not taken. */
   #next: Buffer | 'end' | undefined
   #isReading = false
@@ -112,9 +118,25 @@ export class RequestReader {
     const announced = this.totalBytes === 0 && chunk.length >= PREFIX_BYTES ? chunk.readUInt32BE(1) : 0
     this.totalBytes += chunk.length
     this.partialBytes += chunk.length
+    this.#confirmArrival(chunk.length)
     if (announced > requestBytesMax) this.#refuseSize(announced)
     else if (this.partialBytes > requestBytesMax + CHUNK_BYTES_MAX) this.#refuseSize(`at least ${this.partialBytes}`)
     else this.#charge(this.partialBytes)
+  }
+
+  /**
+   * A client drops a connection on which nothing arrives, and its own ping waits for the data before it. On a long link, a large
+   * request takes seconds, so the server has to show that it is alive meanwhile.
+   */
+  #confirmArrival(bytes: number): void {
+    this.#unconfirmedBytes += bytes
+    if (this.#unconfirmedBytes < PING_AFTER_BYTES) return
+    this.#unconfirmedBytes = 0
+    const nowMs = performance.now()
+    const { connection, stream } = this.#deps
+    if (nowMs - (connection.confirmedAt ?? -Infinity) < PING_INTERVAL_MS || stream.session?.destroyed !== false) return
+    connection.confirmedAt = nowMs
+    stream.session.ping(() => {})
   }
 
   #charge(bytes: number): void {

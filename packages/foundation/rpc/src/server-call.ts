@@ -62,10 +62,11 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
     this.#method = method
     this.#incoming = incoming
     this.#deps = deps
-    const { stream, headers, timeoutMs } = incoming
+    const { stream, headers, timeoutMs, connection } = incoming
     this.#deadlineAt = timeoutMs === Infinity ? Infinity : performance.now() + timeoutMs
     const isCompressed = (headers['grpc-encoding'] ?? 'identity') !== 'identity'
-    this.#reader = new RequestReader(method, isCompressed, { call: deps.call, stream, budget: deps.budget, sink: this })
+    const { call, budget } = deps
+    this.#reader = new RequestReader(method, isCompressed, { call, stream, connection, budget, sink: this })
     stream.on('close', () => this.#closed())
     // A paused stream that the client resets with NO_ERROR would never close.
     stream.on('aborted', () => setImmediate(() => stream.destroy()))
@@ -95,6 +96,10 @@ export class ServerCall implements CallContext, BidiStream, RequestSink {
 
   get transport(): Transport {
     return this.#incoming.connection.transport
+  }
+
+  get receivedBytes(): number {
+    return this.#reader.totalBytes
   }
 
   get cancelled(): boolean {

@@ -307,6 +307,30 @@ test('a slow response does not count as silence', async () => {
   expect(await reply).toEqual(hi)
 })
 
+test('a request that takes long to arrive does not count as silence', async () => {
+  useSimulatedTime()
+  const { port } = parseAddress((await start()).address)
+  // It forwards 8 KiB of the request every 20 ms, and the responses at once.
+  const proxy = net.createServer({ noDelay: true }, (near) => {
+    const far = net.connect({ port, host: '127.0.0.1', noDelay: true })
+    let waiting = Buffer.alloc(0)
+    const timer = setInterval(() => {
+      far.write(waiting.subarray(0, 8 * 1024))
+      waiting = waiting.subarray(8 * 1024)
+    }, 20)
+    near.on('data', (bytes: Buffer) => (waiting = Buffer.concat([waiting, bytes]))).on('error', () => {})
+    far.on('error', () => {}).pipe(near)
+    cleanups.push(() => [clearInterval(timer), near.destroy(), far.destroy()])
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  cleanups.push(() => proxy.close())
+  const channel = open(`127.0.0.1:${(proxy.address() as net.AddressInfo).port}`, 800)
+  await advanceUntilSettled(channel.unary('/t/Echo', hi))
+  const reply = channel.unary('/t/Echo', Buffer.alloc(500 * 1024))
+  expect(await advanceUntilSettled(reply)).toBeGreaterThan(1_200)
+  expect((await reply).length).toBe(500 * 1024)
+})
+
 test('thousands of calls at once on one connection', async () => {
   const server = await start()
   const channel = open(server.address)
