@@ -68,7 +68,7 @@ const importFile: Application = async (cluster, calls) => {
   return { bytes: keys * IMPORT.valueBytes, busyMs }
 }
 
-export const regions: Case[] = [2, 30, 150].flatMap((roundTripMs) => [
+export const regions: Case[] = [2, 30, 150, 300].flatMap((roundTripMs) => [
   simulated(`regions/${roundTripMs}ms/values`, () => measure(roundTripMs, values)),
   simulated(`regions/${roundTripMs}ms/import`, () => measure(roundTripMs, importFile)),
 ])

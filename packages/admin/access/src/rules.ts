@@ -91,7 +91,7 @@ const services: Record<string, Record<string, Rule>> = {
   // The tunnelled request is then checked against `routes`, with the caller's credentials.
   'basekv.v1.Admin': { Call: USER },
   // The node that a client calls authorizes the request, and forwards it with its own credentials.
-  'basekv.v1.Peer': each(NODE, 'Hello', 'Raft', 'PullSnapshot', 'Forward', 'Probe'),
+  'basekv.v1.Peer': each(NODE, 'Hello', 'Raft', 'Control', 'PullSnapshot', 'Forward', 'Probe'),
   'basekv.v1.Gossip': each(NODE, 'Probe', 'Sync', 'Deliver', 'Found', 'Choose'),
 }
 

@@ -232,8 +232,8 @@ export class NodePeers implements StoreTransport, OperationForwarder {
 
   readonly packed: PackedTransport = {
     reaches: (store) => this.#byStore.get(store)?.link.readsPacked ?? false,
-    send: (to, frame) => {
-      const isSent = this.#byStore.get(to)?.link.sendFrame(frame) ?? false
+    send: (to, frame, isControl) => {
+      const isSent = this.#byStore.get(to)?.link.sendFrame(frame, isControl) ?? false
       if (isSent) this.frames.raft++
       return isSent
     },
@@ -347,6 +347,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
       },
       ...(queueBytesMax ? { queueBytesMax } : {}),
       onSlowFrom: (atMs) => (status.slowFromMs = atMs),
+      onRoundTrip: (roundTripMs) => (status.roundTripMs = roundTripMs),
       onClock: (wallMs, roundTripMs) => {
         const { hello } = peer
         if (!hello || this.#identity?.blocks(hello.hostId)) return
@@ -401,6 +402,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     this.#log.warn('lost the connection', { peer: peer.hello?.node, address: peer.address, reason })
     peer.operations?.close()
     peer.operations = null
+    peer.status.roundTripMs = null
     this.#indexStores()
     for (const remote of peer.stores.values()) {
       // A second link to the same node may still be up.

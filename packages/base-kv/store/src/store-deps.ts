@@ -47,8 +47,11 @@ export interface StoreTransport {
 export interface PackedTransport {
   /** Whether `store` is connected and reads packed frames. */
   reaches(store: StoreId): boolean
-  /** @returns false if the frame was dropped */
-  send(to: StoreId, frame: Buffer): boolean
+  /**
+   * @param isControl whether the frame holds only heartbeats and elections, which should not wait for earlier appends
+   * @returns false if the frame was dropped
+   */
+  send(to: StoreId, frame: Buffer, isControl?: boolean): boolean
 }
 
 export interface StoreDeps {

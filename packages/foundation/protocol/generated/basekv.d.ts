@@ -1189,6 +1189,9 @@ export namespace basekv {
             /** RaftFrame readsPacked. */
             readsPacked: boolean;
 
+            /** RaftFrame servesControl. */
+            servesControl: boolean;
+
             /**
              * Encodes the specified RaftFrame message. Does not implicitly {@link basekv.v1.RaftFrame.verify|verify} messages.
              * @param message RaftFrame message or plain object to encode
@@ -1224,6 +1227,9 @@ export namespace basekv {
 
                 /** RaftFrame readsPacked */
                 readsPacked?: (boolean|null);
+
+                /** RaftFrame servesControl */
+                servesControl?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

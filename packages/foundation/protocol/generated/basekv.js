@@ -1904,6 +1904,7 @@ export const basekv = $root.basekv = (() => {
             RaftFrame.prototype.isLinkSlow = false;
             RaftFrame.prototype.packed = $util.newBuffer([]);
             RaftFrame.prototype.readsPacked = false;
+            RaftFrame.prototype.servesControl = false;
 
             RaftFrame.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1921,6 +1922,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(26).bytes(message.packed);
                 if (message.readsPacked != null && $Object.hasOwnProperty.call(message, "readsPacked") && message.readsPacked !== false)
                     writer.uint32(32).bool(message.readsPacked);
+                if (message.servesControl != null && $Object.hasOwnProperty.call(message, "servesControl") && message.servesControl !== false)
+                    writer.uint32(40).bool(message.servesControl);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1987,6 +1990,15 @@ export const basekv = $root.basekv = (() => {
                                 message.readsPacked = value;
                             else
                                 delete message.readsPacked;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.servesControl = value;
+                            else
+                                delete message.servesControl;
                             continue;
                         }
                     }

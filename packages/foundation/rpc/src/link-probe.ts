@@ -12,15 +12,17 @@ const REQUEST = v1.ProbeRequest.encode({ padding: new Uint8Array(10 * 1024) }).f
 const INTERVAL_MS = 5_000
 /** A link is slow once every probe has been late for this many timeouts. The first may have to connect. */
 const SLOW_AFTER_TIMEOUTS = 4
+/** The shortest of this many round trips is the network's. The others may include a wait for either event loop. */
+const ROUND_TRIP_SAMPLES = 6
 
-type Listeners = Pick<PeerLinkOptions, 'onClock' | 'onSlowFrom'>
+type Listeners = Pick<PeerLinkOptions, 'onClock' | 'onRoundTrip' | 'onSlowFrom'>
 
 export class LinkProbe {
   readonly #channel: RpcChannel
   readonly #timeoutMs: number
   readonly #slowAfterMs: number
   readonly #listeners: Listeners
-  /** The round trips of the last two probes that were answered in time. */
+  /** The round trips of the last probes that were answered in time. */
   #roundTripsMs: readonly number[] = []
   #host = ''
   #isEnabled = false
@@ -42,7 +44,7 @@ export class LinkProbe {
 
   /** The usual round trip, which one slow probe does not raise; 0 before the first. */
   get roundTripMs(): number {
-    return this.#roundTripsMs.length > 0 ? Math.min(...this.#roundTripsMs) : 0
+    return this.#roundTripsMs.length > 0 ? Math.min(...this.#roundTripsMs.slice(-2)) : 0
   }
 
   connected({ hostId, answersProbes }: v1.HelloReply): void {
@@ -90,7 +92,8 @@ export class LinkProbe {
       if (reply && host === this.#host) {
         if (isTimely) {
           this.#setSlowFrom(Infinity)
-          this.#roundTripsMs = [...this.#roundTripsMs.slice(-1), roundTripMs]
+          this.#roundTripsMs = [...this.#roundTripsMs, roundTripMs].slice(-ROUND_TRIP_SAMPLES)
+          this.#listeners.onRoundTrip?.(Math.min(...this.#roundTripsMs))
         }
         this.#listeners.onClock?.(reply.nowMs, roundTripMs)
       }

@@ -3,6 +3,9 @@
  * connection is reused. An attempt goes from dialling (Hello sent) through opening (Raft stream requested) to up (first
  * frame received), which only `#lost` ends; then the link waits for the next attempt.
  *
+ * While the link is up, a second connection carries the control stream. TCP can take seconds to send a large append over a
+ * long link, and a heartbeat after it would wait as long. The loss of either stream takes the link down.
+ *
  * The silence timeout is a last resort: a crashed peer's sockets close, which ends the stream and calls `onDown` at
  * once.
  */
@@ -13,6 +16,8 @@ import type { ChannelOpener, ChannelOptions, ClientBidi, RpcChannel } from './ch
 import { LinkProbe } from './link-probe.ts'
 import type { PeerLink, PeerLinkOptions, PeerTiming } from './peer-types.ts'
 import {
+  callerHostMetadata,
+  controlPath,
   defaultTiming,
   emptyFrame,
   expectedHostMetadata,
@@ -48,6 +53,9 @@ class DiallingLink implements PeerLink {
   /** The current attempt or connection. Events of older channels are ignored. */
   #channel: RpcChannel | undefined
   #stream: ClientBidi | undefined
+  #controlChannel: RpcChannel | undefined
+  /** Set once the peer has accepted it. Until then, and for releases up to 0.5.0, `#stream` carries all frames. */
+  #controlStream: ClientBidi | undefined
   #hello: v1.HelloReply | undefined
   #watchTimer: NodeJS.Timeout | undefined
   #redialTimer: NodeJS.Timeout | undefined
@@ -112,15 +120,15 @@ class DiallingLink implements PeerLink {
     return this.sendFrame(v1.RaftFrame.encode({ messages: messages as v1.RaftMessage.$Properties[] }).finish())
   }
 
-  sendFrame(frame: Uint8Array): boolean {
-    const stream = this.#stream
+  sendFrame(frame: Uint8Array, isControl = false): boolean {
+    const stream = (isControl && this.#controlStream) || this.#stream
     if (this.#hello === undefined || stream === undefined) return false
     const { queueBytesMax = limits.peerQueueBytesMax } = this.#options
     if (frame.length > limits.raftFrameBytesMax) {
       throw new KvError('BadRequest', `Raft messages of ${frame.length} bytes fit in no frame`)
     }
     if (stream.queuedBytes + frame.length > queueBytesMax) return false
-    this.#wroteSinceBeat = true
+    if (stream === this.#stream) this.#wroteSinceBeat = true
     stream.write(frame)
     return true
   }
@@ -195,7 +203,7 @@ class DiallingLink implements PeerLink {
       {
         onMessage: (frame) => {
           watch.received()
-          if (this.#channel === channel && this.#hello === undefined) this.#up(reply, frame)
+          if (this.#channel === channel && this.#hello === undefined) this.#up(channel, hello, reply, frame)
         },
         onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
       },
@@ -214,13 +222,30 @@ class DiallingLink implements PeerLink {
    * The encoding follows the stream's first frame, not the handshake: the peer may have restarted in between as an earlier
    * release, which accepts the stream and would ignore packed frames.
    */
-  #up(reply: v1.HelloReply, firstFrame: Uint8Array): void {
-    this.#readsPacked = decode(() => v1.RaftFrame.decode(firstFrame), this.address).readsPacked
+  #up(channel: RpcChannel, hello: v1.HelloRequest.$Properties, reply: v1.HelloReply, firstFrame: Uint8Array): void {
+    const { readsPacked, servesControl } = decode(() => v1.RaftFrame.decode(firstFrame), this.address)
+    if (servesControl) this.#openControlStream(channel, hello.hostId ?? '')
+    this.#readsPacked = readsPacked
     this.#hello = reply
     this.#upSince = performance.now()
     this.#redialMs = this.#timing.redialMinMs
     this.#probe?.connected(reply)
     this.#options.onUp(reply)
+  }
+
+  #openControlStream(channel: RpcChannel, ownHost: string): void {
+    this.#controlChannel = this.#open(this.address, this.#channelOptions())
+    const stream = this.#controlChannel.bidi(
+      controlPath,
+      {
+        onMessage: () => {
+          if (this.#channel === channel) this.#controlStream = stream
+        },
+        onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
+      },
+      { metadata: { [callerHostMetadata]: Buffer.from(ownHost).toString('base64') } },
+    )
+    stream.write(emptyFrame)
   }
 
   #beat(channel: RpcChannel, watch: SilenceWatch): void {
@@ -272,13 +297,13 @@ class DiallingLink implements PeerLink {
   /** Abandons the current attempt and ignores its later events. */
   #drop(): void {
     clearInterval(this.#watchTimer)
-    const channel = this.#channel
-    this.#channel = undefined
-    this.#stream = undefined
+    const channels = [this.#channel, this.#controlChannel]
+    this.#channel = this.#controlChannel = undefined
+    this.#stream = this.#controlStream = undefined
     this.#hello = undefined
     this.#readsPacked = false
     this.#probe?.disconnected()
-    channel?.close()
+    for (const channel of channels) channel?.close()
   }
 }
 

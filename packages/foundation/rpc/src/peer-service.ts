@@ -2,6 +2,8 @@ import { KvError, limits, type Log } from '@base-kv/base/internal'
 import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol/internal'
 import type { PeerHandlers, PeerTiming } from './peer-types.ts'
 import {
+  callerHostMetadata,
+  controlPath,
   defaultTiming,
   emptyFrame,
   expectedHostMetadata,
@@ -20,9 +22,25 @@ export interface PeerServiceOptions {
   readonly timing?: Partial<PeerTiming>
 }
 
+/** The latest Raft stream of each calling process, by its host ID, while that stream is open. */
+type Callers = Map<string, Caller>
+
+interface Caller {
+  readonly from: v1.HelloRequest
+  control: BidiStream | null
+}
+
+interface StreamDeps {
+  readonly handlers: PeerHandlers
+  readonly timing: PeerTiming
+  readonly log: Log
+  readonly callers: Callers
+}
+
 /** The server side of peer links. */
 export function peerService(handlers: PeerHandlers, options: PeerServiceOptions): ServiceTable {
   const timing = { ...defaultTiming, ...options.timing }
+  const deps: StreamDeps = { handlers, timing, log: options.log, callers: new Map() }
   return {
     requestBytesMax: limits.raftFrameBytesMax,
     unary: {
@@ -34,7 +52,8 @@ export function peerService(handlers: PeerHandlers, options: PeerServiceOptions)
         reply(null, v1.ProbeReply.encode({ nowMs: Math.floor(Date.now()) }).finish()),
     },
     bidi: {
-      [raftPath]: (call, stream) => takeRaftStream(handlers, timing, options.log, call, stream),
+      [raftPath]: (call, stream) => takeRaftStream(deps, call, stream),
+      [controlPath]: (call, stream) => takeControlStream(deps, call, stream),
     },
     serverStream: {
       [pullSnapshotPath]: async (request, call, stream) => {
@@ -50,13 +69,7 @@ export function peerService(handlers: PeerHandlers, options: PeerServiceOptions)
   }
 }
 
-function takeRaftStream(
-  handlers: PeerHandlers,
-  timing: PeerTiming,
-  log: Log,
-  call: CallContext,
-  stream: BidiStream,
-): void {
+function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: CallContext, stream: BidiStream): void {
   const bytes = Buffer.from(call.get(helloMetadata) ?? '', 'base64')
   const from = read(() => v1.HelloRequest.decode(bytes), 'HelloRequest')
   const { refused, hostId } = handlers.hello(from)
@@ -68,12 +81,25 @@ function takeRaftStream(
   }
 
   const watch = new SilenceWatch(timing.silenceMs)
-  const stop = (): void => clearInterval(timer)
+  const caller: Caller = { from, control: null }
+  callers.set(from.hostId, caller)
+  const stop = (): void => {
+    clearInterval(timer)
+    if (callers.get(from.hostId) === caller) callers.delete(from.hostId)
+    caller.control?.end()
+    caller.control = null
+  }
+  let receivedBytes = stream.receivedBytes
   const timer = setInterval(() => {
+    // On a long link, a large frame can take longer than the timeout.
+    if (stream.receivedBytes !== receivedBytes) watch.received()
+    receivedBytes = stream.receivedBytes
     if (watch.silent) {
-      stop()
+      const error = new KvError('TryLater', `nothing was heard for ${timing.silenceMs} ms`)
       log.info('a peer fell silent', { peer: from.node, address: from.address })
-      stream.fail(new KvError('TryLater', `nothing was heard for ${timing.silenceMs} ms`))
+      caller.control?.fail(error)
+      stop()
+      stream.fail(error)
     } else stream.write(emptyFrame)
   }, timing.heartbeatMs)
 
@@ -84,12 +110,8 @@ function takeRaftStream(
   })
   stream.onMessage = (frame) => {
     watch.received()
-    if (frame.length === 0) return
-    if (frame[0] === PACKED_FRAME_TAG && handlers.onPacked) return handlers.onPacked(from, frame)
-    const { messages, isLinkSlow } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
-    if (isLinkSlow) return handlers.onSlowLink?.(from)
-    // The decoder fills in every field, although the generated types declare them optional.
-    handlers.onMessages(from, messages as v1.RaftMessage[])
+    receivedBytes = stream.receivedBytes
+    deliver(handlers, from, frame)
   }
   stream.onShutdown = () => {
     stop()
@@ -101,6 +123,29 @@ function takeRaftStream(
   }
   // This frame brings the caller's link up.
   stream.write(handlers.onPacked ? readsPackedFrame : emptyFrame)
+}
+
+/** The stream is admitted through the caller's Raft stream, and delivers nothing after that has closed. */
+function takeControlStream({ handlers, callers }: StreamDeps, call: CallContext, stream: BidiStream): void {
+  const caller = callers.get(Buffer.from(call.get(callerHostMetadata) ?? '', 'base64').toString())
+  if (caller === undefined || caller.control !== null) {
+    throw new KvError('TryLater', 'no Raft stream of the caller is waiting for a control stream')
+  }
+  caller.control = stream
+  stream.onMessage = (frame) => {
+    if (caller.control === stream) deliver(handlers, caller.from, frame)
+  }
+  stream.onEnd = stream.onShutdown = () => stream.end()
+  stream.write(emptyFrame)
+}
+
+function deliver(handlers: PeerHandlers, from: v1.HelloRequest, frame: Buffer): void {
+  if (frame.length === 0) return
+  if (frame[0] === PACKED_FRAME_TAG && handlers.onPacked) return handlers.onPacked(from, frame)
+  const { messages, isLinkSlow } = read(() => v1.RaftFrame.decode(frame), 'RaftFrame')
+  if (isLinkSlow) return handlers.onSlowLink?.(from)
+  // The decoder fills in every field, although the generated types declare them optional.
+  handlers.onMessages(from, messages as v1.RaftMessage[])
 }
 
 function read<T>(decode: () => T, what: string): T {

@@ -25,6 +25,11 @@ export interface PeerLinkOptions {
   readonly probeTimeoutMs?: number
   /** Probes have begun to be late or lost, which makes the link slow from that time on. Infinity: they pass again. */
   readonly onSlowFrom?: (monotonicMs: number) => void
+  /**
+   * Called after each timely probe with the shortest recent round trip.
+   * @internal
+   */
+  readonly onRoundTrip?: (roundTripMs: number) => void
   /** A probe was answered with the peer's wall clock, as it was at some time during the round trip. */
   readonly onClock?: (wallMs: number, roundTripMs: number) => void
   /** Bytes queued for the peer, beyond which frames are dropped. Default: `limits.peerQueueBytesMax`. */
@@ -59,9 +64,10 @@ export interface PeerLink {
   readonly readsPacked: boolean
   /**
    * Like `send`, for an encoded `RaftFrame`.
+   * @param isControl whether the frame may overtake the others, on the connection for heartbeats and elections
    * @throws KvError if it exceeds `limits.raftFrameBytesMax`
    */
-  sendFrame(frame: Uint8Array): boolean
+  sendFrame(frame: Uint8Array, isControl?: boolean): boolean
   /**
    * Uses a second connection, so that it never delays Raft. Leaving the loop cancels the call.
    * @throws KvError

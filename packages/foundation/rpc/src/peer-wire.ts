@@ -4,6 +4,7 @@ import type { PeerTiming } from './peer-types.ts'
 
 export const helloPath = '/basekv.v1.Peer/Hello'
 export const raftPath = '/basekv.v1.Peer/Raft'
+export const controlPath = '/basekv.v1.Peer/Control'
 export const probePath = '/basekv.v1.Peer/Probe'
 export const pullSnapshotPath = '/basekv.v1.Peer/PullSnapshot'
 /** The metadata key of the caller's HelloRequest, in base64, so that a Raft stream identifies its sender. */
@@ -13,13 +14,16 @@ export const helloMetadata = 'base-kv-hello-bin'
  * a restart between the two calls, the link would stay up under the identity of a process that has ended.
  */
 export const expectedHostMetadata = 'base-kv-host-bin'
+/** The metadata key of the caller's host ID, in base64, which ties a control stream to its Raft stream. */
+export const callerHostMetadata = 'base-kv-caller-bin'
 
 /** An empty RaftFrame, used as a keepalive. */
 export const emptyFrame = new Uint8Array(0)
 
 export const slowLinkFrame: Uint8Array = v1.RaftFrame.encode({ isLinkSlow: true }).finish()
 
-export const readsPackedFrame: Uint8Array = v1.RaftFrame.encode({ readsPacked: true }).finish()
+/** The callee's first frame, if it reads packed frames. */
+export const readsPackedFrame: Uint8Array = v1.RaftFrame.encode({ readsPacked: true, servesControl: true }).finish()
 
 export const defaultTiming: PeerTiming = {
   heartbeatMs: 1000,

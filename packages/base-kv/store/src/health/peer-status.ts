@@ -31,6 +31,8 @@ export class LinkStatus {
   /** The time until which the link counts as slow because the peer has reported that its probes are late. */
   reportedSlowUntilMs = Number.NEGATIVE_INFINITY
   clock: ClockSample | null = null
+  /** The round trip of the network, without waits for an event loop. Null until it is measured, and while the link is down. */
+  roundTripMs: number | null = null
 
   isSlow(nowMs: number): boolean {
     return nowMs >= this.slowFromMs || nowMs < this.reportedSlowUntilMs

@@ -1,11 +1,12 @@
 /**
- * Batches outgoing messages into one frame per destination store.
+ * Batches outgoing messages into one frame per destination store, and one more for its control stream.
  *
  * Appends for a spare voter, which the quorum does not need, wait at most `spareDelayMs`, and only if the destination has just
  * been sent a frame. Under load that voter handles many entries with one wake-up, one sync and one response.
  */
 import { type Clock, KvError, type Log, type RangeId, type StoreId, type Timers } from '@base-kv/base/internal'
 import type { Message } from '@base-kv/raft/internal'
+import { splitByStream } from './control-messages.ts'
 import { packFrames } from './packed-frame.ts'
 import { type Outgoing, toWire, type WireMessage } from './raft-wire.ts'
 import type { StoreTransport } from '../store-deps.ts'
@@ -122,7 +123,9 @@ export class Outbox {
     try {
       const { packed } = transport
       if (!packed?.reaches(store)) return transport.send(store, messages.map(toWire))
-      for (const frame of packFrames(this.#store, store, messages)) if (!packed.send(store, frame)) break
+      for (const { isControl, batch } of splitByStream(messages)) {
+        for (const frame of packFrames(this.#store, store, batch)) if (!packed.send(store, frame, isControl)) break
+      }
     } catch (thrown) {
       // Treat the failure as message loss; Raft retransmits.
       if (!(thrown instanceof KvError)) throw thrown

@@ -16,6 +16,8 @@ export interface MemoryCallOptions {
 }
 
 const ROOM_BYTES = 64 * 1024
+/** A larger request arrives in parts, so that the server sees its progress. */
+const PART_BYTES = 64 * 1024
 
 export class MemoryCall implements ClientBidi {
   readonly #call: MemoryCallOptions
@@ -47,7 +49,11 @@ export class MemoryCall implements ClientBidi {
     if (this.#done || this.#ended) return true
     const bytes = Buffer.from(request)
     this.#queuedBytes += bytes.length
+    let restBytes = bytes.length
+    for (; restBytes > PART_BYTES; restBytes -= PART_BYTES)
+      this.#call.there.carry(() => this.#countArrived(PART_BYTES), PART_BYTES)
     this.#call.there.carry(() => {
+      this.#countArrived(restBytes)
       this.#server?.arrive(() => {
         this.#queuedBytes -= bytes.length
         if (this.#wantsDrain && this.#queuedBytes === 0) {
@@ -56,7 +62,7 @@ export class MemoryCall implements ClientBidi {
         }
         return bytes
       })
-    }, bytes.length)
+    }, restBytes)
     this.#wantsDrain = this.#queuedBytes >= ROOM_BYTES
     return !this.#wantsDrain
   }
@@ -150,6 +156,10 @@ export class MemoryCall implements ClientBidi {
   }
 
   readonly #aborted = (): void => this.cancel()
+
+  #countArrived(bytes: number): void {
+    if (this.#server) this.#server.receivedBytes += bytes
+  }
 
   #lostCode(sent: 'OutcomeUnknown' | 'DeadlineExceeded'): 'OutcomeUnknown' | 'DeadlineExceeded' | 'Unreachable' {
     return this.#server === undefined ? 'Unreachable' : sent

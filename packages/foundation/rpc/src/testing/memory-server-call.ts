@@ -19,6 +19,7 @@ export class MemoryServerCall implements CallContext, BidiStream {
   readonly path: string
   readonly peer = 'memory'
   readonly transport = { isConfidential: true }
+  receivedBytes = 0
   onMessage: (request: Buffer) => void = () => {}
   onEnd: () => void = () => {}
   onShutdown: () => void = () => {}
