@@ -34,6 +34,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/app/daemon/test', [
     'balancing',
     'displayed-load',
+    'distance',
     'diverged-range',
     'idempotency-keys',
     'inherited-load',

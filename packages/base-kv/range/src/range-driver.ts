@@ -103,6 +103,7 @@ export class RangeDriver {
     this.snapshots.expire(now)
     this.#compactLog(now)
     if (context.isLeader) {
+      this.#parts.cycle.updatePipelineDepth()
       // Merges and membership changes need ticks, so the range must not hibernate during them.
       if ((merge.underWay || context.isChanging) && leadership.hibernating) context.wake()
       if (context.state?.confirmed) membership.repair(now)

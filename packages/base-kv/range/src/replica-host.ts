@@ -41,6 +41,11 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   checkLeader(range: R): void
   /** A voter that is low on disk space and that a quorum needs, or null. */
   voterLowOnSpace(voters: readonly Member[]): StoreId | null
+  /**
+   * The round trip of the network to another store. Null if it is unknown or the store is not connected.
+   * @internal
+   */
+  roundTripMs?(store: StoreId): number | null
   /** The name of a store's node, for messages. Null if it is unknown. */
   nodeOf(store: StoreId): string | null
 }

@@ -63,6 +63,10 @@ export class RangeHost implements RangeDeps {
     this.#parts.leaderChecks.add(range)
   }
 
+  roundTripMs(store: StoreId): number | null {
+    return this.#context.peers.of(store).link?.roundTripMs ?? null
+  }
+
   voterLowOnSpace(voters: readonly Member[]): StoreId | null {
     return this.#parts.space.blockingVoter(voters)
   }

@@ -4,7 +4,7 @@
  *
  * Committed entries are applied in a second phase, so that the disk and the peers work in parallel with it.
  */
-import { killPoint } from '@base-kv/base/internal'
+import { killPoint, type StoreId } from '@base-kv/base/internal'
 import { EntryType, type Message, type Ready } from '@base-kv/raft/internal'
 import type { Applier } from '../apply/applier.ts'
 import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
@@ -12,6 +12,7 @@ import type { Leadership } from './leadership.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { SnapshotIn } from '../snapshot/snapshot-in.ts'
 import type { ReplicaContext } from '../replica-context.ts'
+import { extraEntries } from '../write/pipeline-depth.ts'
 
 interface CycleParts {
   readonly leadership: Leadership
@@ -36,19 +37,27 @@ export interface Writes {
 export class ReadyCycle implements Writes {
   readonly #context: ReplicaContext
   readonly #parts: CycleParts
+  #extraEntries = 0
 
   constructor(context: ReplicaContext, parts: CycleParts) {
     this.#context = context
     this.#parts = parts
   }
 
-  /**
-   * Only one entry is in flight unless a large batch is waiting, because each entry costs every member a sync and two
-   * messages, however few commands it holds.
-   */
+  /** Only one entry is in flight, unless a large batch is waiting or the quorum is far away (pipeline-depth.ts). */
   get mayPropose(): boolean {
     const { raft, proposals, proposalHolds } = this.#context
-    return proposals.hasCollected && proposalHolds === 0 && (raft.lastIndex === raft.commit || proposals.isBatchFull)
+    if (!proposals.hasCollected || proposalHolds > 0) return false
+    return raft.lastIndex === raft.commit || proposals.isBatchFull || proposals.fillsEntry(this.#extraEntries)
+  }
+
+  /** Call it on each tick of a leader. */
+  updatePipelineDepth(): void {
+    const { raft, proposals, host, self } = this.#context
+    if (proposals.waiting === 0) return
+    const roundTripMs = (store: StoreId): number | null =>
+      store === self.store ? 0 : (host.roundTripMs?.(store) ?? null)
+    this.#extraEntries = extraEntries(raft.config.voters, roundTripMs)
   }
 
   get waiting(): number {

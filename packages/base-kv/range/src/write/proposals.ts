@@ -87,6 +87,15 @@ export class Proposals {
     this.#isMarkedUrgent = true
   }
 
+  /**
+   * Whether the collected commands are their share of those in flight, if about `extraEntries` entries may follow the oldest.
+   * A limit on the number of entries would let a steady load use them all at the start of each round trip.
+   */
+  fillsEntry(extraEntries: number): boolean {
+    const collected = this.#collected.length
+    return extraEntries > 0 && collected * extraEntries >= this.#waitingCount - collected
+  }
+
   /** Whether enough is collected to justify another entry while one is in flight. */
   get isBatchFull(): boolean {
     return this.#collected.length >= limits.entryCommandsSoft || this.#collectedBytes >= limits.entryBytesSoft
