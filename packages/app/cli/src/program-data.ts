@@ -200,6 +200,8 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
     'import settings.json --nested flatten',
   )
 
-  for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys, importKeys])
+  for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys])
     root.addCommand(addClientOptions(withLiteral(one, one === exportKeys ? '--start, --end and --prefix' : undefined)))
+  // An import has a mebibyte in flight, which takes many seconds on a long link that loses packets.
+  root.addCommand(addClientOptions(withLiteral(importKeys), { timeout: '30s' }))
 }
