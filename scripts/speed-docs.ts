@@ -4,7 +4,7 @@ import { sections } from '../packages/testing/bench/src/doc-sections.ts'
 
 const SECTION = /(<!-- bench:([\w-]+) -->\n)[^]*?(<!-- \/bench -->)/g
 
-for (const page of ['README.md', 'docs/speed.md', 'docs/internals/performance.md']) {
+for (const page of ['README.md', 'docs/deploy.md', 'docs/speed.md', 'docs/internals/performance.md']) {
   const path = new URL(`../${page}`, import.meta.url)
   const current = readFileSync(path, 'utf8')
   const generated = current.replace(SECTION, (_match, start: string, name: string, end: string) => {

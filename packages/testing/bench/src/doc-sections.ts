@@ -1,4 +1,4 @@
-/** The generated parts of README.md and the two performance pages, rendered from the result files in bench/. */
+/** The generated parts of README.md and the manual, rendered from the result files in bench/. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { elasticTable } from './capped/elastic-report.ts'
@@ -6,6 +6,7 @@ import type { ElasticResults } from './capped/elastic-suite.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { type DataResults, dataTable } from './data/comparisons.ts'
+import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
 import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
 import { growthTables } from './growth-suite.ts'
@@ -127,6 +128,7 @@ const resultSections: Readonly<Record<string, Section>> = {
   memory: section('latest', (results) => [memoryTable(results)]),
   'failover-headline': section<FailoverResults>('failover', (results) => [failoverTable(results, false)]),
   failover: section<FailoverResults>('failover', (results) => [failoverTable(results)]),
+  distance: section<DistanceResults>('distance', (results) => [distanceTable(results)]),
   sharding: section<ShardingResults>(
     'sharding',
     (results) => [shardingTable, transactionTable, shardingMemoryTable].map((table) => table(results)),

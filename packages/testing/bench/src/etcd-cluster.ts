@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
-import type { Leader, System } from './system.ts'
+import { type Leader, LOOPBACK, type System } from './system.ts'
 import { until } from './until.ts'
 
 const START_WITHIN_MS = 20_000
@@ -23,7 +23,7 @@ export function warningForVersion(version: string): string | undefined {
   return `warning: etcd ${version} reads far more slowly than 3.5, so the ratios favour base-kv; ${ETCD_SOURCES}`
 }
 
-export async function startEtcd(children: Children, count = 3): Promise<System> {
+export async function startEtcd(children: Children, count = 3, hosts = LOOPBACK): Promise<System> {
   const version =
     /etcd Version: (\S+)/.exec(execFileSync('etcd', ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown'
   const warning = warningForVersion(version)
@@ -32,17 +32,18 @@ export async function startEtcd(children: Children, count = 3): Promise<System> 
   const members = Array.from({ length: count }, (_, at) => ({
     name: `etcd${at + 1}`,
     url: `http://127.0.0.1:${ports[2 * at]}`,
-    peerUrl: `http://127.0.0.1:${ports[2 * at + 1]}`,
+    listenUrl: `http://${hosts.bind}:${ports[2 * at + 1]}`,
+    peerUrl: `http://${hosts.advertise}:${ports[2 * at + 1]}`,
   }))
   const initial = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
   const startNodes = (): Child[] =>
-    members.map(({ name, url, peerUrl }) =>
+    members.map(({ name, url, listenUrl, peerUrl }) =>
       children.start(name, 'etcd', [
         `--name=${name}`,
         `--data-dir=${join(children.folder, name)}`,
         `--listen-client-urls=${url}`,
         `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${peerUrl}`,
+        `--listen-peer-urls=${listenUrl}`,
         `--initial-advertise-peer-urls=${peerUrl}`,
         `--initial-cluster=${initial}`,
         '--initial-cluster-state=new',
@@ -98,8 +99,8 @@ class EtcdCluster implements System {
     return `started without --unsafe-no-fsync; its nodes counted ${syncs.join(', ')} syncs of their write-ahead logs in this run`
   }
 
-  async put(key: Buffer, value: Buffer): Promise<void> {
-    await post(`${this.#urls[0]}/v3/kv/put`, { key: key.toString('base64'), value: value.toString('base64') })
+  put(key: Buffer, value: Buffer): Promise<void> {
+    return putToEtcd(this.#urls[0] ?? '', key, value)
   }
 
   async get(key: Buffer): Promise<Buffer | undefined> {
@@ -118,6 +119,10 @@ class EtcdCluster implements System {
     if (line === undefined) throw new KvError('InternalError', `etcd counts no ${prefix}`)
     return Number(line.slice(line.lastIndexOf(' ') + 1))
   }
+}
+
+export async function putToEtcd(url: string, key: Buffer, value: Buffer): Promise<void> {
+  await post(`${url}/v3/kv/put`, { key: key.toString('base64'), value: value.toString('base64') })
 }
 
 async function post(url: string, body: object): Promise<unknown> {

@@ -9,6 +9,7 @@ import { runScaleBench } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
 import { runDataBench } from './data/data-suite.ts'
 import { runTransactionsBench } from './data/transactions-suite.ts'
+import { distanceTable, runDistanceBench } from './distance/distance-suite.ts'
 import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
 import { failoverTable, runFailoverBench } from './failover-suite.ts'
@@ -83,6 +84,10 @@ async function measure(
       )
     case 'failover':
       return pair(await runFailoverBench(options, deps), (results) => columns(failoverTable(results)).join('\n'))
+    case 'distance': {
+      const results = await runDistanceBench(options, deps)
+      return results && [results, columns(distanceTable(results)).join('\n')]
+    }
     case 'data':
       return pair(await runDataBench(options, deps), (results) => columns(dataTable(results)).join('\n'))
     case 'transactions':

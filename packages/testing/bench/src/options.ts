@@ -131,6 +131,7 @@ Examples
   npm run bench -- --suite put --rounds 5
   npm run bench -- --only ours --suite put --suite client --seconds 2 --rounds 1
   npm run bench -- --suite failover --rounds 7       (the outage after a leader is killed, frozen or stopped)
+  npm run bench -- --suite distance                  (latencies over delayed links; skipped without root)
   npm run bench -- --suite sharding
   npm run bench -- --suite sharding --range-counts 1,32 --workload put,get --baseline ../old --output /tmp/try.json
   npm run bench -- --suite entry --baseline ../old   (CPU time and allocations per log entry, by layer)
@@ -240,6 +241,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 const runsAlone = (suite: SuiteName): boolean =>
   [
     'data',
+    'distance',
     'transactions',
     'growth',
     'sharding',

@@ -8,7 +8,7 @@ import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
 import { scrapeWork } from './metrics.ts'
 import { versionOf } from './suite-run.ts'
-import type { Leader, System } from './system.ts'
+import { type Leader, LOOPBACK, type PeerHosts, type System } from './system.ts'
 import { until } from './until.ts'
 
 const MQTT_SERVICES = ['distWorker', 'inboxStore', 'retainStore']
@@ -43,20 +43,20 @@ export interface OursOptions {
   readonly brokersToo?: boolean
   /** Added to the nodes' environment. */
   readonly environment?: NodeJS.ProcessEnv
+  readonly hosts?: PeerHosts
 }
 
-export async function startOurs(
-  children: Children,
-  clone: string,
-  { prefix = 'n', count: running = 3, spare = 0, balances = false, brokersToo = false, environment }: OursOptions = {},
-): Promise<OurSystem> {
+export async function startOurs(children: Children, clone: string, options: OursOptions = {}): Promise<OurSystem> {
+  const { prefix = 'n', count: running = 3, spare = 0, balances = false, brokersToo = false } = options
+  const { environment, hosts = LOOPBACK } = options
   // The command becomes the node and keeps its PID, as when a user starts it.
   const cli = join(clone, 'bin/base-kv.mjs')
   if (!existsSync(cli)) throw new KvError('BadConfig', `${cli} is not there`, { hint: 'run from a clone of base-kv' })
   const version = versionOf(clone)
   const count = running + spare
   const ports = await freePorts(2 * count)
-  const addresses = ports.slice(0, count).map((port) => `127.0.0.1:${port}`)
+  const addresses = ports.slice(0, count).map((port) => `${hosts.bind}:${port}`)
+  const advertised = ports.slice(0, count).map((port) => `${hosts.advertise}:${port}`)
   const admins = ports.slice(count).map((port) => `127.0.0.1:${port}`)
   const names = addresses.map((_, at) => `${prefix}${at + 1}`)
   const settings: Record<string, unknown> = { 'cluster.name': 'bench', 'log.level': 'warn' }
@@ -65,7 +65,8 @@ export async function startOurs(
   const { folder } = children
   for (const [at, name] of names.entries()) {
     const own = { name, rpc: addresses[at] as string, admin: admins[at] as string }
-    writeNodeConfig(folder, { ...own, seeds: addresses.slice(0, 3), expect: Math.min(3, count) })
+    writeNodeConfig(folder, { ...own, seeds: advertised.slice(0, 3), expect: Math.min(3, count) })
+    if (hosts !== LOOPBACK) Object.assign(settings, { 'rpc.advertise': advertised[at], insecure: true })
     updateConfig(folder, name, () => settings)
   }
   // Not the CLI's `spawnNode`: a baseline checkout must start through its own launcher, which chooses its V8 flags.

@@ -123,6 +123,7 @@ export const suiteNames = [
   'client',
   'growth',
   'failover',
+  'distance',
   'data',
   'transactions',
   'sharding',

@@ -9,6 +9,14 @@ export interface Leader {
   readonly url: string
 }
 
+/** The address on which the nodes listen, and the one through which they reach each other. */
+export interface PeerHosts {
+  readonly bind: string
+  readonly advertise: string
+}
+
+export const LOOPBACK: PeerHosts = { bind: '127.0.0.1', advertise: '127.0.0.1' }
+
 export interface System {
   readonly side: Side
   readonly version: string
