@@ -51,7 +51,7 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
     await checkOwner(io.keptFile(join(config.dataDir, OWNER_FILE)), config.node.name)
     await refuseUnfinishedRestore(config.dataDir, io.keptFile)
     const admin = await listenHttp(node)
-    const local = await openStores(node, core)
+    const local = await openStores(node, core, () => cluster?.overlay ?? null)
     cluster = createCluster(node, local, () => balancing)
 
     const gate = new StartGate({ timeoutMs: config.raft.electionTimeoutMs }, { ...local, timers: realTimers })

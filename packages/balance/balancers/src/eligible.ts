@@ -7,6 +7,7 @@ import {
   impairmentLimits,
   LATEST_LEVEL,
   type Landscape,
+  leaderRank,
   poorlyLinked,
   type RangeDescriptor,
   type StoreDescriptor,
@@ -141,6 +142,17 @@ export function impairmentOf(range: RangeDescriptor, store: StoreDescriptor): Im
   replicasOf.set(store, replicas)
   // Gossip may not have brought the descriptor of a new replica yet.
   return voterImpairment(store, replicas.get(range.id) ?? { applyLagMs: 0 }, range)
+}
+
+/** The `leaderRank` of a live store's voter. */
+export function rankOf(store: StoreDescriptor, impairment: Impairment | null, view: StoreView): number {
+  return leaderRank({
+    isBehind: (impairment !== null && impairment.kind !== 'slowDisk') || stalled(store, view, STALLED_MS) !== null,
+    isLowOnSpace: lowDisk(store, view, 0) !== null,
+    isPoorlyLinked: slowLinks(store, view) !== null,
+    isLeaving: leaving(store, view) !== null,
+    hasSlowDisk: impairment?.kind === 'slowDisk',
+  })
 }
 
 /** The stores that must not lead. */

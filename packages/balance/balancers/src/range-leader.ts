@@ -22,7 +22,7 @@ import {
 } from '@base-kv/runtime/internal'
 import { CoolDowns } from './cool-downs.ts'
 import { Distribution } from './placement/distribution.ts'
-import { impairmentOf, leaderProblems, type Problem, SILENT_MAX_MS } from './eligible.ts'
+import { impairmentOf, leaderProblems, type Problem, rankOf, SILENT_MAX_MS } from './eligible.ts'
 import { Findings } from './findings.ts'
 import { FLUCTUATING, isFluctuating, isNearlyEven } from './load/fluctuation.ts'
 import { leastOf } from './least.ts'
@@ -444,9 +444,9 @@ class LeaderPlan {
       return { reason: `${name} is not keeping up with the leader` }
     const store = storeOf(this.#view.landscape, voter)
     const impairment = store && impairmentOf(candidate.range, store)
-    // A slow disk is better than a leader that must not lead.
-    if (!impairment || (impairment.kind === 'slowDisk' && this.#problems.has(candidate.store.id))) return null
-    return { reason: `${name} ${impairment.symptom}` }
+    if (!impairment) return null
+    const isFitter = rankOf(store, impairment, this.#view) < rankOf(candidate.store, null, this.#view)
+    return isFitter ? null : { reason: `${name} ${impairment.symptom}` }
   }
 
   #noTarget(candidate: Candidate): string {

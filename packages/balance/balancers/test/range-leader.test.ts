@@ -81,6 +81,17 @@ describe('range leader balancer', () => {
     expect(leaderCounts(model)).toEqual([3, 0, 3])
   })
 
+  test('a voter with a slow disk takes over only from a leader that ranks below it', () => {
+    const model = new ModelCluster(3)
+    model.addRanges(1, everywhere)
+    for (const n of [2, 3]) model.stores.get(n)!.stalledMs = 3_000
+    const leader = model.stores.get(1)!
+    leader.delayMs = 100
+    expect(newEvaluator().look(model).moves).toEqual([])
+    leader.leaving = 'pauses'
+    expect(newEvaluator().look(model).moves).toHaveLength(1)
+  })
+
   test('a learner is not a target', () => {
     const model = new ModelCluster(2)
     model.addRanges(

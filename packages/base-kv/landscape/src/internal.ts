@@ -12,6 +12,7 @@ export {
   voterImpairment,
 } from './impairment.ts'
 export * from './landscape.ts'
+export { leaderRank } from './leader-rank.ts'
 export * from './load-history.ts'
 export * from './placement-support.ts'
 export type * from './route.ts'

@@ -49,9 +49,9 @@ export class RangeAdmin {
     return this.#context.isLeader && this.#context.status().transferTarget !== null
   }
 
-  /** Starts a transfer to the most up-to-date live voter. Returns false if there is none, or this is not the leader. */
+  /** Starts a transfer to the fittest live voter. Returns false if there is none, or this is not the leader. */
   handOver(): boolean {
-    return this.#context.isLeader && crashOnBug(() => this.#parts.membership.handOver())
+    return this.#context.isLeader && crashOnBug(() => this.#parts.membership.handOver(true))
   }
 
   /**

@@ -227,11 +227,11 @@ export class RangeDriver {
   }
 
   /**
-   * On the leader: transfers leadership to an eligible voter, unless that was tried a moment ago.
+   * On the leader: transfers leadership to a fitter voter, unless that was tried a moment ago.
    * @internal
    */
-  moveLeadershipAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean): void {
-    if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause, isEligible)
+  moveLeadershipAway(nowMs: number, cause: MoveAwayCause): void {
+    if (!this.#parts.merge.underWay) this.#parts.membership.moveAway(nowMs, cause)
   }
 
   /**

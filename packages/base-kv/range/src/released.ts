@@ -14,7 +14,15 @@ import type { CycleTime } from './replica-host.ts'
 import { throwUncaught } from './throw-uncaught.ts'
 
 type Added =
-  'levels' | 'counters' | 'checkLeader' | 'voterLowOnSpace' | 'nodeOf' | 'hasReplica' | 'mayInstall' | 'hasOutdatedCopy'
+  | 'levels'
+  | 'counters'
+  | 'checkLeader'
+  | 'voterLowOnSpace'
+  | 'successors'
+  | 'nodeOf'
+  | 'hasReplica'
+  | 'mayInstall'
+  | 'hasOutdatedCopy'
 export interface RangeDeps
   extends Omit<WorkingDeps, Added | 'corrupted' | 'sendMergeMessage'>, Partial<Pick<WorkingDeps, Added>> {
   damaged: WorkingDeps['corrupted']
@@ -30,6 +38,9 @@ const withDefaults = (deps: RangeDeps): WorkingDeps =>
     // Each range confirms its reads with its own ReadIndex round.
     checkLeader: (range) => range.driver.takeReads()?.fallBack(),
     voterLowOnSpace: () => null,
+    successors: ({ driver }, isStopping) => [
+      driver.config.voters.filter((voter) => isStopping || !deps.voterLowOnSpace?.([voter])).map(({ store }) => store),
+    ],
     nodeOf: () => null,
     hasReplica: () => false,
     mayInstall: () => true,

@@ -46,6 +46,11 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
    * @internal
    */
   roundTripMs?(store: StoreId): number | null
+  /**
+   * The voters that may take over from this leader, in groups of equal fitness, the fittest first.
+   * @param isStopping whether voters that are no fitter than the leader qualify too
+   */
+  successors(range: R, isStopping: boolean): readonly (readonly StoreId[])[]
   /** The name of a store's node, for messages. Null if it is unknown. */
   nodeOf(store: StoreId): string | null
 }

@@ -71,6 +71,10 @@ export class RangeHost implements RangeDeps {
     return this.#parts.space.blockingVoter(voters)
   }
 
+  successors(range: Range, isStopping: boolean): readonly (readonly StoreId[])[] {
+    return this.#parts.successors.of(range, isStopping)
+  }
+
   nodeOf(store: StoreId): string | null {
     return this.#context.nodeOf(store)
   }

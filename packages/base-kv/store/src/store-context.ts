@@ -1,5 +1,6 @@
 /** What all parts of a store share: the open replicas, the scheduler that runs them, and the outbox. */
 import type { Log, RangeId, StoreId } from '@base-kv/base/internal'
+import type { Leaving } from '@base-kv/landscape/internal'
 import type { Message } from '@base-kv/raft/internal'
 import { type Range, ReplicaCounters } from '@base-kv/range/internal'
 import type { Storage } from '@base-kv/storage/internal'
@@ -32,6 +33,7 @@ export class StoreContext implements SchedulerHost {
   readonly snapshotPace: SnapshotPace
   readonly counters = new ReplicaCounters()
   closed = false
+  leaving: Leaving = 'no'
   /** Replicas that cannot apply a split or merge yet, by the ID of the replica that they wait for. */
   readonly #blocked = new Map<RangeId, Set<Range>>()
   #isFlushQueued = false

@@ -66,6 +66,11 @@ export interface StoreDeps {
   makeCoprocessor(): Coprocessor
   /** The epoch of the cluster that this node has joined. The store accepts no replica of another one. */
   knownEpoch?(): string | null
+  /**
+   * The live stores of this service, as gossip describes them.
+   * @internal
+   */
+  gossipedStores?(): readonly v1.StoreDescriptor.$Properties[]
   /** Recent utilisation of the main thread or of the CPU limit, from 0 to 1. */
   cpuUsage(): number
   /** Cumulative time that the event loop has been busy. */

@@ -6,6 +6,7 @@ import { RecoveryFence } from './change/recovery-fence.ts'
 import { RangeRecreator } from './change/recreate-ranges.ts'
 import { RecreationFence } from './change/recreation-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
+import { Successors } from './health/successors.ts'
 import { WritePacer } from './pacing/write-pacer.ts'
 import { FollowerReads } from './read/follower-reads.ts'
 import { LeaderChecks } from './read/leader-checks.ts'
@@ -34,7 +35,9 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const space = new SpaceGuard(context)
   const pacer = new WritePacer(context)
   const heartbeats = new StoreHeartbeats(context, pacer)
+  const successors = new Successors(context, space, pacer)
   return {
+    successors,
     pacer,
     heartbeats,
     space,

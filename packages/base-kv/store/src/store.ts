@@ -56,7 +56,6 @@ export class Store {
   readonly #syncs: SyncProbe
   readonly #retention: LogRetention
   readonly #hlc: HybridClock
-  #leaving: Leaving = 'no'
 
   constructor(options: StoreOptions, deps: StoreDeps) {
     const context = new StoreContext(options, deps, {
@@ -173,7 +172,7 @@ export class Store {
       }
     })
     const { name, node, host, address, attributes } = this.options
-    const leaving = this.#leaving
+    const { leaving } = this.#context
     const { pacer } = this.#parts
     const nowMs = clock.monotonicMs()
     const compactedBytes = storage.compactedBytes?.() ?? 0
@@ -440,8 +439,16 @@ export class Store {
 
   /** Publishes that the store is leaving, so that balancers stop moving replicas and leaders to it. */
   leaves(how: Leaving): void {
-    this.#leaving = how
+    this.#context.leaving = how
     this.#context.descriptorChanged()
+  }
+
+  /**
+   * The fittest voters of a range that this store leads, if they are fitter than this store.
+   * @internal
+   */
+  successors(range: Range): readonly StoreId[] {
+    return this.#parts.successors.of(range, false)[0] ?? []
   }
 
   /** Transfers all leaderships away. Resolves when none is left, or after `timeoutMs`. */

@@ -1,12 +1,6 @@
 /** Applies the drain and decommission requests to this node's own stores, and to the moves that they lead. */
 import { KvError, type Log, parseStoreId, type Timers } from '@base-kv/base/internal'
-import {
-  debtImpairment,
-  type Leaving,
-  poorlyLinked,
-  type ReplicaDescriptor,
-  voterImpairment,
-} from '@base-kv/landscape/internal'
+import type { Leaving } from '@base-kv/landscape/internal'
 import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
 import type { Store } from '@base-kv/store/internal'
 import { lifecycleRequests } from './gossip-records.ts'
@@ -76,40 +70,22 @@ export class LocalLifecycle {
 
   /** Repeats, because a drained voter can still win an election. Works with the leader balancer disabled. */
   #handOver(): void {
-    const { overlay, stores, timers } = this.#deps
-    const live = overlay.landscape().stores.flatMap((one) => (one.live ? one.descriptor : []))
-    for (const [service, store] of stores) {
-      const peers = live.filter(({ name }) => name === service)
-      const poor = poorlyLinked(peers)
-      const active = peers.filter(({ id, leaving }) => leaving === 'no' && !poor.has(id ?? ''))
-      const withSpace = new Set(peers.filter(({ lowSpace }) => !lowSpace).map(({ id }) => id))
-      this.#handOverStore(store, new Map(active.map((descriptor) => [descriptor.id, descriptor])), withSpace)
-    }
+    const { stores, timers } = this.#deps
+    for (const store of stores.values()) this.#handOverStore(store)
     this.#cancelHandOver = timers.after(HAND_OVER_INTERVAL_MS, () => this.#handOver())
   }
 
-  #handOverStore(store: Store, active: ReadonlyMap<unknown, DescribedStore>, withSpace: ReadonlySet<unknown>): void {
+  #handOverStore(store: Store): void {
     let started = 0
     for (const range of store.ranges) {
-      if (!range.isLeader || range.admin.transferring) continue
-      const described = range.describe()
-      const { config, progress, state } = described
-      // A leader that is low on space refuses writes. It is a choice only if the range refuses them anyway.
-      const roomy = config.voters.filter((voter) => withSpace.has(voter))
-      const voters = 2 * roomy.length > config.voters.length ? roomy : config.voters
-      const candidates = progress.filter(
-        (peer) =>
-          peer.state !== 'snapshot' && voters.includes(peer.store) && canLead(described, active.get(peer.store)),
-      )
-      // A store in deep debt would give the range away again.
-      const prompt = candidates.filter((peer) => !debtImpairment(active.get(peer.store) ?? {}))
-      const successors = prompt.length > 0 ? prompt : candidates
-      const successor = successors[this.#transfers % successors.length]
       // A transfer would abort a membership change in progress.
-      if (!successor || state === 'ConfigChanging') continue
+      if (!range.isLeader || range.admin.transferring || range.describe().state === 'ConfigChanging') continue
+      const successors = store.successors(range)
+      const successor = successors[this.#transfers % successors.length]
+      if (!successor) continue
       this.#transfers++
       try {
-        range.admin.transferLeader(successor.store)
+        range.admin.transferLeader(successor)
         if (++started === TRANSFERS_MAX) return
       } catch (thrown) {
         if (!(thrown instanceof KvError)) throw thrown
@@ -117,11 +93,4 @@ export class LocalLifecycle {
       }
     }
   }
-}
-
-/** Raft itself refuses a slow disk if there are faster ones. */
-function canLead(range: ReplicaDescriptor, store: DescribedStore | undefined): boolean {
-  if (!store) return false
-  const impairment = voterImpairment(store, store.ranges?.find(({ id }) => id === range.id) ?? {}, range)
-  return impairment === null || impairment.kind === 'slowDisk'
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { limits, withResolvers } from '@base-kv/base/internal'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers, schema } from '@base-kv/config/internal'
 import type { DroppedMessages } from '@base-kv/inbox-store/internal'
+import type { Overlay } from '@base-kv/overlay/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { MemoryBudget, type Storage } from '@base-kv/storage/internal'
@@ -26,7 +27,8 @@ export interface Local extends Core {
   readonly evictionOutcome: Promise<EvictionOutcome>
 }
 
-export async function openStores(node: NodeContext, core: Core): Promise<Local> {
+/** @param overlay returns null until the stores are open */
+export async function openStores(node: NodeContext, core: Core, overlay: () => Overlay | null): Promise<Local> {
   const { config, io, log, stopSteps } = node
   const { stores, identity, clusterClock, kv } = core
   const storages = await openStorages(node)
@@ -44,6 +46,10 @@ export async function openStores(node: NodeContext, core: Core): Promise<Local> 
       makeCoprocessor: () =>
         serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, droppedOldest: overflows.report, kv }),
       knownEpoch: () => identity.epochOf(name),
+      gossipedStores: () =>
+        (overlay()?.landscape().stores ?? []).flatMap(({ live, descriptor }) =>
+          live && descriptor.name === name ? descriptor : [],
+        ),
       cpuUsage: () => core.cpu.share,
       loopBusyMs: realLoopBusyMs,
       loopCpuMs: realLoopCpuMs,

@@ -134,26 +134,22 @@ export class Membership {
     return [...this.members, ...applied].some((one) => one.store === store && one.replica <= replica)
   }
 
-  /** Starts a transfer to the most up-to-date eligible voter that can take over. Returns false if none can. */
-  handOver(isEligible: (member: Member) => boolean = () => true): boolean {
-    const { raft } = this.#context
-    const successors = this.#context
-      .status()
-      .progress.filter((peer) => peer.voter && isEligible(peer.member) && !this.#lags(peer.member.store))
-      .sort((a, b) => b.match - a.match || a.silentMs - b.silentMs)
-    const began = successors.some((successor) => raft.transferLeader(this.#context.nowMs(), successor.member.store).ok)
+  /** Starts a transfer to the fittest voter that can take over, and of those to the most up-to-date. Returns false if none can. */
+  handOver(isStopping: boolean): boolean {
+    const { raft, host, handle } = this.#context
+    const peers = this.#context.status().progress.toSorted((a, b) => b.match - a.match || a.silentMs - b.silentMs)
+    const began = host
+      .successors(handle, isStopping)
+      .flatMap((group) => peers.map(({ member }) => member.store).filter((store) => group.includes(store)))
+      .some((store) => !this.#lags(store) && raft.transferLeader(this.#context.nowMs(), store).ok)
     if (began) this.#context.schedule()
     return began
   }
 
-  /**
-   * Moves leadership off this store, to an eligible voter with disk space. Rate-limited, because the voter's notice that it
-   * has the same problem may be late.
-   */
-  moveAway(nowMs: number, cause: MoveAwayCause, isEligible: (store: StoreId) => boolean = () => true): void {
-    if (nowMs < this.#moveAwayMs) return
-    const { id, host, logger } = this.#context
-    if (!this.handOver((member) => isEligible(member.store) && !host.voterLowOnSpace([member]))) return
+  /** Moves leadership to a fitter voter. Rate-limited, because the voter's notice that it has the same problem may be late. */
+  moveAway(nowMs: number, cause: MoveAwayCause): void {
+    if (nowMs < this.#moveAwayMs || !this.handOver(false)) return
+    const { id, logger } = this.#context
     this.#moveAwayMs = nowMs + MOVE_AWAY_INTERVAL_MS
     logger.warn(`transferring leadership: ${MOVE_AWAY[cause]}`, { range: id })
   }

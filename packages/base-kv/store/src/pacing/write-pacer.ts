@@ -94,7 +94,7 @@ export class WritePacer {
     this.#own = bytesPerSecond === Infinity ? NO_WRITE_LIMIT : { bytesPerSecond, writers: this.#countWriters(nowMs) }
     const isDeep = bytesPerSecond < impairmentLimits.writeLimitBytesPerSecond
     this.#deepSinceMs = isDeep ? Math.min(this.#deepSinceMs, nowMs) : Number.POSITIVE_INFINITY
-    this.#isPeerInDebt &&= peers.stores().some((store) => (this.#limitOf(store) ?? NO_WRITE_LIMIT) !== NO_WRITE_LIMIT)
+    this.#isPeerInDebt &&= peers.stores().some((store) => (this.limitOf(store) ?? NO_WRITE_LIMIT) !== NO_WRITE_LIMIT)
     this.#pacedQueues = 0
     for (const [name, { queue, config }] of this.#queues) {
       // An empty queue is kept while there is debt, because a new one would allow another burst.
@@ -170,7 +170,7 @@ export class WritePacer {
   #paceOf(config: Config | null): Pace {
     const { id } = this.#context
     const { bytesPerSecond, store, isOptional } = config
-      ? rangeLimit(config, id, this.#limitOf)
+      ? rangeLimit(config, id, this.limitOf)
       : { bytesPerSecond: this.#own.bytesPerSecond / this.#own.writers, store: id, isOptional: false }
     return { bytesPerSecond, refusal: isOptional || store === null ? null : this.#refusalFor(store) }
   }
@@ -184,7 +184,8 @@ export class WritePacer {
     return refusal
   }
 
-  readonly #limitOf = (store: StoreId): WriteLimit | null => {
+  /** Null for a peer that has not replied to a recent heartbeat. */
+  readonly limitOf = (store: StoreId): WriteLimit | null => {
     const { id, peers, electionTimeoutMs } = this.#context
     if (store === id) return this.#own
     const { writeLimit, repliedMs } = peers.of(store)
@@ -192,19 +193,15 @@ export class WritePacer {
   }
 
   /**
-   * Transfers each range in which this store is an outlier to a voter that has reported no deep debt. The new leader
+   * Transfers each range in which this store is an outlier to a voter that is fitter to lead. The new leader
    * ignores this store's limit, even while another voter is down. A hibernating range takes no writes, and is left to
    * the balancers.
    */
   #giveUpLeaderships(nowMs: number): void {
-    const { id, hibernation, peers } = this.#context
+    const { id, hibernation } = this.#context
     for (const { isLeader, driver } of hibernation.awake) {
-      if (!isLeader || !isOutlier(driver.config, id, (store) => this.#limitOf(store) ?? NO_WRITE_LIMIT)) continue
-      // A store whose disk is slow or hangs may report no limit, but would lead no better.
-      const isEligible = (store: StoreId): boolean =>
-        peers.of(store).syncMs < impairmentLimits.slowSyncMs &&
-        (this.#limitOf(store)?.bytesPerSecond ?? 0) >= impairmentLimits.writeLimitBytesPerSecond
-      driver.moveLeadershipAway(nowMs, 'compaction', isEligible)
+      if (!isLeader || !isOutlier(driver.config, id, (store) => this.limitOf(store) ?? NO_WRITE_LIMIT)) continue
+      driver.moveLeadershipAway(nowMs, 'compaction')
     }
   }
 

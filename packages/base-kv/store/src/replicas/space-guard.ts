@@ -68,14 +68,15 @@ export class SpaceGuard {
 
   /** A voter that is short of space and that a quorum needs, or null. */
   blockingVoter(voters: readonly { readonly store: StoreId }[]): StoreId | null {
-    if (!voters.some(this.#isShort)) return null
+    if (!voters.some(this.isShort)) return null
     const reachable = new Set([this.#context.id, ...this.#context.reachable()])
     const available = voters.filter(({ store }) => reachable.has(store))
-    const low = available.filter(this.#isShort)
+    const low = available.filter(this.isShort)
     return 2 * (available.length - low.length) > voters.length ? null : (low[0]?.store ?? null)
   }
 
-  readonly #isShort = ({ store }: { readonly store: StoreId }): boolean => this.#spaceOf(store) !== SpaceState.enough
+  /** Whether a peer has reported that it is short of space. */
+  readonly isShort = ({ store }: { readonly store: StoreId }): boolean => this.#spaceOf(store) !== SpaceState.enough
 
   readonly #wouldBeDropped = ({ to, entries, commit }: Message): boolean =>
     (entries[0]?.index ?? Infinity) <= commit && this.#spaceOf(to.store) === SpaceState.critical

@@ -1,0 +1,26 @@
+/**
+ * The one order of voters by their fitness to lead. Every cause of a leadership transfer outside the Raft core uses it and
+ * transfers only to a better rank, so that no cause undoes the transfer of another.
+ */
+
+/** The gravest first. One handicap outweighs all later ones together. */
+const HANDICAPS = [
+  /** The leader has no connection to the voter. */
+  'isUnreachable',
+  /** The voter is stalled or lags, so it would serve nothing for a while. */
+  'isBehind',
+  /** The voter would refuse writes. */
+  'isLowOnSpace',
+  /** The voter has a slow link to most nodes. */
+  'isPoorlyLinked',
+  /** The voter's node is drained, decommissioned or stopping. */
+  'isLeaving',
+  /** The voter has slow syncs or is in deep compaction debt. */
+  'hasSlowDisk',
+] as const
+
+export type LeaderHandicaps = { readonly [Name in (typeof HANDICAPS)[number]]?: boolean }
+
+/** 0 for a healthy voter. The lower of two ranks is the better leader. */
+export const leaderRank = (handicaps: LeaderHandicaps): number =>
+  HANDICAPS.reduce((rank, name) => 2 * rank + (handicaps[name] ? 1 : 0), 0)

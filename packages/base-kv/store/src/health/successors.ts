@@ -1,0 +1,79 @@
+/** Chooses the voters that may take over a range from this store, for a drain, a stop, low disk space or compaction debt. */
+import type { StoreId } from '@base-kv/base/internal'
+import {
+  impairmentLimits,
+  leaderRank,
+  poorlyLinked,
+  type ReplicaDescriptor,
+  voterImpairment,
+} from '@base-kv/landscape/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import type { Range } from '@base-kv/range/internal'
+import type { WritePacer } from '../pacing/write-pacer.ts'
+import type { SpaceGuard } from '../replicas/space-guard.ts'
+import type { StoreContext } from '../store-context.ts'
+
+type Gossiped = v1.StoreDescriptor.$Properties
+
+/** Gossiped descriptors are immutable, and reused until they change. */
+const replicasOf = new WeakMap<Gossiped, ReadonlyMap<unknown, v1.RangeDescriptor.$Properties>>()
+
+export class Successors {
+  readonly #context: StoreContext
+  readonly #space: SpaceGuard
+  readonly #pacer: WritePacer
+
+  constructor(context: StoreContext, space: SpaceGuard, pacer: WritePacer) {
+    this.#context = context
+    this.#space = space
+    this.#pacer = pacer
+  }
+
+  /**
+   * The other voters in groups of equal rank, the best first. Unless this store is stopping, they include only the voters
+   * that rank above it.
+   */
+  of(range: Range, isStopping: boolean): StoreId[][] {
+    const { id, deps, storage, leaving } = this.#context
+    const described = range.describe()
+    const gossiped = deps.gossipedStores?.() ?? []
+    const poor = poorlyLinked(gossiped)
+    const reachable = this.#context.reachable()
+    const ownRank = leaderRank({
+      isLowOnSpace: storage.space.low,
+      isLeaving: leaving !== 'no',
+      hasSlowDisk: this.#pacer.isInDeepDebt,
+    })
+    const byRank = new Map<number, StoreId[]>()
+    for (const voter of described.config.voters) {
+      if (voter === id) continue
+      const store = gossiped.find((one) => one.id === voter) ?? { id: voter }
+      const rank = leaderRank({
+        ...this.#diskHandicaps(voter, store, described),
+        isUnreachable: !reachable.includes(voter),
+        isPoorlyLinked: poor.has(voter),
+        isLeaving: (store.leaving ?? 'no') !== 'no',
+      })
+      if (isStopping || rank < ownRank) byRank.set(rank, [...(byRank.get(rank) ?? []), voter])
+    }
+    return [...byRank].sort(([a], [b]) => a - b).map(([, voters]) => voters)
+  }
+
+  /** A voter's own replies are newer than gossip, but it sends none while its ranges hibernate. So either source counts. */
+  #diskHandicaps(voter: StoreId, store: Gossiped, leader: ReplicaDescriptor) {
+    const replicas = replicasOf.get(store) ?? new Map(store.ranges?.map((replica) => [replica.id, replica]))
+    replicasOf.set(store, replicas)
+    // Gossip may not have brought the descriptor of a new replica yet.
+    const kind = voterImpairment(store, replicas.get(leader.id) ?? { applyLagMs: 0 }, leader)?.kind
+    const limit = this.#pacer.limitOf(voter)
+    const syncMs = limit ? this.#context.peers.of(voter).syncMs : 0
+    return {
+      isBehind: kind === 'stalled' || kind === 'lagging' || syncMs >= impairmentLimits.stalledMs,
+      isLowOnSpace: store.lowSpace === true || this.#space.isShort({ store: voter }),
+      hasSlowDisk:
+        kind === 'slowDisk' ||
+        syncMs >= impairmentLimits.slowSyncMs ||
+        (limit?.bytesPerSecond ?? Infinity) < impairmentLimits.writeLimitBytesPerSecond,
+    }
+  }
+}
