@@ -44,10 +44,11 @@ const balancers = shortNames.map((shortName) => {
 })
 const ruleRows = shortNames.flatMap((shortName) => {
   const alike = named.filter((factory) => factory.shortName === shortName)
-  return alike[0].specs.map(({ key, aliases = [], allowed, about }) => {
+  const { specs: numbers, listSpecs = [] } = alike[0]
+  return [...numbers, ...listSpecs].map(({ key, aliases = [], allowed, about }) => {
     const initial = ({ specs }) => {
       const spec = specs.find((one) => one.key === key)
-      return spec.initialText ?? String(spec.initial)
+      return spec ? (spec.initialText ?? String(spec.initial)) : 'none'
     }
     const initials = new Set(alike.map(initial))
     const text =
@@ -112,6 +113,7 @@ kvStoreConfig:
       replica-count:
         votersPerRange: 5
       range-leader:
+        preferredZones: [east, west]
       range-split:
       range-merge:
 \`\`\`

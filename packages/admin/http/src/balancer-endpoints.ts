@@ -10,9 +10,10 @@ import { listOf, mapOf, named, record, text } from './schema.ts'
 import { FieldError } from './validation.ts'
 
 const rules = named('Rules', mapOf(Type.Number(), 'Values by rule name'))
+const names = listOf(text('A name, such as that of a zone'))
 export const ruleOverrides = mapOf(
-  Type.Union([Type.Number(), Type.String(), Type.Null()]),
-  'Values by rule name: a number, or a string with a unit such as "64MiB" or "10m"; null removes an override',
+  Type.Union([Type.Number(), Type.String(), names, Type.Null()]),
+  'Values by rule name: a number, a string with a unit such as "64MiB" or "10m", or a list of names; null removes an override',
 )
 const nothing = named('Accepted', Type.Object({}, { description: 'Empty. The change reaches every store by gossip.' }))
 const stateSchema = named(
@@ -26,6 +27,7 @@ const stateSchema = named(
         'With `details`: the rules that are not in effect, by name',
       ),
       automaticRules: listOf(text('With `details`: a rule that is not set, and whose automatic behaviour applies')),
+      listRules: mapOf(names, 'With `details`: the rules whose values are lists, unless they are empty'),
       conflicts: listOf(
         record({
           winner: text('Class name of the balancer that takes precedence'),
@@ -72,18 +74,28 @@ export const balancerEndpoints = [
               ),
             ),
           },
-          { custom: Type.Boolean({ description: 'Present for a third-party balancer' }) },
+          {
+            custom: Type.Boolean({ description: 'Present for a third-party balancer' }),
+            listRules: listOf(
+              record({
+                key: text('Name of a rule whose value is a list, which is empty by default'),
+                allowed: text('Allowed values'),
+                about: text('Description'),
+              }),
+            ),
+          },
         ),
       ),
     ),
     handle: (node, { store_name = DEFAULT_STORE }) =>
       balancersOf(node, store_name).map(
-        ({ className, shortName, aliases, isEnabledByDefault, isCustom, rules: specs }) => ({
+        ({ className, shortName, aliases, isEnabledByDefault, isCustom, rules: specs, listRules }) => ({
           className,
           shortName,
           aliases,
           enabledByDefault: isEnabledByDefault,
           ...(isCustom && { custom: true }),
+          ...(listRules && { listRules: listRules.map(({ key, allowed, about }) => ({ key, allowed, about })) }),
           rules: specs.map(({ key, initial, initialText, automatic, allowed, about }) => ({
             key,
             default: initial,
@@ -142,7 +154,7 @@ export const balancerEndpoints = [
     operationId: 'getBalancerRules',
     about: 'Get the rule overrides of a balancer. Returns 404 if there are none.',
     needs: which,
-    answers: rules,
+    answers: mapOf(Type.Union([Type.Number(), names]), 'Values by rule name'),
     handle: (node, given) => {
       const { store, className } = balancerOf(node, given)
       const chosen = Object.entries(node.steering().override(store, className)?.rules ?? {})
@@ -184,7 +196,7 @@ export const balancerEndpoints = [
 
 /** Without `details`, a state has the fields that Apache BifroMQ's clients expect. */
 function stateJson(
-  { inactiveRules, automaticRules, conflicts, hlc, ...state }: BalancerState,
+  { inactiveRules, automaticRules, listRules, conflicts, hlc, ...state }: BalancerState,
   details: boolean,
 ): object {
   const plain = { ...state, hlc: String(hlc) }
@@ -197,6 +209,7 @@ function stateJson(
     ...plain,
     inactiveRules: { ...inactiveRules, ...Object.fromEntries(paused) },
     ...(automaticRules && { automaticRules }),
+    ...(listRules && { listRules }),
     conflicts: conflicts ?? [],
   }
 }

@@ -66,6 +66,7 @@ export function addBalancerCommands(root: Command): void {
       )
       .action(async (name, given, flags) => (await load()).rulesSet(name, given, flags)),
     'balancer rules set replica-count votersPerRange=5 learnersPerRange=0',
+    'balancer rules set range-leader preferredZones=east,west',
   )
   add(
     rules,

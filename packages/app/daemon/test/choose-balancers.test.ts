@@ -137,3 +137,29 @@ describe('a mistake is rejected with its position, the given value and a suggest
     expect(reported).toContain(refusal)
   })
 })
+
+describe.each([
+  ['kv.store', 'kvStoreConfig'],
+  ['inbox.store', 'inboxStoreConfig'],
+  ['retain.store', 'retainStoreConfig'],
+  ['dist.worker', 'distWorkerConfig'],
+])('the preferred zones of %s', (service, section) => {
+  const withZones = (value: string) =>
+    chosen(`${section}: { balanceConfig: { balancers: { range-leader: { preferredZones: ${value} } } } }`)
+
+  test.each([
+    ['[east, 2]', ['east', '2']],
+    ['east', ['east']],
+    ['"east,west"', ['east', 'west']],
+  ])('can be written as %s', async (value, preferredZones) => {
+    expect(balancer(await withZones(value), service, 'RangeLeaderBalancerFactory').listRules).toEqual({
+      preferredZones,
+    })
+  })
+
+  test('must be different names', async () => {
+    await expect(withZones('[east, east]')).rejects.toThrow(
+      'rule preferredZones is ["east","east"]; allowed: a list of up to 8 different zone names',
+    )
+  })
+})

@@ -2,6 +2,7 @@
 import type { BalancerFactory, StoreView, UnfitStores } from '@base-kv/runtime/internal'
 import { evacuationProblem, isDecommissioning, leaderProblems } from './eligible.ts'
 import { inactiveMergeRules, inactiveReplicaRules, inactiveSplitRules } from './inactive-rules.ts'
+import { preferredZonesRule } from './placement/preferred-zones.ts'
 import { rangeLeader } from './range-leader.ts'
 import { rangeMerge, rangeMergeRules } from './boundaries/range-merge.ts'
 import { defaultRangesPerStore, rangeSplit, rangeSplitRules } from './boundaries/range-split.ts'
@@ -73,6 +74,7 @@ function factoriesOf(service: string, defaults: ServiceDefaults, cores: number):
       shortName: 'range-leader',
       step: 'leaders',
       specs: [],
+      listSpecs: [preferredZonesRule],
       make: () => rangeLeader,
       unfitStores: unfitToLead,
     },

@@ -1,5 +1,5 @@
 /**
- * Places leaders by health, pins, load and count, in that order of priority.
+ * Places leaders by health, pins, preferred zones, load and count, in that order of priority.
  *
  * A range accepts no writes during a transfer, so the target must be a responsive voter with nearly the whole log.
  */
@@ -28,6 +28,7 @@ import { FLUCTUATING, isFluctuating, isNearlyEven } from './load/fluctuation.ts'
 import { leastOf } from './least.ts'
 import { heldBack, justified, LoadGate, TRANSFER_POLICY } from './load/load-gate.ts'
 import { initialPlacementState, type PlacementState, remembered } from './placement/placement-state.ts'
+import { PreferredZones, preferredZonesRule } from './placement/preferred-zones.ts'
 import { speedWeights } from './placement/store-weights.ts'
 
 /** After a leader change, only health moves the leader again within this time. */
@@ -57,7 +58,7 @@ interface Candidate extends RouteEntry {
   readonly pastLoad: number
   /** Whether the range was much busier earlier. It may be again, so its load says little about a transfer's effect. */
   readonly isDormant: boolean
-  /** The voters that could lead now, in ID order; computed on demand. */
+  /** The result of `#targets`; computed on demand. */
   targets?: readonly StoreId[]
 }
 
@@ -71,8 +72,12 @@ class LeaderPlan {
   readonly #findings: Findings
   readonly #coolDowns: CoolDowns
   readonly #problems: ReadonlyMap<StoreId, Problem>
+  readonly #zones: PreferredZones
   readonly #moves: Move[] = []
-  /** The leaders of each store that may lead, including planned moves; and those of its node's other services. */
+  /**
+   * The leaders of each store that shares in them, including planned moves; and those of its node's other services. A store
+   * shares in them if it may lead, and some range is best led from its tier of the preferred zones.
+   */
   readonly #counts = new Map<StoreId, number>()
   readonly #otherCounts = new Map<StoreId, number>()
   readonly #load: Distribution
@@ -81,7 +86,7 @@ class LeaderPlan {
   /** Means lag when load rises. A transfer for load must not overshoot at the latest rates either. */
   readonly #latestLoad: Distribution
   readonly #gate: LoadGate
-  /** The ranges whose transfer for load is not due yet. */
+  /** The ranges whose transfer for load or to a preferred zone is not due yet. */
   readonly #heldBack = new Set<Candidate>()
   readonly #candidates: Candidate[] = []
   /** By leader, the ranges that may still move for load or count. */
@@ -98,9 +103,12 @@ class LeaderPlan {
       longestMs: COOL_DOWN_MS,
     })
     this.#problems = leaderProblems(view)
+    this.#zones = new PreferredZones(view)
+    const hasZones = this.#zones.names.length > 0
+    const tiers = new Set(hasZones ? view.route.map((entry) => this.#bestTier(entry)) : [0])
     for (const { id, host } of view.landscape.stores) {
       this.#findings.wakeIn(this.#problems.get(id)?.waitMs)
-      if (this.#problems.has(id)) continue
+      if (this.#problems.has(id) || !tiers.has(this.#zones.tierOf(id))) continue
       this.#counts.set(id, 0)
       this.#otherCounts.set(id, view.nodes?.get(host)?.leaders ?? 0)
       this.#movable.set(id, new Set())
@@ -146,7 +154,7 @@ class LeaderPlan {
   }
 
   outcome(): Outcome<PlacementState> {
-    for (const candidate of this.#candidates) this.#placeByHealthAndPin(candidate)
+    for (const candidate of this.#candidates) this.#placeByHealthPinAndZone(candidate)
     // Load outranks count by vetoing its moves. Evening out counts first usually evens out the load too.
     this.#evenCounts()
     if (this.#moves.length === 0) this.#evenLoad()
@@ -160,17 +168,18 @@ class LeaderPlan {
     const summary = [
       counts.sort().join(', ') || 'no node may lead',
       ...[...this.#problems.values()].map(({ reason }) => reason),
+      ...(this.#zones.caveat ? [this.#zones.caveat] : []),
     ].join('; ')
     const { state, timestamps } = remembered(this.#coolDowns, this.#gate)
     return { ...this.#findings.outcome(state, this.#moves, summary), timestamps }
   }
 
-  #placeByHealthAndPin(candidate: Candidate): void {
+  #placeByHealthPinAndZone(candidate: Candidate): void {
     const { store, range } = candidate
     const problem = this.#problems.get(store.id)
     const coolDown = problem ? null : this.#coolDown(candidate)
     const pin = this.#view.pins?.leaders.get(range.id)
-    if (pin && range.config.voters.includes(pin.store) && this.#counts.has(pin.store)) {
+    if (pin && range.config.voters.includes(pin.store) && this.#mayLead(pin.store)) {
       const evidence = { rule: 'pin', reason: `the leader is pinned to ${this.#findings.name(pin.store)}` }
       this.#findings.wakeIn(pin.leftMs)
       if (pin.store === store.id) return this.#findings.add(range.id, { ...evidence, status: 'ok', waitMs: pin.leftMs })
@@ -194,7 +203,17 @@ class LeaderPlan {
           status: 'blocked',
           reason: `${problem.reason}, but ${this.#noTarget(candidate)}`,
         })
-    } else if (coolDown === null) this.#movable.get(store.id)?.add(candidate)
+    } else if (this.#bestTier(candidate) < this.#zones.tierOf(store.id)) this.#moveToZone(candidate, coolDown)
+    else if (coolDown === null) this.#movable.get(store.id)?.add(candidate)
+  }
+
+  #moveToZone(candidate: Candidate, coolDown: Problem | null): void {
+    const target = this.#emptiest(this.#targets(candidate), candidate.load) as StoreId
+    const zone = this.#zones.names[this.#zones.tierOf(target)]
+    const reason = `${this.#findings.name(target)} is in zone ${zone}, which is preferred to the zone of ${candidate.store.node}`
+    if (coolDown === null) return this.#transfer({ candidate, target }, { rule: preferredZonesRule.key, reason })
+    this.#heldBack.add(candidate)
+    this.#findings.add(candidate.range.id, heldBack({ reason }, coolDown))
   }
 
   /** Direct transfers first; then chains, for stores that share no range. */
@@ -352,19 +371,27 @@ class LeaderPlan {
   }
 
   #explainRest(): void {
-    const limit = Math.min(...this.#counts.values()) + 1
+    const fewest = new Map<number, number>()
+    for (const [id, count] of this.#counts) {
+      const tier = this.#zones.tierOf(id)
+      fewest.set(tier, Math.min(count, fewest.get(tier) ?? count))
+    }
     for (const candidate of this.#candidates) {
       const { store, range, load } = candidate
       if (this.#problems.has(store.id) || this.#view.pins?.leaders.get(range.id)?.store === store.id) continue
       if (this.#heldBack.has(candidate)) continue
       const measured = this.#count(store.id)
+      const limit = (fewest.get(this.#zones.tierOf(store.id)) ?? measured) + 1
       const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load)
       const leads = `${store.node} leads ${countText(measured, 'range')}`
-      if (!isOverloaded && measured <= limit) {
+      const isAlone = this.#isAloneInZone(candidate)
+      if (isAlone || (!isOverloaded && measured <= limit)) {
         if (!this.#view.explain) continue
+        const share = isAlone ? 'the range has no other live voter there' : `${leads}, which is no more than its share`
         const excluded = range.config.voters.flatMap((id) => this.#problems.get(id)?.reason ?? [])
-        const reason = [`${leads}, which is no more than its share`, ...excluded].join('; ')
-        this.#findings.add(range.id, { status: 'ok', rule: 'leaderCount', measured, limit, reason })
+        const reason = [...new Set([...this.#zoneReasons(candidate, share), ...excluded])].join('; ')
+        const verdict = this.#zones.verdictOn(store.id) ?? { status: 'ok', rule: 'leaderCount', measured, limit }
+        this.#findings.add(range.id, { ...verdict, reason })
         continue
       }
       const excess = isOverloaded
@@ -374,9 +401,33 @@ class LeaderPlan {
       this.#findings.add(range.id, {
         ...(!obstacle.rule && excess),
         ...obstacle,
-        reason: `${excess.reason}, but ${obstacle.reason}`,
+        reason: this.#zoneReasons(candidate, `${excess.reason}, but ${obstacle.reason}`).join('; '),
       })
     }
+  }
+
+  #isAloneInZone(entry: RouteEntry): boolean {
+    const tier = this.#zones.tierOf(entry.store.id)
+    return tier < this.#zones.names.length && this.#otherVoters(entry).every((id) => this.#zones.tierOf(id) !== tier)
+  }
+
+  /** Surrounds the reason why a leader stays in its zone with the reasons why it is in that zone. */
+  #zoneReasons(candidate: Candidate, withinZone: string): string[] {
+    const { names, absent, caveat } = this.#zones
+    const { id, node } = candidate.store
+    const tier = this.#zones.tierOf(id)
+    const place = tier < names.length ? `the preferred zone ${names[tier]}` : 'no preferred zone'
+    const passedOver = names.slice(0, tier).flatMap((zone, at) => {
+      const voters = this.#otherVoters(candidate).filter((voter) => this.#zones.tierOf(voter) === at)
+      if (voters.length === 0) return absent.includes(zone) ? [] : `the range has no live voter in zone ${zone}`
+      return voters.flatMap((voter) => this.#targetProblem(candidate, voter)?.reason ?? [])
+    })
+    return [
+      ...(names.length > 0 ? [`${node} is in ${place}`] : []),
+      withinZone,
+      ...passedOver,
+      ...(caveat ? [caveat] : []),
+    ]
   }
 
   /** Why a range stays on a store that has too much. A wait is named only if the transfer could follow it. */
@@ -436,9 +487,9 @@ class LeaderPlan {
         }
   }
 
-  #targetProblem(candidate: Candidate, voter: StoreId): Problem | null {
+  #targetProblem(candidate: RouteEntry, voter: StoreId): Problem | null {
     const name = this.#findings.name(voter)
-    if (!this.#counts.has(voter)) return this.#problems.get(voter) ?? { reason: `${name} is down` }
+    if (!this.#mayLead(voter)) return this.#problems.get(voter) ?? { reason: `${name} is down` }
     const progress = candidate.range.progress.find((one) => one.store === voter)
     if (progress?.state !== 'replicate' || progress.silentMs > SILENT_MAX_MS)
       return { reason: `${name} is not keeping up with the leader` }
@@ -450,15 +501,38 @@ class LeaderPlan {
   }
 
   #noTarget(candidate: Candidate): string {
-    const others = candidate.range.config.voters.filter((id) => id !== candidate.store.id)
+    const others = this.#otherVoters(candidate)
     return (
-      others.map((id) => this.#targetProblem(candidate, id)?.reason).join(' and ') || 'the range has no other voter'
+      others
+        .map(
+          (id) =>
+            this.#targetProblem(candidate, id)?.reason ?? `${this.#findings.name(id)} is in a less preferred zone`,
+        )
+        .join(' and ') || 'the range has no other voter'
     )
   }
 
+  #mayLead(store: StoreId): boolean {
+    return !this.#problems.has(store) && storeOf(this.#view.landscape, store) !== undefined
+  }
+
+  #otherVoters({ store, range }: RouteEntry): StoreId[] {
+    return range.config.voters.filter((id) => id !== store.id)
+  }
+
+  /** The first tier of the preferred zones in which the range has a voter that can lead. */
+  #bestTier(entry: RouteEntry): number {
+    const canLead = (id: StoreId): boolean =>
+      id === entry.store.id ? this.#mayLead(id) : this.#targetProblem(entry, id) === null
+    return this.#zones.names.length > 0 ? this.#zones.bestTier(entry.range.config.voters.filter(canLead)) : 0
+  }
+
+  /** The other voters in the range's best tier that could lead now, in ID order. */
   #targets(candidate: Candidate): readonly StoreId[] {
-    return (candidate.targets ??= candidate.range.config.voters
-      .filter((id) => id !== candidate.store.id && this.#targetProblem(candidate, id) === null)
+    if (candidate.targets) return candidate.targets
+    const tier = this.#bestTier(candidate)
+    return (candidate.targets = this.#otherVoters(candidate)
+      .filter((id) => this.#zones.tierOf(id) === tier && this.#targetProblem(candidate, id) === null)
       .sort())
   }
 
@@ -531,7 +605,7 @@ class LeaderPlan {
     })
     this.#movable.get(store.id)?.delete(candidate)
     if (this.#counts.has(store.id)) this.#counts.set(store.id, this.#count(store.id) - 1)
-    this.#counts.set(target, this.#count(target) + 1)
+    if (this.#counts.has(target)) this.#counts.set(target, this.#count(target) + 1)
     this.#load.move(store.id, target, load)
     this.#latestLoad.move(store.id, target, latestLoad)
     this.#pastLoad.move(store.id, target, pastLoad)

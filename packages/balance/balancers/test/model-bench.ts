@@ -17,7 +17,7 @@ export const className = (name: string): string => `org.apache.bifromq.kv.store.
 export interface BenchOptions {
   readonly seed?: number
   /** The enabled built-in balancers by short name, with their rules. */
-  readonly builtIn: Record<string, Record<string, number>>
+  readonly builtIn: Record<string, Record<string, unknown>>
   /** Enabled custom balancers. */
   readonly custom?: Record<string, (view: View) => Command[]>
   readonly copyMs?: number

@@ -3,7 +3,7 @@ import type { Suppression } from './conflicts.ts'
 import type { BalancerInstance, Decision } from './decide.ts'
 import { splitSizeOf } from './instance.ts'
 import { PluginRunner } from './plugin-runner.ts'
-import type { Rules } from './rules.ts'
+import type { ListRules, Rules } from './rules.ts'
 
 export interface BalancerStatus {
   readonly disable: boolean
@@ -16,6 +16,11 @@ export interface BalancerStatus {
    * @internal
    */
   readonly automaticRules?: readonly string[]
+  /**
+   * The rules with lists that are not empty. Absent if there are none.
+   * @internal
+   */
+  readonly listRules?: ListRules
   /** Why a custom balancer is suspended. */
   readonly suspended?: string
   /** Present while moves of this balancer are suppressed. */
@@ -41,7 +46,7 @@ export function statusesOf(
 ): Map<string, BalancerStatus> {
   const statuses = new Map<string, BalancerStatus>()
   const splitSizeBytes = splitSizeOf(instances)
-  for (const { factory, balancer, isDisabled, rules, defaultedRules } of instances) {
+  for (const { factory, balancer, isDisabled, rules, listRules = {}, defaultedRules } of instances) {
     if (factory.isBuiltin) continue
     const reasons = factory.inactiveRules?.({ rules, defaultedRules, splitSizeBytes }) ?? {}
     const inactive = Object.entries(rules).flatMap(([key, value]): [string, InactiveRule][] => {
@@ -51,6 +56,7 @@ export function statusesOf(
     const automaticRules = factory.specs.flatMap(({ key, automatic }) =>
       automatic && defaultedRules?.has(key) ? key : [],
     )
+    const lists = Object.entries(listRules).filter(([, names]) => names.length > 0)
     const suspension = balancer instanceof PluginRunner ? balancer.suspension : null
     const lost = isDisabled ? undefined : conflicts.get(factory.className)
     statuses.set(factory.className, {
@@ -58,6 +64,7 @@ export function statusesOf(
       loadRules: Object.fromEntries(Object.entries(rules).filter(([key]) => !inactive.some(([one]) => one === key))),
       ...(inactive.length > 0 && { inactiveRules: Object.fromEntries(inactive) }),
       ...(automaticRules.length > 0 && { automaticRules }),
+      ...(lists.length > 0 && { listRules: Object.fromEntries(lists) }),
       ...(suspension && { suspended: suspension.reason }),
       ...(lost && { conflicts: lost }),
     })

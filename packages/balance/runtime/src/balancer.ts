@@ -35,6 +35,11 @@ export interface View {
   readonly hasDefaultSplits?: boolean | undefined
   /** The kinds of move that no enabled balancer makes. Absent: both are made. */
   readonly disabledMoves?: { readonly transfers: boolean; readonly copies: boolean } | undefined
+  /**
+   * The rule `preferredZones` of `range-leader`. Absent if it is not set, or that balancer is disabled.
+   * @internal
+   */
+  readonly preferredZones?: readonly string[] | undefined
   /** The store that evaluates the balancer. The moves must not depend on it. */
   readonly local: StoreId
   /** Monotonic, in milliseconds. */

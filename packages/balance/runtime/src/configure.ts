@@ -1,7 +1,8 @@
 /** Resolves the balancers that the configuration names for a service. */
 import type { Configured } from './instance.ts'
+import { allSpecsOf } from './factory.ts'
 import type { FactoryRegistry } from './factory-registry.ts'
-import { payloadProblems, type RuleProblem, type RuleSpec, type Rules, rulesByKey } from './rules.ts'
+import { payloadProblems, type RuleProblem, type RuleSpec, type Rules, rulesByKey, validRules } from './rules.ts'
 
 /** Rules by balancer name, as in the configuration file. */
 export type NamedBalancers = Readonly<Record<string, Readonly<Record<string, unknown>>>>
@@ -33,24 +34,24 @@ export function configure(
   { named, builtin = {} }: ConfigureOptions,
 ): Configuration {
   const problems: BalancerProblem[] = []
-  const rulesOf = new Map<string, Rules>()
+  const rulesOf = new Map<string, Pick<Configured, 'rules' | 'listRules'>>()
   for (const [name, payload] of Object.entries(named ?? {})) {
     const found = registry.find(service, name)
     if (!found.found) {
       problems.push({ kind: 'unknown', name, meant: found.meant })
       continue
     }
-    const { className, specs } = found.factory
+    const { className } = found.factory
+    const specs = allSpecsOf(found.factory)
     if (rulesOf.has(className)) problems.push({ kind: 'twice', name, className })
     const wrong = payloadProblems(specs, payload)
     problems.push(...wrong.map((problem) => ({ kind: 'rule' as const, name, problem })))
-    // Without problems all values are numbers.
-    if (wrong.length === 0) rulesOf.set(className, rulesByKey(specs, payload) as Rules)
+    if (wrong.length === 0) rulesOf.set(className, validRules(specs, rulesByKey(specs, payload)))
   }
   const balancers = registry.of(service).map((factory): Configured => {
     const isOn = named === null ? factory.isEnabledByDefault : rulesOf.has(factory.className)
-    const rules = factory.isBuiltin ? ofSpecs(factory.specs, builtin) : (rulesOf.get(factory.className) ?? {})
-    return { factory, isDisabled: !isOn && !factory.isBuiltin, isDefaulted: named === null, rules }
+    const set = factory.isBuiltin ? { rules: ofSpecs(factory.specs, builtin) } : rulesOf.get(factory.className)
+    return { factory, isDisabled: !isOn && !factory.isBuiltin, isDefaulted: named === null, rules: {}, ...set }
   })
   return { balancers, problems }
 }

@@ -25,6 +25,7 @@ import { Conflicts } from './conflicts.ts'
 import type { CopyState } from './copy-admission.ts'
 import { type BalancerInstance, type Decision, decide, type Situation, viewOf } from './decide.ts'
 import { type Decided, DecisionLog } from './decision-log.ts'
+import { allSpecsOf } from './factory.ts'
 import { HistoryExchange } from './history-exchange.ts'
 import {
   type Configured,
@@ -32,6 +33,7 @@ import {
   hasDefaultSplits,
   instantiate,
   type Override,
+  preferredZonesOf,
   settingsOf,
   splitSizeOf,
 } from './instance.ts'
@@ -173,9 +175,9 @@ export class Controller {
     const refused = new Set<string>()
     const before = settingsText(this.#instances)
     this.#instances = this.#instances.map((instance, i) => {
-      const { className, specs, isBuiltin } = instance.factory
+      const { className, isBuiltin } = instance.factory
       const override = isBuiltin ? undefined : overrides.get(className)
-      for (const { key, given, allowed } of problemsOf(specs, override?.rules ?? {})) {
+      for (const { key, given, allowed } of problemsOf(allSpecsOf(instance.factory), override?.rules ?? {})) {
         const reason = `${key} is ${given}; expected ${allowed}`
         refused.add(`${className} ${reason}`)
         if (!this.#refused.has(`${className} ${reason}`)) this.#record(className, 'refused', null, reason)
@@ -220,6 +222,7 @@ export class Controller {
       splitSizeBytes: splitSizeOf(this.#instances),
       hasDefaultSplits: hasDefaultSplits(this.#instances),
       disabledMoves: disabledMovesOf(this.#instances),
+      preferredZones: preferredZonesOf(this.#instances),
       reports,
       failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
       moves: [...reports.values()].flatMap(({ moves = [] }) => moves),
@@ -372,10 +375,11 @@ export class Controller {
 /** Setting a rule to its default is a change too, because some rules then apply more strictly. */
 const settingsText = (instances: readonly BalancerInstance[]): string =>
   JSON.stringify(
-    instances.map(({ isDisabled, isDefaulted, rules, defaultedRules = [] }) => [
+    instances.map(({ isDisabled, isDefaulted, rules, listRules, defaultedRules = [] }) => [
       isDisabled,
       isDefaulted,
       rules,
+      listRules,
       [...defaultedRules],
     ]),
   )

@@ -21,6 +21,7 @@ import type { MoveRecord } from './move-log.ts'
 import { PluginRunner } from './plugin-runner.ts'
 import { type Failure, type GuardedRanges, mayCopy } from './range-guards.ts'
 import { rangeUsage } from './range-usage.ts'
+import type { ListRules } from './rules.ts'
 import type { HistoryReport } from './shared-history.ts'
 
 /** One balancer of one store. */
@@ -30,6 +31,8 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
   /** A disabled built-in balancer is still evaluated, to keep its state current. A disabled custom one never is. */
   readonly isDisabled: boolean
   readonly state: unknown
+  /** @internal */
+  readonly listRules?: ListRules
 }
 
 /**
@@ -71,6 +74,8 @@ export interface Situation extends Pick<
   | 'waivedUntilMs'
 > {
   readonly guards: GuardedRanges
+  /** @internal */
+  readonly preferredZones?: View['preferredZones']
   /** The history of each live store's controller. */
   readonly reports?: ReadonlyMap<StoreId, HistoryReport>
   /** The back-offs in effect on any store. */

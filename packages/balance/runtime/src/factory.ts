@@ -1,7 +1,7 @@
 /** A kind of balancer: its names, its rules and the services it applies to. */
 import type { StoreId } from '@base-kv/base/internal'
 import type { Balancer, IsolatedBalancer, View } from './balancer.ts'
-import type { RuleSpec } from './rules.ts'
+import type { AnyRuleSpec, ListRuleSpec, RuleSpec } from './rules.ts'
 
 /** Evaluation order. If two balancers move the same range, the earlier one wins. */
 export const balancingSteps = ['repair', 'replicas', 'leaders', 'split', 'merge', 'other'] as const
@@ -28,6 +28,11 @@ export interface BalancerFactory {
   readonly step: BalancingStep
   /** The rules that it accepts. */
   readonly specs: readonly RuleSpec[]
+  /**
+   * The rules that it accepts besides, whose values are lists.
+   * @internal
+   */
+  readonly listSpecs?: readonly ListRuleSpec[]
   /** Always on: it cannot be named, disabled or overridden. */
   readonly isBuiltin: boolean
   /** Whether it runs when the configuration names no balancers. */
@@ -45,3 +50,5 @@ export interface BalancerFactory {
   /** The stores that it considers unhealthy. No balancer's move away from them is suppressed in a conflict. */
   readonly unfitStores?: (view: StoreView) => UnfitStores
 }
+
+export const allSpecsOf = ({ specs, listSpecs = [] }: BalancerFactory): AnyRuleSpec[] => [...specs, ...listSpecs]

@@ -2,9 +2,9 @@
 import type { Clock } from '@base-kv/base/internal'
 import type { Balancer, View } from './balancer.ts'
 import type { BalancerInstance } from './decide.ts'
-import type { BalancerFactory, BalancingStep } from './factory.ts'
+import { allSpecsOf, type BalancerFactory, type BalancingStep } from './factory.ts'
 import { PluginRunner } from './plugin-runner.ts'
-import { effectiveRules, problemsOf, type Rules } from './rules.ts'
+import { effectiveRules, type ListRules, type Rules, validRules } from './rules.ts'
 
 /** A balancer as the configuration describes it. */
 export interface Configured {
@@ -14,6 +14,8 @@ export interface Configured {
   readonly isDefaulted?: boolean
   /** Valid; need not name every rule. */
   readonly rules: Rules
+  /** @internal */
+  readonly listRules?: ListRules
 }
 
 /** Run-time settings that take precedence over the configuration. */
@@ -25,19 +27,18 @@ export interface Override {
 }
 
 export function settingsOf(
-  { factory, isDisabled, isDefaulted, rules }: Configured,
+  { factory, isDisabled, isDefaulted, rules, listRules }: Configured,
   override?: Override,
 ): Omit<BalancerInstance, 'balancer' | 'state'> {
   const { specs } = factory
-  const valid = Object.entries(override?.rules ?? {}).filter(
-    ([key, value]) => problemsOf(specs, { [key]: value }).length === 0,
-  ) as [string, number][]
-  const set = { ...rules, ...Object.fromEntries(valid) }
+  const valid = validRules(allSpecsOf(factory), override?.rules ?? {})
+  const set = { ...rules, ...valid.rules }
   return {
     factory,
     isDisabled: override?.disable ?? isDisabled,
     isDefaulted: isDefaulted === true && override?.disable === undefined,
     rules: effectiveRules(specs, set),
+    listRules: { ...listRules, ...valid.listRules },
     defaultedRules: new Set(specs.map(({ key }) => key).filter((key) => !Object.hasOwn(set, key))),
   }
 }
@@ -63,6 +64,9 @@ function deferred(factory: BalancerFactory): Balancer<unknown> {
 
 export const splitSizeOf = (instances: readonly BalancerInstance[]): number | undefined =>
   instances.find(({ factory, isDisabled }) => factory.step === 'split' && !isDisabled)?.rules.maxSizePerRange
+
+export const preferredZonesOf = (instances: readonly BalancerInstance[]): View['preferredZones'] =>
+  instances.find(({ factory, isDisabled }) => factory.step === 'leaders' && !isDisabled)?.listRules?.preferredZones
 
 export const hasDefaultSplits = (instances: readonly BalancerInstance[]): boolean =>
   instances.some(

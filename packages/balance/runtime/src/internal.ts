@@ -17,7 +17,7 @@ export { decide, evaluate, mayHoldVersion, viewOf } from './decide.ts'
 export type { BalancerInstance, Decision, Evaluation, Situation, Verdict } from './decide.ts'
 export { type Decided, DecisionLog } from './decision-log.ts'
 export { explain, type Explanation, type RangeExplanation } from './explain.ts'
-export { balancingSteps } from './factory.ts'
+export { allSpecsOf, balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'
 export { FactoryRegistry, type FoundFactory } from './factory-registry.ts'
 export { FREE_SHARE_TO_TAKE, Headroom, spareBytes } from './headroom.ts'
@@ -27,6 +27,7 @@ export {
   hasDefaultSplits,
   instantiate,
   type Override,
+  preferredZonesOf,
   settingsOf,
   splitSizeOf,
 } from './instance.ts'
@@ -41,7 +42,7 @@ export { currentWorkOf, leaderWorkOf, rangeUsage, rateOf, replicaLoadOf, replica
 export { sustainedWorkOf, windowWorkOf, workOf } from './range-usage.ts'
 export type { LoadMeasure, RangeUsage, RangeWork } from './range-usage.ts'
 export { ambiguitiesOf, effectiveRules, initialRules, payloadProblems, problemsOf, rulesByKey } from './rules.ts'
-export type { RuleProblem } from './rules.ts'
+export { type AnyRuleSpec, type ListRuleSpec, type RuleProblem, validRules } from './rules.ts'
 export {
   healthOf,
   observeStores,

@@ -1,4 +1,4 @@
-/** Balancer rules are named numbers. One specification per rule validates it and describes it. */
+/** Balancer rules are named numbers or, for built-in balancers, named lists. One specification per rule validates it and describes it. */
 import { nearest } from '@base-kv/base/internal'
 
 export type RuleValue = number
@@ -24,6 +24,16 @@ export interface RuleSpec {
   readonly about: string
 }
 
+/** Kept apart from `Rules`, whose values are numbers for plugins, HTTP clients and the nodes of earlier releases. */
+export type ListRules = Readonly<Record<string, readonly string[]>>
+
+/** A rule whose value is an ordered list of names. Its default is the empty list. */
+export interface ListRuleSpec extends Pick<RuleSpec, 'key' | 'aliases' | 'allowed' | 'about'> {
+  readonly allowsList: (names: readonly string[]) => boolean
+}
+
+export type AnyRuleSpec = RuleSpec | ListRuleSpec
+
 export interface RuleProblem {
   readonly key: string
   /** What was given, as JSON. */
@@ -37,7 +47,7 @@ export const initialRules = (specs: readonly RuleSpec[]): Rules =>
   Object.fromEntries(specs.map(({ key, initial }) => [key, initial]))
 
 /** Validates `given`, which need not name every rule. */
-export function problemsOf(specs: readonly RuleSpec[], given: Readonly<Record<string, unknown>>): RuleProblem[] {
+export function problemsOf(specs: readonly AnyRuleSpec[], given: Readonly<Record<string, unknown>>): RuleProblem[] {
   const problems: RuleProblem[] = []
   for (const [key, value] of Object.entries(given)) {
     const spec = specs.find((one) => one.key === key)
@@ -46,20 +56,55 @@ export function problemsOf(specs: readonly RuleSpec[], given: Readonly<Record<st
       const meant = nearest(key, known)
       const allowed = known.length > 0 ? `one of ${known.join(', ')}` : 'no rule'
       problems.push({ key, given: shown(value), allowed, ...(meant ? { meant } : {}) })
-    } else if (typeof value !== 'number' || !Number.isFinite(value) || !spec.allows(value)) {
+    } else if (!isValid(spec, value)) {
       problems.push({ key, given: shown(value), allowed: spec.allowed })
     }
   }
   return problems
 }
 
+function isValid(spec: AnyRuleSpec, value: unknown): boolean {
+  if ('allows' in spec) return typeof value === 'number' && Number.isFinite(value) && spec.allows(value)
+  const names = namesOf(value)
+  return names !== null && spec.allowsList(names)
+}
+
+/** Accepts a list, or names with commas between them. A name that consists of digits arrives as a number. */
+function namesOf(value: unknown): string[] | null {
+  const items: unknown[] = Array.isArray(value) ? value : typeof value === 'string' ? value.split(',') : [value]
+  const isName = (item: unknown): boolean => typeof item === 'string' || Number.isSafeInteger(item)
+  return items.every(isName) ? items.map((item) => String(item).trim()) : null
+}
+
+/** Divides rules by their kind, and leaves out the invalid ones. */
+export function validRules(
+  specs: readonly AnyRuleSpec[],
+  given: Readonly<Record<string, unknown>>,
+): { readonly rules: Rules; readonly listRules: ListRules } {
+  const rules: Record<string, number> = {}
+  const listRules: Record<string, readonly string[]> = {}
+  for (const [key, value] of Object.entries(given)) {
+    const spec = specs.find((one) => one.key === key)
+    if (spec === undefined || !isValid(spec, value)) continue
+    if ('allows' in spec) rules[key] = value as number
+    else listRules[key] = namesOf(value) ?? []
+  }
+  return { rules, listRules }
+}
+
 /** Like `problemsOf`, but accepts aliases. */
-export function payloadProblems(specs: readonly RuleSpec[], payload: Readonly<Record<string, unknown>>): RuleProblem[] {
+export function payloadProblems(
+  specs: readonly AnyRuleSpec[],
+  payload: Readonly<Record<string, unknown>>,
+): RuleProblem[] {
   return [...problemsOf(specs, rulesByKey(specs, payload)), ...ambiguitiesOf(specs, payload)]
 }
 
 /** Finds rules that `payload` sets under two names. */
-export function ambiguitiesOf(specs: readonly RuleSpec[], payload: Readonly<Record<string, unknown>>): RuleProblem[] {
+export function ambiguitiesOf(
+  specs: readonly AnyRuleSpec[],
+  payload: Readonly<Record<string, unknown>>,
+): RuleProblem[] {
   return specs.flatMap(({ key, aliases = [] }) => {
     const [one, other] = [...aliases, key].filter((name) => Object.hasOwn(payload, name))
     if (one === undefined || other === undefined) return []
@@ -68,7 +113,7 @@ export function ambiguitiesOf(specs: readonly RuleSpec[], payload: Readonly<Reco
 }
 
 export const rulesByKey = (
-  specs: readonly RuleSpec[],
+  specs: readonly AnyRuleSpec[],
   payload: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> =>
   Object.fromEntries(

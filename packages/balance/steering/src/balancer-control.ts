@@ -6,6 +6,7 @@ import type { StoreId } from '@base-kv/base/internal'
 import type {
   BalancerStatus,
   Decided,
+  ListRuleSpec,
   Override,
   RangeExplanation,
   RuleProblem,
@@ -64,6 +65,8 @@ export interface NamedBalancer {
   readonly shortName: string
   readonly aliases: readonly string[]
   readonly rules: readonly RuleSpec[]
+  /** @internal */
+  readonly listRules?: readonly ListRuleSpec[]
   /** Whether it runs when neither the configuration nor an override mentions it. */
   readonly isEnabledByDefault: boolean
   /** True for a third-party balancer. */

@@ -3,6 +3,7 @@ import { KvError, type Random, type StoreId, type Timers } from '@base-kv/base/i
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import { type Command, emptyLandscape, type Landscape } from '@base-kv/landscape/internal'
 import {
+  allSpecsOf,
   type CommandResult,
   type Configured,
   Controller,
@@ -13,6 +14,7 @@ import {
   rulesByKey,
   settingsOf,
   summarizeNodes,
+  validRules,
 } from '@base-kv/runtime/internal'
 import { type Registers, disableKey, overridesOf, problemsOfChange, ruleRegisters } from './override-registers.ts'
 import { type Plan, planOf } from './plan.ts'
@@ -130,8 +132,16 @@ export class NodeBalancers implements BalancerControl {
     return this.#registry
       .of(store)
       .filter(({ isBuiltin }) => !isBuiltin)
-      .map(({ className, shortName, aliases, specs: rules, isEnabledByDefault, isCustom }) => {
-        return { className, shortName, aliases, rules, isEnabledByDefault, ...(isCustom && { isCustom }) }
+      .map(({ className, shortName, aliases, specs: rules, listSpecs, isEnabledByDefault, isCustom }) => {
+        return {
+          className,
+          shortName,
+          aliases,
+          rules,
+          isEnabledByDefault,
+          ...(listSpecs && { listRules: listSpecs }),
+          ...(isCustom && { isCustom }),
+        }
       })
   }
 
@@ -148,7 +158,8 @@ export class NodeBalancers implements BalancerControl {
   async change(store: string, balancer: string, change: Change): Promise<Changed> {
     const found = this.#registry.find(store, balancer)
     if (!found.found) return { kind: 'unknownBalancer', meant: found.meant }
-    const { className, specs } = found.factory
+    const { className } = found.factory
+    const specs = allSpecsOf(found.factory)
     let choices: Registers
     if ('disable' in change) choices = new Map([[disableKey(store, className), String(change.disable)]])
     else {
@@ -158,7 +169,9 @@ export class NodeBalancers implements BalancerControl {
       if (found.factory.prepareRules) await found.factory.prepareRules(rules)
       const problems = problemsOfChange(specs, chosen, rules)
       if (problems.length > 0) return { kind: 'refused', problems }
-      choices = ruleRegisters(store, className, rulesByKey(specs, rules))
+      const byKey = rulesByKey(specs, rules)
+      // A list may have been given as text.
+      choices = ruleRegisters(store, className, { ...byKey, ...validRules(specs, byKey).listRules })
     }
     return { kind: choices.size === 0 ? 'accepted' : await this.#deps.choose(choices) }
   }
@@ -214,7 +227,7 @@ export class NodeBalancers implements BalancerControl {
       }
       // If the time runs out here, the projection ends before it uses a rule.
       if (factory.prepareRules) await budget.waitFor(factory.prepareRules(change.rules))
-      const problems = problemsOfChange(factory.specs, current.rules, change.rules)
+      const problems = problemsOfChange(allSpecsOf(factory), current.rules, change.rules)
       if (problems.length > 0) return { problems }
       merged.set(factory.className, {
         ...current,

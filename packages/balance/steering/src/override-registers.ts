@@ -1,14 +1,14 @@
 /**
  * Operators' overrides as gossiped registers: `b/SERVICE/d/CLASS` holds whether a balancer is disabled, and
  * `b/SERVICE/r/RULE/CLASS` holds one rule, so concurrent changes to different rules do not conflict. An empty value
- * removes an override.
+ * removes an override. Releases up to 0.5.0 pass on a value that is a list, but ignore it.
  */
 import {
   ambiguitiesOf,
+  type AnyRuleSpec,
   type Override,
   problemsOf,
   type RuleProblem,
-  type RuleSpec,
   rulesByKey,
 } from '@base-kv/runtime/internal'
 
@@ -30,7 +30,7 @@ export function overridesOf(store: string, registers: Registers): Map<string, Ov
     const value = parse(text)
     const known = overrides.get(className) ?? { rules: {} }
     if (rule === undefined && typeof value === 'boolean') overrides.set(className, { ...known, disable: value })
-    else if (rule !== undefined && typeof value === 'number') {
+    else if (rule !== undefined && (typeof value === 'number' || Array.isArray(value))) {
       overrides.set(className, { ...known, rules: { ...known.rules, [rule]: value } })
     }
   }
@@ -39,7 +39,7 @@ export function overridesOf(store: string, registers: Registers): Map<string, Ov
 
 /** Validates a change of overrides. Null removes an override, even one of a rule that no longer exists. */
 export function problemsOfChange(
-  specs: readonly RuleSpec[],
+  specs: readonly AnyRuleSpec[],
   current: Override['rules'],
   rules: Readonly<Record<string, unknown>>,
 ): RuleProblem[] {

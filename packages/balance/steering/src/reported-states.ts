@@ -37,7 +37,7 @@ function parse(text: string): [className: string, state: BalancerState][] {
   try {
     const entry = JSON.parse(text) as Record<string, BalancerStatus & { hlc: string }>
     return Object.entries(entry).map(
-      ([className, { disable, loadRules, inactiveRules, automaticRules, hlc, suspended, conflicts }]) => [
+      ([className, { disable, loadRules, inactiveRules, automaticRules, listRules, hlc, suspended, conflicts }]) => [
         className,
         {
           disable: Boolean(disable),
@@ -46,6 +46,7 @@ function parse(text: string): [className: string, state: BalancerState][] {
           ...(typeof suspended === 'string' && { suspended }),
           ...(inactiveRules && { inactiveRules: { ...inactiveRules } }),
           ...(automaticRules && { automaticRules: [...automaticRules] }),
+          ...(listRules && { listRules: { ...listRules } }),
           ...(conflicts && { conflicts: conflicts.filter(({ aspect }) => aspects.includes(aspect)) }),
         },
       ],

@@ -9,6 +9,7 @@ import {
   explain,
   hasDefaultSplits,
   disabledMovesOf,
+  preferredZonesOf,
   healthOf,
   instantiate,
   observeStores,
@@ -83,6 +84,7 @@ export async function project(
     splitSizeBytes: splitSizeOf(instances),
     hasDefaultSplits: hasDefaultSplits(instances),
     disabledMoves: disabledMovesOf(instances),
+    preferredZones: preferredZonesOf(instances),
     waivedUntilMs: isChange
       ? new Map(snapshot.situation.route.map(({ range }) => [range.id, snapshot.situation.nowMs]))
       : snapshot.situation.waivedUntilMs,

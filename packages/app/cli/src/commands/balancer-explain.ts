@@ -7,7 +7,7 @@ import { whole } from '../command.ts'
 import { parseFormat, print, type Screen } from '../output/print.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
-import { distinctRules, parseRules } from '../parse-rules.ts'
+import { distinctRules, parseRules, type RuleValue } from '../parse-rules.ts'
 import { Names, nodeNames } from './balancer-names.ts'
 import { fetchNamed } from './balancer.ts'
 
@@ -143,16 +143,18 @@ function newNodesOf(place: string): Record<string, string | number> {
   return fields
 }
 
-/** Each `--rule` is `BALANCER.RULE=NUMBER`, or `RULE=NUMBER` if only one balancer has that rule. */
-async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Record<string, number>>> {
+/** Each `--rule` is `BALANCER.RULE=VALUE`, or `RULE=VALUE` if only one balancer has that rule. */
+async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Record<string, RuleValue>>> {
   const given = (flags.rule ?? []).flatMap(parseRules)
   const balancers = given.length > 0 ? await fetchNamed(flags) : []
-  const rules = new Map<string, Record<string, number>>()
+  const rules = new Map<string, Record<string, RuleValue>>()
   for (const [name, value] of given) {
     const [, named, key = name] = /^(.+)[.:](\w+)$/.exec(name) ?? []
     const [owner, other] = named
       ? [balancers.find((one) => [one.shortName, ...one.aliases].includes(named))?.className ?? named]
-      : balancers.filter((one) => one.rules.some((rule) => rule.key === key)).map((one) => one.className)
+      : balancers
+          .filter((one) => [...one.rules, ...(one.listRules ?? [])].some((rule) => rule.key === key))
+          .map((one) => one.className)
     if (owner === undefined || other !== undefined) {
       throw new KvError('BadRequest', `${other ? 'several balancers have' : 'no balancer has'} the rule "${key}"`, {
         hint: 'write BALANCER.RULE=NUMBER; `base-kv balancer list` shows the rules',

@@ -155,7 +155,7 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
   })
 }
 
-/** @param given each `rule=number`, or a JSON object of them */
+/** @param given each `rule=value`, or a JSON object of them */
 export async function rulesSet(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
   const body = distinctRules(given.flatMap(parseRules))
   const remarks = async (): Promise<string[]> => {

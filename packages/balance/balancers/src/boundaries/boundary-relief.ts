@@ -14,6 +14,7 @@ import {
 } from '@base-kv/runtime/internal'
 import { leaderProblems, rebalanceProblem } from '../eligible.ts'
 import { FailureDomains } from '../placement/failure-domains.ts'
+import { PreferredZones } from '../placement/preferred-zones.ts'
 import { compareText, leastOf } from '../least.ts'
 import { loadOf, NodeLoads, type Piece, pieceOf, replicaShareOf } from '../load/node-loads.ts'
 
@@ -73,12 +74,14 @@ export function reliefText({ before, after }: Relief): string {
 
 export const reliefFigures = ({ before, after }: Relief) => ({ loadBefore: before, loadAfter: after })
 
-export type ReliefView = Pick<View, 'landscape' | 'health' | 'nodes' | 'disabledMoves'>
+export type ReliefView = Pick<View, 'landscape' | 'health' | 'nodes' | 'disabledMoves' | 'preferredZones'>
 
 export class BoundaryRelief {
   readonly #view: ReliefView
   readonly #stores: ReadonlyMap<StoreId, StoreDescriptor>
   readonly #domains: FailureDomains
+  readonly #zones: PreferredZones
+  readonly #unfitToLead: ReadonlyMap<StoreId, unknown>
   /** The stores that have room to lead, and to take replicas. */
   readonly #mayLead: ReadonlySet<StoreId>
   readonly #mayHost: readonly StoreId[]
@@ -92,6 +95,8 @@ export class BoundaryRelief {
     this.#view = view
     this.#stores = new Map(stores.map((store) => [store.id, store]))
     this.#domains = new FailureDomains(stores)
+    this.#zones = new PreferredZones(view)
+    this.#unfitToLead = problems
     this.#mayLead = new Set(roomy.flatMap(({ id }) => (problems.has(id) ? [] : id)))
     this.#healthy = new Set(stores.flatMap((store) => (rebalanceProblem(store, view) ? [] : store.id)))
     this.#mayHost = roomy.flatMap(({ id }) => (this.#healthy.has(id) ? id : []))
@@ -103,14 +108,16 @@ export class BoundaryRelief {
   }
 
   /**
-   * The mean of that cost over these stores and all that have room. No store counts with more than the busiest of `leaders`,
-   * because its excess may be unable to move, as that of a hot key.
+   * The mean of that cost over these stores and all that have room, as far as the preferred zones let them share the work of
+   * `leaders`. No store counts with more than the busiest of those, because its excess may be unable to move, as that of a hot key.
    */
   meanWork(leaders: readonly StoreId[], voters: readonly StoreId[], measure: LoadMeasure): number {
     const loads = this.#at(measure)
     const most = Math.max(...leaders.map((id) => loads.of(id, 0)))
     let [work, speed] = [0, 0]
+    const tiers = leaders.map((id) => this.#zones.tierOf(id))
     for (const id of new Set([...this.#mayLead, ...voters])) {
+      if (!tiers.includes(this.#zones.tierOf(id))) continue
       work += Math.min(most, loads.of(id, 0)) * loads.speedOf(id)
       speed += loads.speedOf(id)
     }
@@ -211,7 +218,7 @@ export class BoundaryRelief {
       const options = (target ? [piece.voters, target] : [piece.voters]).flatMap((voters) =>
         this.#view.disabledMoves?.transfers
           ? { ...piece, voters, leader: voters.find((id) => id === piece.leader) ?? (voters[0] as StoreId) }
-          : voters.flatMap((leader) =>
+          : this.#inBestZone(voters).flatMap((leader) =>
               this.#mayLead.has(leader) || leaders.includes(leader) ? { ...piece, voters, leader } : [],
             ),
       )
@@ -225,6 +232,13 @@ export class BoundaryRelief {
     const peak = Math.max(...[...concerned].map((id) => loads.of(id, rounds) + Math.max(0, meanWork - loads.of(id, 0))))
     for (const piece of placed) loads.add(piece, -1)
     return { peak, bytes }
+  }
+
+  /** The voters to which the preferred zones confine the leader. */
+  #inBestZone(voters: readonly StoreId[]): readonly StoreId[] {
+    if (this.#zones.names.length === 0) return voters
+    const tier = this.#zones.bestTier(voters.filter((id) => !this.#unfitToLead.has(id)))
+    return voters.filter((id) => this.#zones.tierOf(id) === tier)
   }
 
   /** Sets of voters around the lightest store that lacks the piece: first those of its busy ranges, as in a copyset, then the lightest. */
