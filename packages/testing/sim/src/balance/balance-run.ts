@@ -47,6 +47,8 @@ export interface BalanceSetting {
   readonly begins: 'onOne' | 'onThree' | 'anywhere'
   /** The value of the rule. */
   readonly copysets: number
+  /** The value of the rule. */
+  readonly preferredZones: readonly string[]
 }
 
 /** Longer than any balancer's own delay: a store that died twice is avoided for ten minutes. */
@@ -72,7 +74,7 @@ export function runBalanceSeed(seed: number, say: (line: string) => void = () =>
 
 function drawSetting(random: Random): BalanceSetting {
   const one = <T>(...from: readonly T[]): T => from[random.below(from.length)] as T
-  return {
+  const drawn: Omit<BalanceSetting, 'preferredZones'> = {
     stores: 1 + random.below(8),
     ranges: 1 + random.below(one(3, 12, 30)),
     votersPerRange: one(3, 3, 3, 1, 5),
@@ -83,6 +85,8 @@ function drawSetting(random: Random): BalanceSetting {
     begins: one('onOne', 'onThree', 'anywhere'),
     copysets: one(1, 1, 1, 0, 2),
   }
+  // A third of the runs with zones prefer none, a third one, and a third two.
+  return { ...drawn, preferredZones: drawn.zones > 0 ? ['zone-2', 'zone-0'].slice(0, drawn.ranges % 3) : [] }
 }
 
 class Run {
@@ -119,9 +123,13 @@ class Run {
     this.#model = new ModelCluster(0)
     for (let n = 1; n <= setting.stores; n++) this.#model.addStore(n, this.#zone(n))
     this.#model.addRanges(setting.ranges, () => this.#firstVoters())
-    const { votersPerRange, learnersPerRange, copysets, gossipMs, copyMs } = setting
+    const { votersPerRange, learnersPerRange, copysets, preferredZones, gossipMs, copyMs } = setting
     const { balancers } = configure(new FactoryRegistry(builtInFactories(2)), 'kv.store', {
-      named: { 'replica-count': { votersPerRange, learnersPerRange, copysets }, 'range-leader': {}, 'range-split': {} },
+      named: {
+        'replica-count': { votersPerRange, learnersPerRange, copysets },
+        'range-leader': { preferredZones },
+        'range-split': {},
+      },
     })
     this.#nodes = new ModelNodes(
       this.#model,
@@ -281,12 +289,28 @@ class Run {
         throw new Violation(`range ${id} has voters ${voters.join()} in ${used} of ${zones} zones`)
       }
     }
-    if (this.#setting.zones > 0 || this.#model.ranges.some(({ leader }) => leader === 0)) return
+    if (this.#model.ranges.some(({ leader }) => leader === 0)) return
+    if (this.#setting.preferredZones.length > 0) this.#checkPreferredZones()
+    if (this.#setting.zones > 0) return
     const { ranges } = this.#model
     // Load outranks counts. Under load the cluster must converge, but counts need not be even.
     if (this.#hasLoad()) return
     if (this.#leastCopies(ranges) > 0) throw new Violation(`voters are ${voterCounts(this.#model).join()}`)
     if (this.#leastTransfers(ranges) > 0) throw new Violation(`leaders are ${leaderCounts(this.#model).join()}`)
+  }
+
+  /** Each range is led from its best zone, and without load no transfer within a zone would even the counts. */
+  #checkPreferredZones(): void {
+    const { preferredZones } = this.#setting
+    const tierOf = (n: number): number => [...preferredZones, this.#zone(n)].indexOf(this.#zone(n))
+    const countOf = (n: number): number => this.#model.ranges.filter(({ leader }) => leader === n).length
+    for (const { id, leader, voters } of this.#model.ranges) {
+      for (const n of voters.filter((voter) => this.#eligible().includes(voter))) {
+        const isEmptier = !this.#hasLoad() && tierOf(n) === tierOf(leader) && countOf(n) < countOf(leader) - 1
+        if (tierOf(n) < tierOf(leader) || isEmptier)
+          throw new Violation(`range ${id} is led by ${leader}, and not by ${n}`)
+      }
+    }
   }
 
   #hasLoad(): boolean {
