@@ -94,6 +94,22 @@ describe('the admission of copies', () => {
     setFree(0.102)
     expect(bench.pass(MINUTE_MS)).toBe(1)
   })
+
+  test('two copies of one evaluation do not take the same disk space', () => {
+    const addLearners = (view: View): Command[] =>
+      view.route.flatMap((entry) => addLearner({ ...view, route: [entry] }))
+    const { model, bench, nodes, copiesTo } = start(4, 2, { ...SLOW, builtIn: {}, custom: { addLearners } }, () => [
+      1, 2, 3,
+    ])
+    bench.override({ addLearners: { disable: true } })
+    // The disk can take one and a half ranges before it is 90% full.
+    model.stores.get(4)!.free = 0.101_5
+    nodes.says(4)
+    bench.pass(3_000)
+    bench.override({})
+    bench.pass(MINUTE_MS)
+    expect(copiesTo(4)).toHaveLength(1)
+  })
 })
 
 test.each([
