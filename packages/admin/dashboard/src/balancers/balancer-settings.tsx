@@ -12,13 +12,14 @@ import { RuleField } from './rule-field.tsx'
 
 interface Change {
   readonly operation: 'enable' | 'disable' | 'rules'
-  readonly rules: Readonly<Record<string, number | null>>
+  readonly rules: Readonly<Record<string, number | string | null>>
 }
 
 const titles = { enable: 'Enable', disable: 'Disable', rules: 'Change the rules of' }
 
 export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isOpen: boolean }) {
-  const { className, shortName } = balancer
+  const { className, shortName, listRules: lists = [] } = balancer
+  const fields = [...balancer.rules, ...lists.map((rule) => ({ ...rule, default: 0, defaultText: 'none' }))]
   const { service } = useCluster()
   const path = (route: string) => storePath(service, route, { balancer_factory_class: className })
   const { data } = usePoll<Record<string, Record<string, BalancerState>>>(`${path('balancer')}&details`, 1_500)
@@ -27,7 +28,10 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   const suspended = states.find((state) => state.suspended)?.suspended
   const winners = new Set(states.flatMap(({ conflicts = [] }) => conflicts.map(({ winnerName }) => winnerName)))
   const current = (key: string) => {
-    const values = states.flatMap(({ loadRules, inactiveRules }) => loadRules[key] ?? inactiveRules?.[key]?.value ?? [])
+    const values = states.flatMap(
+      ({ loadRules, listRules, inactiveRules }) =>
+        loadRules[key] ?? listRules?.[key]?.join() ?? inactiveRules?.[key]?.value ?? [],
+    )
     return [...new Set(values)].join(' / ')
   }
   const whyInactive = (key: string) => states.map(({ inactiveRules }) => inactiveRules?.[key]?.reason).find(Boolean)
@@ -43,7 +47,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
   }
   const simulate = (operation: Change['operation']) =>
     run(async () => {
-      const rules = operation === 'rules' ? parseRules(drafts) : {}
+      const rules = operation === 'rules' ? parseRules(drafts, lists) : {}
       const scenario = operation === 'rules' ? { rules: { [className]: rules } } : { [operation]: [className] }
       const result = await whatIf(service, scenario).catch((failure: ApiError) => {
         // An operator must be able to stop a balancer even if the node is too busy to simulate that.
@@ -70,7 +74,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
           <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length} nodes`}</Badge>
         )}
         <button
-          disabled={balancer.rules.length === 0}
+          disabled={fields.length === 0}
           aria-expanded={isOpen}
           onClick={() => setParams({ balancer: isOpen ? '' : shortName })}
         >
@@ -81,9 +85,9 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         </button>
       </div>
       {suspended && <p class="note bad">{suspended}</p>}
-      {isOpen && balancer.rules.length > 0 && (
+      {isOpen && fields.length > 0 && (
         <Form onSubmit={() => simulate('rules')}>
-          {balancer.rules.map((rule) => (
+          {fields.map((rule) => (
             <RuleField
               key={rule.key}
               rule={rule}
@@ -104,7 +108,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
           </div>
         </Form>
       )}
-      {!balancer.rules.some(({ key }) => isOpen && error?.fields.has(key)) && <ErrorNote error={error} />}
+      {!fields.some(({ key }) => isOpen && error?.fields.has(key)) && <ErrorNote error={error} />}
       {preview && (
         <Confirm
           title={`${titles[preview.operation]} ${shortName} in ${service}`}
@@ -129,10 +133,13 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
 }
 
 /** JSON would turn NaN into null, which removes an override. Every other check is left to the server. */
-function parseRules(drafts: ReadonlyMap<string, string>): Change['rules'] {
+function parseRules(drafts: ReadonlyMap<string, string>, lists: readonly { key: string }[]): Change['rules'] {
+  const isList = (field: string): boolean => lists.some(({ key }) => key === field)
   const errors = [...drafts].flatMap(([field, text]) =>
-    Number.isFinite(Number(text)) ? [] : { field, detail: 'expected a number' },
+    isList(field) || Number.isFinite(Number(text)) ? [] : { field, detail: 'expected a number' },
   )
   if (errors.length > 0) throw new ApiError(422, { detail: 'a rule is not a number', errors })
-  return Object.fromEntries([...drafts].map(([key, text]) => [key, text.trim() === '' ? null : Number(text)]))
+  return Object.fromEntries(
+    [...drafts].map(([key, text]) => [key, text.trim() === '' ? null : isList(key) ? text : Number(text)]),
+  )
 }
