@@ -40,14 +40,42 @@ const NPX = `npx() { test "$1" = base-kv && "${process.execPath}" "${root}packag
 withCurl('the quick start of the README works as written', async () => {
   await using cluster = await TestCluster.up()
   await using terminal = new Terminal(cluster.environment)
+  const steps = blocksOf('README.md', 'console', cluster).flatMap(stepsOf)
+  // The page supposes that n1 leads, and that n2 takes over.
+  let killed = 'n1'
+  const type = async (command: string) => {
+    const printed = await run(terminal, command.replace('start n1', `start ${killed}`))
+    killed = /^killed (n\d)/m.exec(printed)?.[1] ?? killed
+    return printed
+  }
+  const shown = (listing: string) =>
+    patternOf(
+      listing
+        .replaceAll(/\bn1\b/g, killed)
+        .replace(cluster.rpcAddress('n1'), cluster.rpcAddress(killed))
+        // This cluster runs none of the three MQTT services.
+        .replace('4 of 4 ranges', '1 of 1 ranges')
+        .replaceAll(/(?<=led by )n2|[\d.]+s(?= left)/g, '…'),
+    )
+  for (const { command, listing } of steps) {
+    const check = async () => {
+      expect(await type(command)).toMatch(shown(listing))
+      return true
+    }
+    // A reader types more slowly than gossip spreads the failure.
+    await (/status|why/.test(command) ? until(command, check) : check())
+  }
+
   // The first block has `npm start`, for which the cluster above stands in.
-  const [, load, changes, admin, cleanUp] = blocksOf('README.md', 'sh', cluster).map((block) => block.trimEnd())
+  const [, load, growth, cleanUp] = blocksOf('README.md', 'sh', cluster).map((block) => block.trimEnd())
   const loading = startCli(load!.replace('bin/base-kv ', '').split(' '), { env: cluster.environment })
   try {
     await until('the load writes', async () => (await cluster.kv.count({ prefix: 'base-kv-load/' })) > 0)
-    for (const command of changes!.split('\n')) await run(terminal, command)
-    expect(terminal.lines).toContain('hello')
-    expect(await run(terminal, `${admin}\necho`)).toMatch(/range-split[^]*"hostId"/)
+    // The same commands work under load, where their output varies.
+    let printed = ''
+    for (const { command } of steps) printed += await type(command)
+    for (const command of growth!.split('\n')) printed += await run(terminal, `${command}\necho`)
+    expect(printed).toMatch(/^hello$[^]*range-split[^]*"hostId"/m)
     expect(loading.child.exitCode).toBeNull()
   } finally {
     loading.child.kill('SIGINT')
