@@ -3,7 +3,8 @@
  * it to the leader. Followers answer stale reads, and the linearizable ones that the service lets them. If there is no leader, the operation is parked briefly.
  *
  * The gateway retries only operations known not to have been applied, such as those rejected after a split. A forwarded
- * write whose response is lost fails with `OutcomeUnknown`.
+ * write whose response is lost fails with `OutcomeUnknown`. If its sender can repeat it safely, that happens as soon as a
+ * silent leader has been replaced.
  */
 import {
   type Boundary,
@@ -20,6 +21,7 @@ import type { Range, ReadConsistency, RequestId } from '@base-kv/range/internal'
 import type { Store } from '@base-kv/store/internal'
 import { Blocked, Queued, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
+import { type ForwardedRequest, ForwardedRequests, LeaderReplaced } from './forwarded-requests.ts'
 import { type Parkable, ParkedOperations } from './parked-operations.ts'
 import { ReadAdmission, type ReadConsumer } from './read-admission.ts'
 
@@ -156,6 +158,7 @@ export class Gateway {
   readonly #timers: Timers
   readonly #reads: ReadAdmission
   readonly #parked: ParkedOperations<Parked>
+  readonly #forwarded: ForwardedRequests
   readonly #pacedBytesMax: number
   #writeBytes = 0
   /** The unanswered writes that other nodes have forwarded. */
@@ -182,6 +185,7 @@ export class Gateway {
     this.#clock = deps.clock
     this.#timers = deps.timers
     this.#reads = new ReadAdmission(deps)
+    this.#forwarded = new ForwardedRequests(deps.timers)
     const { parkedMax: countMax, parkedBytesMax, writeBytesMax = Infinity } = options
     // Paced and parked writes must leave room for those that can proceed.
     this.#pacedBytesMax = writeBytesMax / 2
@@ -301,6 +305,7 @@ export class Gateway {
   close(): void {
     this.#closed = true
     this.#reads.close()
+    this.#forwarded.close()
     this.#cancelRetry()
     for (const one of this.#parked.list()) if (this.#parked.delete(one)) this.#reject(one)
   }
@@ -391,13 +396,28 @@ export class Gateway {
       const maxWaitMs = until === 0 ? (request.maxWaitMs ?? 0) : Math.max(1, Math.ceil(until - nowMs))
       wait = { maxWaitMs, waitedMs: Math.round(nowMs - sinceMs) }
     }
+    const forwarded = isRepeatable(request) ? this.#track(to, request, hops, until, reply) : null
     const onReply: GatewayReply = (error, response, position) => {
+      if (forwarded && !this.#forwarded.answered(to, forwarded)) return
       if (!error || position !== undefined || !isRetryable(error)) reply(error, response, position)
       else this.#park({ ...request, sinceMs }, hops, until, reply, error)
     }
     if (this.#forwarder.forward(to, request, hops + 1, onReply, wait)) return
     const voter = hops === 0 ? this.#voterInsteadOf(to, request) : undefined
     if (!voter || !this.#forwarder.forward(voter, request, hops + 1, onReply, wait)) onReply(noLeader())
+  }
+
+  #track(to: StoreId, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): ForwardedRequest {
+    const { store, key } = request
+    const forwarded: ForwardedRequest = {
+      leader: () => {
+        const range = this.#stores.get(store)?.rangeOf(key)
+        return range ? range.leader : this.#directory.leaderOfKey(store, key)
+      },
+      release: () => (request.write ? reply(new LeaderReplaced()) : this.#attempt(request, hops, untilMs, reply)),
+    }
+    this.#forwarded.add(to, forwarded)
+    return forwarded
   }
 
   /** A node without a replica learns of a new leader only by gossip. If the old one is gone, a voter knows sooner. */
@@ -535,6 +555,9 @@ const TOO_MANY_WRITES = new KvError('TryLater', 'this node has as many writes in
 
 /** A rejection by an active leader is final. In other states, parking the operation may help. */
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen
+
+/** The range recognises the repeat of a write by its request ID. The sender of an internal write recovers by itself. */
+const isRepeatable = ({ write, stamp, isInternal }: GatewayRequest): boolean => !write || Boolean(stamp ?? isInternal)
 
 const isFollowerRead = (range: Range, { write, consistency, kind }: GatewayRequest): boolean =>
   !write && CONSISTENCIES[consistency] === 'linearizable' && range.isFollowerQuery(kind)

@@ -505,3 +505,38 @@ describe('a command in the queue of its service', () => {
     expect(node.sent.map(({ wait }) => wait?.waitedMs)).toEqual([0, 250])
   })
 })
+
+describe('a forwarded request whose range gets another leader', () => {
+  const THIRD = id(3)
+
+  function forwardRead(): { readonly node: Node; readonly answer: Answer } {
+    const node = new Node()
+    node.leader = OTHER
+    return { node, answer: node.execute({ write: false }) }
+  }
+
+  test('is sent there if the former leader is silent, and is answered once', () => {
+    const { node, answer } = forwardRead()
+    node.pass(1_000)
+    node.leader = null
+    node.pass(1_000)
+    expect(node.sent).toHaveLength(1)
+    node.leader = THIRD
+    node.pass(100)
+    node.sent[0]!.reply(null, Buffer.from('late'))
+    node.sent[1]!.reply(null, Buffer.from('new'))
+    expect(node.sent[1]!.to).toBe(THIRD)
+    expect(answer.got).toEqual([{ code: null, reply: 'new' }])
+  })
+
+  test('stays with a former leader that answers other requests', () => {
+    const { node } = forwardRead()
+    for (let count = 0; count < 10; count++) node.execute({ write: false })
+    node.leader = THIRD
+    for (const { reply } of node.sent.slice(1)) {
+      node.pass(200)
+      reply(null, Buffer.from('slow'))
+    }
+    expect(node.sent).toHaveLength(11)
+  })
+})

@@ -1,8 +1,11 @@
-/** Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. */
+/**
+ * Executes a unary write that has the metadata `idempotency-key`. The caller retries it, as it does any unary call. The node
+ * repeats it only if it has stopped waiting for a replaced leader, whose answer might still have come.
+ */
 import { assert, KvError, toKvError } from '@base-kv/base/internal'
 import { clientIdFromHex } from '@base-kv/range/internal'
 import { ANONYMOUS, type CallContext, deriveWriteId, type UnaryReply, writeOnce } from '@base-kv/rpc/internal'
-import type { GatewayReply, GatewayRequest } from '@base-kv/server/internal'
+import { type GatewayReply, type GatewayRequest, LeaderReplaced } from '@base-kv/server/internal'
 import { EMPTY } from './kv-commands.ts'
 
 export interface IdempotentCall {
@@ -22,12 +25,16 @@ export function executeOnce(
   const id = deriveWriteId({ key, owner, head: [call.path], body: request.body })
   const client = clientIdFromHex(id.client)
   assert(client !== null, 'a derived client ID is valid')
-  const send = (seen: number): Promise<Uint8Array | number> =>
+  const send = (seen: number, mayBeApplied = false): Promise<Uint8Array | number> =>
     new Promise((resolve, reject) => {
       const stamp = { client, sequence: id.sequence, seen, isRetry: true }
       execute({ ...request, stamp }, (error, response = EMPTY, position) => {
         if (!error) resolve(response)
-        else if (error.reason === 'belowHorizon' && position !== undefined) resolve(position)
+        else if (error instanceof LeaderReplaced) resolve(send(seen, true))
+        // With a `seen` that was valid, the table may have evicted this very write.
+        else if (error.reason === 'belowHorizon' && position !== undefined && !(mayBeApplied && seen > 0))
+          resolve(position)
+        else if (mayBeApplied && error.applied === 'no') reject(new LeaderReplaced())
         else reject(error)
       })
     })
