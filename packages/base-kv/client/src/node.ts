@@ -55,6 +55,10 @@ const redialMaxMs = 2_000
 
 export class Node {
   readonly address: string
+  /** The store that has answered here last. */
+  storeId: string | undefined
+  /** When it last succeeded with a request that needs a leader. */
+  servedMs = Number.NEGATIVE_INFINITY
   readonly #settings: Settings
   readonly #deps: NodeDeps
   readonly #owner: NodeOwner
@@ -113,6 +117,11 @@ export class Node {
   /** Whether operations wait to be written. */
   get hasQueued(): boolean {
     return this.#pipeline?.hasQueued ?? false
+  }
+
+  /** Its unanswered operations, except for stale reads. */
+  leaderOperations(): Operation[] {
+    return this.#pipeline?.operations.filter(({ isStale }) => !isStale) ?? []
   }
 
   /** Connects if the node is idle and its backoff has ended or is ignored. */
@@ -243,6 +252,7 @@ export class Node {
     )
     const pipeline = new Pipeline(stream, {
       answered: (operation, result) => this.#owner.answered(this, operation, result),
+      served: () => (this.servedMs = this.#deps.clock.monotonicMs()),
       garbled: (error) => isCurrent() && this.#lost(error),
     })
     this.#stream = stream

@@ -14,6 +14,8 @@ const LONE_FRAMES = 4
 
 export interface PipelineOwner {
   answered(operation: Operation, result: v1.PipelineResult.$Properties): void
+  /** A frame had a successful result that needed a leader. */
+  served(): void
   /** A reply frame could not be decoded. */
   garbled(error: KvError): void
 }
@@ -54,6 +56,11 @@ export class Pipeline {
     return this.#queue.size > 0
   }
 
+  /** Those that are written and not answered, then those that are queued. */
+  get operations(): Operation[] {
+    return [...this.#inFlight.values(), ...this.#queue]
+  }
+
   /** Called when backpressure on the stream ends. */
   drained(): void {
     this.#takesMore = true
@@ -69,15 +76,18 @@ export class Pipeline {
       this.#owner.garbled(new KvError('InternalError', `unreadable frame: ${toKvError(thrown).message}`))
       return
     }
+    let hasServed = false
     for (const result of results) {
       const operation = this.#inFlight.get(result.id ?? 0)
       if (operation === undefined) {
         this.#answeredLate(result)
         continue
       }
+      hasServed ||= !result.code && !operation.isStale
       this.forget(operation)
       this.#owner.answered(operation, result)
     }
+    if (hasServed) this.#owner.served()
     if (this.#queue.size > 0) this.#setFlush()
   }
 

@@ -66,6 +66,13 @@ export class RouteTable {
     return this.#reports.get(storeId)?.has(rangeId) ?? false
   }
 
+  /** Whether the key's range has a leader of a later term than the store has reported for its replica. */
+  hasMissedElection(storeId: string, key: Uint8Array | null): boolean {
+    const route = this.find(key)
+    if (route === undefined || route.leader === '' || route.leader === storeId) return false
+    return (this.#reports.get(storeId)?.get(route.rangeId)?.term ?? Infinity) < route.term
+  }
+
   /** The route of `key`; of the first key when `null`. */
   find(key: Uint8Array | null): Route | undefined {
     return pieceOf(this.#pieces, key ?? firstKey)?.claim

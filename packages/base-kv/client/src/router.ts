@@ -5,7 +5,14 @@
  * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
  * wheel. Its deadline applies in all three states.
  */
-import { formatSize, isRetryableIfIdempotent, KvError, limits, type Random } from '@base-kv/base/internal'
+import {
+  formatSize,
+  isRetryableIfIdempotent,
+  KvError,
+  limits,
+  type Random,
+  withResolvers,
+} from '@base-kv/base/internal'
 import type { Route } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { cancelled, onAbort } from './abort.ts'
@@ -14,6 +21,7 @@ import { backOffMs, operationBackoff } from './back-off.ts'
 import { EpochGuard } from './epoch-guard.ts'
 import { type UnfinishedOperations, Node, type NodeOwner } from './node.ts'
 import { readBackHint } from './hints.ts'
+import { LATE_MS, type LeaderCall, type LeaderRequest, LeaderSearch } from './leader-search.ts'
 import { withTokenOutage } from './no-node-error.ts'
 import { Operation, type OperationOwner } from './operation.ts'
 import type { ClientDeps, Settings } from './options.ts'
@@ -37,8 +45,6 @@ const refreshPauseMs = 100
 /** Route refresh interval under traffic. Needed because a forwarding node may not send a leader hint. */
 const refreshEveryMs = 1_000
 const describeTimeoutMs = 1_000
-/** An operation still unsent after this long is rerouted if the leader has changed. */
-const unwrittenMs = 500
 /** Additional nodes to connect to when the connected ones keep rejecting. */
 const dialledFurtherMax = 2
 /** Leader hints that an operation follows immediately before it starts to back off. */
@@ -52,6 +58,8 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #book: AddressBook
   readonly #epochs: EpochGuard
   readonly #nodes = new Map<string, Node>()
+  /** For the nodes that have had a late request or a call outside the pipeline. */
+  readonly #searches = new Map<Node, LeaderSearch>()
   /** For the operations that have an abort signal. */
   readonly #unsubscribe = new Map<Operation, () => void>()
   readonly #backlog = new ReadBacklog(() => this.nowMs)
@@ -162,6 +170,28 @@ export class Router implements NodeOwner, OperationOwner {
       })
       this.#wheel.set(reach, timeoutMs)
       this.#pending.add(reach)
+    })
+  }
+
+  /**
+   * Settles like `reply`, which `node` owes for a call outside the pipeline that is safe to repeat.
+   * @throws KvError TryLater if the node is silent, and the range of `key` has elected another leader
+   */
+  whileLeading<T>(node: Node, key: Uint8Array | null, reply: Promise<T>): Promise<T> {
+    if (this.#isClosed) return reply
+    const search = this.#searchAt(node)
+    const { promise, resolve, reject } = withResolvers<T>()
+    const call: LeaderCall = { key, sinceMs: this.nowMs, abandon: () => reject(deposedError('TryLater', node)) }
+    const late = new CallAlarm(() => search.start())
+    search.calls.add(call)
+    this.#wheel.set(late, LATE_MS)
+    reply.then((value) => {
+      node.servedMs = this.nowMs
+      resolve(value)
+    }, reject)
+    return promise.finally(() => {
+      search.calls.delete(call)
+      this.#wheel.cancel(late)
     })
   }
 
@@ -305,6 +335,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (!store) return
     const self = introduction(store.id, store.address)
     if (self.storeId === '') return
+    node.storeId = self.storeId
     this.#book.learn(
       node.address,
       self,
@@ -316,6 +347,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (elsewhere.length > 0)
       this.#table.learnSome(GOSSIP_SOURCE, reportsOf({ epochConfirmed: true, ranges: elsewhere }))
     if (next.length > 0 || moreElsewhere) this.#usedRoutes ??= new UsedRoutes()
+    for (const search of this.#searches.values()) search.routesChanged()
   }
 
   /** Updates the routes from a descriptor returned by the range's leader. */
@@ -336,8 +368,10 @@ export class Router implements NodeOwner, OperationOwner {
       else if (leftMs > 0) this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
       else {
         this.#setAlarm(operation, nowMs)
-        this.#giveUpAttempt(operation)
+        const message = `no response within ${this.#settings.attemptTimeoutMs} ms`
+        this.#giveUpAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
       }
+      this.#searchIfLate(operation, nowMs)
       return
     }
     const unanswered = `no response within ${timeoutMs} ms`
@@ -403,8 +437,8 @@ export class Router implements NodeOwner, OperationOwner {
   #setAlarm(operation: Operation, nowMs: number): void {
     this.#wheel.cancel(operation)
     const { attemptTimeoutMs } = this.#settings
-    const checkMs = operation.follower === undefined ? unwrittenMs : this.#spreader.lateMs
-    this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, checkMs))
+    const checkMs = operation.follower === undefined ? LATE_MS : this.#spreader.lateMs
+    this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, checkMs), nowMs)
   }
 
   /** Reroutes an operation that backpressure has kept unsent, in case the leader has changed. */
@@ -416,6 +450,47 @@ export class Router implements NodeOwner, OperationOwner {
     }
     operation.queue?.delete(operation)
     this.#send(operation, nowMs)
+  }
+
+  #searchIfLate(operation: Operation, nowMs: number): void {
+    const { address, isStale, sinceMs, pipeline, queue } = operation
+    if (address === undefined || isStale || nowMs < sinceMs + LATE_MS) return
+    if (pipeline !== undefined || queue?.has(operation)) this.#searchAt(this.nodeAt(address)).start()
+  }
+
+  #searchAt(node: Node): LeaderSearch {
+    let search = this.#searches.get(node)
+    if (search) return search
+    search = new LeaderSearch(node, {
+      wheel: this.#wheel,
+      nowMs: () => this.nowMs,
+      query: (requests) => this.#queryRoutes(requests),
+      follow: () => this.#follow(node),
+    })
+    this.#searches.set(node, search)
+    return search
+  }
+
+  #queryRoutes(requests: readonly LeaderRequest[]): void {
+    if (this.#usedRoutes) for (const { key } of requests) this.#usedRoutes.add(key ?? noBytes, this.#table.find(key))
+    this.refresh()
+    if (this.#openNodes().length <= dialledFurtherMax) this.#dialFurther()
+  }
+
+  /** Repeats the requests of a silent node whose range has elected a leader without it. */
+  #follow(node: Node): void {
+    const isLeftBehind = ({ key }: LeaderRequest): boolean => this.#table.hasMissedElection(node.storeId ?? '', key)
+    const operations = node.leaderOperations().filter(isLeftBehind)
+    const calls = [...this.#searchAt(node).calls].filter(isLeftBehind)
+    if (operations.length + calls.length === 0) return
+    // Until the new leader is connected, another node must forward them.
+    if ((this.#lastUsed ?? node) === node) this.#lastUsed = this.#openNodes().find((other) => other !== node)
+    for (const call of calls) call.abandon()
+    const error = deposedError('OutcomeUnknown', node)
+    for (const operation of operations) {
+      if (operation.pipeline === undefined) this.#reroute(operation, this.nowMs)
+      else this.#giveUpAttempt(operation, error, true)
+    }
   }
 
   /** The leader's node if it is open, else any open one; undefined when there is none. */
@@ -478,7 +553,7 @@ export class Router implements NodeOwner, OperationOwner {
 
   /** A node that fails requests without a route may be the only one that cannot reach their leader. */
   #useNextNode(): void {
-    const open = [...this.#nodes.values()].filter(({ state }) => state === 'open')
+    const open = this.#openNodes()
     this.#lastUsed = open[(open.findIndex((node) => node === this.#lastUsed) + 1) % open.length]
     if (open.length === 1) this.#dialFurther()
   }
@@ -488,18 +563,19 @@ export class Router implements NodeOwner, OperationOwner {
     let left = dialledFurtherMax
     for (const address of this.#book.all()) {
       const node = this.nodeAt(address)
-      if (left === 0 || node.state === 'connecting') return
+      if (left === 0) return
+      // A dial that hangs must not keep the client from all other nodes.
+      if (node.state === 'connecting') left--
       if (node.state !== 'idle' || node.dialAgainMs > this.nowMs) continue
       node.dial({ ignoreBackoff: false })
       left--
     }
   }
 
-  /** Treats a timed-out attempt as unknown and retries. */
-  #giveUpAttempt(operation: Operation): void {
+  /** Retries an attempt that has no answer yet. */
+  #giveUpAttempt(operation: Operation, error: KvError, isBetterPlaceKnown: boolean): void {
     operation.pipeline?.timedOut(operation)
-    const message = `no response within ${this.#settings.attemptTimeoutMs} ms`
-    this.#failedAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
+    this.#failedAttempt(operation, error, isBetterPlaceKnown)
   }
 
   #dispatch(request: PendingRequest): void {
@@ -507,6 +583,10 @@ export class Router implements NodeOwner, OperationOwner {
     const node = this.#choose(request)
     if (node !== undefined) request.resolve(node)
     else this.#pending.add(request)
+  }
+
+  #openNodes(): Node[] {
+    return [...this.#nodes.values()].filter(({ state }) => state === 'open')
   }
 
   #someNodeIs(state: Node['state']): boolean {
@@ -533,6 +613,10 @@ const introduction = (storeId?: string | null, address?: string | null): Introdu
 
 function closedError(): KvError {
   return new KvError('Unreachable', 'the client was closed', { hint: 'open a new client' })
+}
+
+function deposedError(code: 'TryLater' | 'OutcomeUnknown', { address }: Node): KvError {
+  return new KvError(code, `${address} did not respond, and the range has elected another leader`)
 }
 
 function unansweredError(address: string, cause: KvError): KvError {

@@ -168,8 +168,9 @@ export async function* streamedPages(
     const pages = node.serverStream(path, request.finish(), stop.signal)[Symbol.asyncIterator]()
     try {
       for (;;) {
+        const next = isStale ? pages.next() : router.whileLeading(node, first, pages.next())
         const page = await abortable(
-          nextPage(router, pages, stop, pageSinceMs + options.timeoutMs - router.nowMs),
+          nextPage(router, next, stop, pageSinceMs + options.timeoutMs - router.nowMs),
           signal,
         )
         if (page === undefined) break
@@ -204,7 +205,7 @@ export async function* streamedPages(
 
 async function nextPage(
   router: Router,
-  pages: AsyncIterator<Buffer>,
+  next: Promise<IteratorResult<Buffer>>,
   stop: AbortController,
   timeoutMs: number,
 ): Promise<KeyValue[] | undefined> {
@@ -215,7 +216,7 @@ async function nextPage(
   })
   router.wheel.set(alarm, Math.max(timeoutMs, 0))
   try {
-    const { done, value } = await pages.next()
+    const { done, value } = await next
     if (done) return undefined
     return v1.ScanPage.decode(value).items.map(toKeyValue)
   } catch (thrown) {

@@ -101,11 +101,14 @@ export class SnapshotCalls {
     for (let refusal: KvError | undefined; ;) {
       const node = await abortable(router.reach(key, false, leftMs()), signal)
       const call = node.unary(`/basekv.v1.KV/${method}`, request, leftMs())
-      const reply = await abortable(call.catch(toKvError), signal).catch((thrown: unknown) => {
+      const answered = router.whileLeading(node, key, call).catch(toKvError)
+      const reply = await abortable(answered, signal).catch((thrown: unknown) => {
         onAbandoned?.(call)
         throw thrown
       })
       if (!(reply instanceof KvError)) return reply
+      // A node that was left for a new leader may still answer.
+      onAbandoned?.(call)
       if (reply.code === 'Unimplemented') {
         const hint = 'run release 0.3.0 or later on every node'
         throw new KvError('Unimplemented', 'a node runs a release that has no snapshots', { hint, cause: reply })

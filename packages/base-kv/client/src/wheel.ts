@@ -88,10 +88,12 @@ export class Wheel {
     return this.#longStallEndMs
   }
 
-  /** Rings `alarm` once, `delayMs` from now or up to a tick later. */
-  set(alarm: Alarm, delayMs: number): void {
+  /**
+   * Rings `alarm` once, `delayMs` from now or up to a tick later.
+   * @param nowMs saves reading the clock, if the caller has just done so
+   */
+  set(alarm: Alarm, delayMs: number, nowMs = this.#clock.monotonicMs()): void {
     assert(alarm.after === undefined, 'an alarm is set once at a time')
-    const nowMs = this.#clock.monotonicMs()
     if (this.#stopTimer === undefined) this.#doneTick = Math.floor(nowMs / this.#tickMs)
     const dueMs = nowMs + (delayMs < delayMaxMs ? delayMs : delayMaxMs)
     const tick = Math.max(Math.ceil(dueMs / this.#tickMs), this.#doneTick + 1)
