@@ -20,6 +20,7 @@ import { AddressBook, type Introduction } from './address-book.ts'
 import { backOffMs, operationBackoff } from './back-off.ts'
 import { EpochGuard } from './epoch-guard.ts'
 import { type UnfinishedOperations, Node, type NodeOwner } from './node.ts'
+import { FirstEndpoint, staleGet } from './first-endpoint.ts'
 import { readBackHint } from './hints.ts'
 import { LATE_MS, type LeaderCall, type LeaderRequest, LeaderSearch } from './leader-search.ts'
 import { withTokenOutage } from './no-node-error.ts'
@@ -64,8 +65,9 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #unsubscribe = new Map<Operation, () => void>()
   readonly #backlog = new ReadBacklog(() => this.nowMs)
   readonly #spreader: ReadSpreader
+  readonly #firstEndpoint: FirstEndpoint
   readonly #pending: PendingRequests
-  /** The last node used without a route. Reusing it lets such operations share frames. */
+  /** The node for stale reads, and for operations without a route. Reusing it lets such operations share frames. */
   #lastUsed: Node | undefined
   /** Invariant: the operations not settled, and their bytes. */
   #liveCount = 0
@@ -91,6 +93,13 @@ export class Router implements NodeOwner, OperationOwner {
       table: this.#table,
       random: deps.random,
       nodeAt: (address) => this.nodeAt(address),
+    })
+    this.#firstEndpoint = new FirstEndpoint(settings.endpoints[0] as string, {
+      wheel: this.#wheel,
+      table: this.#table,
+      nowMs: () => this.nowMs,
+      nodeAt: (address) => this.nodeAt(address),
+      use: (node) => (this.#lastUsed = node),
     })
     this.#pending = new PendingRequests({
       wheel: this.#wheel,
@@ -162,6 +171,7 @@ export class Router implements NodeOwner, OperationOwner {
   reach(key: Uint8Array | null, isStale: boolean, timeoutMs: number): Promise<Node> {
     if (this.#isClosed) return Promise.reject(closedError())
     const node = this.#choose({ key, isStale })
+    if (node !== undefined && isStale) this.#firstEndpoint.reading(node, staleGet(key), this.nowMs)
     if (node !== undefined) return Promise.resolve(node)
     return new Promise((resolve, reject) => {
       const reach = new ConnectionRequest({ key, isStale }, this.#wheel, resolve, (error) => {
@@ -411,6 +421,7 @@ export class Router implements NodeOwner, OperationOwner {
     operation.startAttempt(route?.position ?? operation.rejectedPosition, nowMs)
     const node = replica ?? this.#choose(operation, route)
     operation.address = node?.address
+    if (node !== undefined && operation.isStale) this.#firstEndpoint.reading(node, operation.request, nowMs)
     if (node !== undefined) node.submit(operation)
     else this.#pending.add(operation)
   }
