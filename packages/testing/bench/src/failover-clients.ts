@@ -1,6 +1,8 @@
-/** The two clients of the suite `failover`. Each calls one node, and records when its puts are acknowledged. */
+/** The clients of the suite `failover`. Each records when its puts are acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type CurrentClient, openClient } from '@base-kv/client/internal'
 import { Connection } from './load/connection.ts'
+import { keyOf, valueFor } from './load/data-set.ts'
 import { put } from './load/requests.ts'
 import type { System } from './system.ts'
 
@@ -51,39 +53,63 @@ export class SteadyPuts implements Disposable {
   }
 }
 
-/**
- * Puts one key, and sends the next put only after the node has answered. It sets no deadline, so it shows how long the node keeps a
- * put that it has forwarded to the failed leader.
- */
-export class SerialPuts implements Disposable {
+/** Sends one put at a time, until it is disposed of. */
+abstract class OnePutInFlight implements Disposable {
   /** When the puts were acknowledged. */
   readonly acknowledged: number[] = []
-  readonly #connection: Connection
   /** When the newest acknowledged put was sent. */
   #servedMs = 0
   #failure: unknown
 
-  constructor({ side }: Pick<System, 'side'>, address: string, key: number) {
-    this.#connection = new Connection(address)
+  /** @param send resolves to whether the put was acknowledged. The loop ends when it throws. */
+  protected repeat(send: () => Promise<boolean>): void {
     const run = async (): Promise<never> => {
       for (; ; await sleep(putIntervalMs(1))) {
         const sentMs = performance.now()
-        if (!(await this.#connection.call(put(side, key)))) continue
+        if (!(await send())) continue
         this.acknowledged.push(performance.now())
         this.#servedMs = sentMs
       }
     }
-    // The loop ends when the connection closes.
     run().catch((thrown: unknown) => (this.#failure = thrown))
   }
 
-  /** @throws if the connection has closed */
+  /** @throws if the loop has ended */
   hasServedSince(sinceMs: number): boolean {
     if (this.#failure) throw this.#failure
     return this.#servedMs > sinceMs
   }
 
-  [Symbol.dispose](): void {
+  abstract [Symbol.dispose](): void
+}
+
+/** Calls one node without a deadline, so it shows how long the node keeps a put that it has forwarded to the failed leader. */
+export class SerialPuts extends OnePutInFlight {
+  readonly #connection: Connection
+
+  constructor({ side }: Pick<System, 'side'>, address: string, key: number) {
+    super()
+    this.#connection = new Connection(address)
+    this.repeat(() => this.#connection.call(put(side, key)))
+  }
+
+  override [Symbol.dispose](): void {
     this.#connection.close()
+  }
+}
+
+/** Uses base-kv's client library with its defaults. The library retries by itself, so a failed put fails the benchmark. */
+export class LibraryPuts extends OnePutInFlight {
+  readonly #client: CurrentClient
+
+  constructor(endpoints: readonly string[], index: number) {
+    super()
+    const key = keyOf(index)
+    this.#client = openClient({ endpoints })
+    this.repeat(() => this.#client.put(key, valueFor(key)).then(() => true))
+  }
+
+  override [Symbol.dispose](): void {
+    this.#client.close()
   }
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Child, Children } from './children.ts'
 import { startEtcd } from './etcd-cluster.ts'
-import { SerialPuts, SteadyPuts } from './failover-clients.ts'
+import { LibraryPuts, SerialPuts, SteadyPuts } from './failover-clients.ts'
 import { Connection } from './load/connection.ts'
 import { splitKeys } from './load/data-set.ts'
 import { put } from './load/requests.ts'
@@ -38,6 +38,8 @@ export interface FailoverResults {
   readonly outages: Outages
   /** For a client that writes one key at a time. */
   readonly serialOutages: Outages
+  /** For such a client that uses base-kv's library. Earlier results lack it. */
+  readonly libraryOutages?: Outages
 }
 
 /** The outage of each round in milliseconds, by fault and system. */
@@ -46,6 +48,8 @@ type Outages = Readonly<Record<string, Readonly<Record<string, readonly number[]
 interface Outage {
   readonly steadyMs: number
   readonly serialMs: number
+  /** Undefined for etcd. */
+  readonly libraryMs: number | undefined
 }
 
 interface Subject {
@@ -71,19 +75,22 @@ export async function runFailoverBench(options: BenchOptions, { say, signal }: B
   }
   const outages: Record<string, Record<string, number[]>> = {}
   const serialOutages: typeof outages = {}
+  const libraryOutages: typeof outages = {}
   for (let round = 0; round < rounds; round++) {
     for (const [fault, faultSignal] of Object.entries(FAULTS)) {
       for (const subject of subjects) {
-        const { steadyMs, serialMs } = await measureOutage(subject, faultSignal, round)
+        const { steadyMs, serialMs, libraryMs } = await measureOutage(subject, faultSignal, round)
         ;((outages[fault] ??= {})[subject.label] ??= []).push(steadyMs)
         ;((serialOutages[fault] ??= {})[subject.label] ??= []).push(serialMs)
-        say(`${fault}, ${subject.label}: ${steadyMs} ms, and ${serialMs} ms for one put at a time`)
+        if (libraryMs !== undefined) ((libraryOutages[fault] ??= {})[subject.label] ??= []).push(libraryMs)
+        const library = libraryMs === undefined ? '' : ` (${libraryMs} ms with the library)`
+        say(`${fault}, ${subject.label}: ${steadyMs} ms, and ${serialMs} ms for one put at a time${library}`)
       }
     }
   }
   for (const { system } of subjects) await system.close()
   const versions = Object.fromEntries(subjects.map(({ label, system }) => [label, system.version]))
-  return { startedAt: run.startedAt, machine: run.machine, rounds, versions, outages, serialOutages }
+  return { startedAt: run.startedAt, machine: run.machine, rounds, versions, outages, serialOutages, libraryOutages }
 }
 
 async function startSubjects({ sides, rangeCounts, baseline }: BenchOptions, children: Children): Promise<Subject[]> {
@@ -127,15 +134,20 @@ async function measureOutage({ system, prepare }: Subject, signal: Signal, round
   {
     using steady = new SteadyPuts(system, address, keys)
     using serial = new SerialPuts(system, address, keys[0] ?? 0)
+    using library = system.side === 'ours' ? new LibraryPuts(system.endpoints, keys[0] ?? 0) : undefined
     await sleep(STEADY_MS)
     const faultMs = performance.now()
     process.kill(victim.pid, signal)
     if (signal !== 'SIGSTOP') await victim.exited()
     const goneMs = performance.now()
-    const haveServed = (): boolean => steady.hasServedSince(goneMs) && serial.hasServedSince(goneMs)
+    const haveServed = (): boolean => [steady, serial, library].every((one) => one?.hasServedSince(goneMs) ?? true)
     await until('a put after the fault', RECOVERS_WITHIN_MS, async () => haveServed() || undefined)
     const gapMs = (timesMs: readonly number[]): number => Math.round(longestGapMs(timesMs, faultMs))
-    outage = { steadyMs: Math.max(...steady.acknowledged.map(gapMs)), serialMs: gapMs(serial.acknowledged) }
+    outage = {
+      steadyMs: Math.max(...steady.acknowledged.map(gapMs)),
+      serialMs: gapMs(serial.acknowledged),
+      libraryMs: library && gapMs(library.acknowledged),
+    }
   }
   if (signal === 'SIGSTOP') process.kill(victim.pid, 'SIGCONT')
   else victim.restart()
@@ -156,24 +168,26 @@ export const longestGapMs = (timesMs: readonly number[], fromMs: number): number
   )
 
 /**
- * Each ratio compares the median before it with etcd's.
+ * Each ratio compares the median before it with etcd's. The library has no counterpart, and so no ratio.
  * @param hasSpread adds the shortest and the longest outage
  */
-export function failoverTable({ outages, serialOutages }: FailoverResults, hasSpread = true): Table {
+export function failoverTable({ outages, serialOutages, libraryOutages }: FailoverResults, hasSpread = true): Table {
   const labels = Object.keys(Object.values(outages)[0] ?? {})
   const hasRatio = (label: string): boolean => label !== 'etcd' && labels.includes('etcd')
   const row = (fault: string, client: string, bySystem: Outages[string] = {}): string[] => [
     `${fault}: ${client}`,
     ...labels.flatMap((label) => {
-      const all = bySystem[label] ?? []
+      const [all, etcd] = [bySystem[label], bySystem['etcd']]
+      if (!all) return hasRatio(label) ? ['', ''] : ['']
       const spread = hasSpread ? ` (${count(Math.min(...all))} to ${count(Math.max(...all))})` : ''
       const cell = `${count(median(all))}${spread}`
-      return hasRatio(label) ? [cell, roughRatio(median(bySystem['etcd'] ?? []), median(all))] : [cell]
+      return hasRatio(label) ? [cell, etcd ? roughRatio(median(etcd), median(all)) : ''] : [cell]
     }),
   ]
   const rows = Object.keys(outages).flatMap((fault) => [
     row(fault, 'new puts', outages[fault]),
     row(fault, 'one put at a time', serialOutages[fault]),
+    ...(libraryOutages?.[fault] ? [row(fault, 'one put at a time, with the library', libraryOutages[fault])] : []),
   ])
   return [
     [

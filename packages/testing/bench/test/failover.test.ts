@@ -23,6 +23,17 @@ test('the table compares medians with etcd', () => {
   ])
 })
 
+test('the row of the library has no figure for etcd', () => {
+  const outages = { Frozen: { etcd: [1_000], ours: [700] } }
+  const results = { outages, serialOutages: outages, libraryOutages: { Frozen: { ours: [800] } } }
+  expect(failoverTable(results as unknown as FailoverResults, false).at(-1)).toEqual([
+    'Frozen: one put at a time, with the library',
+    '',
+    '800',
+    '',
+  ])
+})
+
 test('the serial client waits for each answer, and goes on after a failed put', async () => {
   const seen = { calls: 0, inFlight: 0, inFlightMax: 0 }
   const server = createServer(async (request, response) => {
