@@ -20,6 +20,7 @@ export async function loadCases(): Promise<readonly Case[]> {
     ...(await import('./sensors.ts')).sensors,
     ...(await import('./growth.ts')).growth,
     ...(await import('./planned.ts')).planned,
+    ...(await import('./failover.ts')).failover,
     ...(await import('./regions.ts')).regions,
     ...(await import('./bad-day.ts')).badDay,
   ]
