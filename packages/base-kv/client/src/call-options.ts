@@ -123,6 +123,8 @@ export function coerceCallOptions(
         { [options]: true },
         { ...accepted, known: [], hint: () => 'pass an object, such as { ttlMs: 30_000 }' },
       )
+    else if (accepted === RENEW_OPTIONS && typeof options === 'number')
+      warnOnce('ignoring the number passed to renew; to change the TTL, pass an object, such as { ttlMs: 60_000 }')
     // For example the index in `keys.map(client.get, client)`.
     else warnOnce('ignoring call options that are not an object')
     return NO_SETTINGS

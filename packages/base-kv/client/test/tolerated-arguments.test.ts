@@ -56,6 +56,12 @@ test.each<[object, string]>([
   expect(warnings.join()).not.toContain('secret')
 })
 
+test('a number passed to renew is ignored, with a warning that shows how to change the TTL', async () => {
+  const client = await openWithKeys()
+  await Promise.allSettled([call(client, 'renew', [{ key: 'a', revision: 1 }, 60_000])])
+  expect(warnings).toEqual([expect.stringContaining('{ ttlMs: 60_000 }')])
+})
+
 test.each<[string, unknown[], string, string]>([
   ['put', ['a', 'x', { timeout: 5000 }], 'x', 'call option "timeout"'],
   ['put', ['a', 'x', { timeoutMs: '20000' }], 'x', 'timeoutMs is a string'],
