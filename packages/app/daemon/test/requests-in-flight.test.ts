@@ -109,10 +109,12 @@ test('a node without a replica repeats a read once gossip names the new leader',
   const site = await start()
   const outsider = await site.c.add().start()
   await sleep(3_000)
+  // The followers of a hibernating range would notice the failure only when their links time out.
+  await site.client.put('x', 'awake')
   site.leader.pause()
-  const startMs = performance.now()
+  const elected = electedMs(site)
   await unary({ ...site, survivor: outsider }, 'Get', v1.GetRequest.encode({ key: bytes('x') }))
-  expect(performance.now() - startMs).toBeLessThan(1_500)
+  expect(performance.now() - (await elected)).toBeLessThan(2 * FOLLOWS_WITHIN_MS)
 })
 
 test('callers of transact that wait for their turn follow the new leader', async () => {
