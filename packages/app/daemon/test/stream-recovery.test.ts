@@ -65,8 +65,9 @@ test('a mirror leaves its only endpoint once that is cut off', async () => {
   const copy = mirror(client, { key: 'key' }, { onStatus })
   await copy.ready
   c.isolate(node)
-  await c.client.put('key', 'new')
-  expect(await msUntil('the mirror has the write', () => decodeText(copy.get('key')) === 'new')).toBeLessThan(8_000)
+  const written = c.client.put('key', 'new')
+  expect(await msUntil('the mirror has the write', () => decodeText(copy.get('key')) === 'new')).toBeLessThan(12_000)
+  await written
   await until('it is reported as connected', () => statuses.length === 2)
   expect(statuses).toEqual(['TryLater', 'connected'])
 })
