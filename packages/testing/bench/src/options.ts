@@ -216,7 +216,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       wholeNumber('--cpu-cap', values['cpu-cap'] ?? CPU_CAP_PERCENT.default, CPU_CAP_PERCENT.max, CPU_CAP_PERCENT.min) /
       100,
     workloads: workloadsOf(values.workload ?? []),
-    sides: alone && !['growth', 'failover', 'data', 'mqtt'].includes(alone) ? ['ours'] : sidesOf(values.only),
+    sides:
+      alone && !['growth', 'failover', 'distance', 'data', 'mqtt'].includes(alone) ? ['ours'] : sidesOf(values.only),
     suites,
     seconds: wholeNumber(
       '--seconds',
