@@ -117,19 +117,40 @@ test('a node without a replica repeats a read once gossip names the new leader',
   expect(performance.now() - (await elected)).toBeLessThan(2 * FOLLOWS_WITHIN_MS)
 })
 
-test('callers of transact that wait for their turn follow the new leader', async () => {
+test('a put follows the new leader as quickly after its client has waited for turns', async () => {
   const site = await start()
-  let isDone = false
-  const repeat = async (): Promise<void> => {
-    while (!isDone) await site.client.transact(async (tx) => tx.put('x', `${Number(text(await tx.get('x'))) + 1}`))
-  }
-  const callers = Array.from({ length: 8 }, repeat)
-  await sleep(200)
+  const clients = Array.from({ length: 8 }, () => site.c.openClient())
+  const hold = (client: CurrentClient) =>
+    client.transact(async (tx) => {
+      const count = Number(text(await tx.get('x')))
+      await sleep(200)
+      tx.put('x', `${count + 1}`)
+    })
+  for (let round = 0; round < 2; round++) await Promise.all(clients.map(hold))
   site.leader.pause()
-  isDone = true
   const elected = electedMs(site)
-  await Promise.all(callers)
-  expect(performance.now() - (await elected)).toBeLessThan(2 * FOLLOWS_WITHIN_MS)
+  await Promise.all(clients.map((client) => client.put('x', 'new')))
+  expect(performance.now() - (await elected)).toBeLessThan(FOLLOWS_WITHIN_MS)
+})
+
+test('transfers over long links abort no transaction across ranges', async () => {
+  const site = await start()
+  const { c, survivor } = site
+  for (const node of c.nodes) c.degradeLinks(node, { delayMs: 75 })
+  const ops = ['a', 'x'].map((key) => ({ put: { key: bytes(key), value: bytes('new') } }))
+  let isDone = false
+  const writing = (async () => {
+    while (!isDone) await unary(site, 'Batch', v1.BatchRequest.encode({ ops }))
+  })()
+  const transferring = (async () => {
+    for (let count = 1; count <= 24; count++) {
+      await sleep(4_000 + 77 * count)
+      await lead(c, 'x', c.others(survivor)[count % 2]!)
+    }
+    isDone = true
+  })()
+  await Promise.all([writing, transferring])
+  expect(await site.client.getText('x')).toBe('new')
 })
 
 test('a forwarded write without a request ID keeps waiting for the old leader, and is not sent again', async () => {

@@ -110,9 +110,7 @@ export class TurnCalls {
     const body = v1.AwaitLockRequest.encode({ ...place, ticket: this.ticket, holdMs }).finish()
     const stream = node.longStream('/basekv.v1.KV/AwaitTurn', body, signal)[Symbol.asyncIterator]()
     return async () => {
-      const next = await router
-        .whileLeading(node, place.key, stream.next())
-        .finally(timers.after(SILENCE_TIMEOUT_MS, () => this.end()))
+      const next = await stream.next().finally(timers.after(SILENCE_TIMEOUT_MS, () => this.end()))
       return next.done ? { isNext: true } : v1.AwaitLockReply.decode(next.value)
     }
   }

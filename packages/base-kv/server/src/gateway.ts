@@ -556,8 +556,8 @@ const TOO_MANY_WRITES = new KvError('TryLater', 'this node has as many writes in
 /** A rejection by an active leader is final. In other states, parking the operation may help. */
 const serves = (range: Range): boolean => range.isLeader && range.confirmed && !range.isFrozen
 
-/** The range recognises the repeat of a write by its request ID. The sender of an internal write recovers by itself. */
-const isRepeatable = ({ write, stamp, isInternal }: GatewayRequest): boolean => !write || Boolean(stamp ?? isInternal)
+/** The range recognises the repeat of a write by its request ID. */
+const isRepeatable = ({ write, stamp }: GatewayRequest): boolean => !write || Boolean(stamp)
 
 const isFollowerRead = (range: Range, { write, consistency, kind }: GatewayRequest): boolean =>
   !write && CONSISTENCIES[consistency] === 'linearizable' && range.isFollowerQuery(kind)
