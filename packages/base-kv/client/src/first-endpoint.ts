@@ -10,7 +10,7 @@ import type { RouteTable } from './route-table.ts'
 import type { Wheel } from './wheel.ts'
 import { reportsOf } from './wire-reports.ts'
 
-/** The pause between tests doubles for as long as the node stays connected. */
+/** The pause doubles with each test that a connected node fails. */
 const PAUSE_MS_MIN = 1_000
 const PAUSE_MS_MAX = 30_000
 const TIMEOUT_MS = 2_000
@@ -69,7 +69,10 @@ export class FirstEndpoint {
     const [firstMs, currentMs] = await Promise.all([this.#time(first, read), this.#time(current, read)])
     const isFast = firstMs < currentMs + MARGIN_MS
     const isReady = isFast && (await this.#hasCaughtUp(first, current, read.key).catch(() => false))
-    if (isReady && first.state === 'open') this.#deps.use(first)
+    if (isReady && first.state === 'open') {
+      this.#deps.use(first)
+      this.#pauseMs = PAUSE_MS_MIN
+    }
     this.#nextTestMs = this.#deps.nowMs() + this.#pauseMs
     this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX)
   }
