@@ -30,14 +30,14 @@ test('a voter in deep debt does not return a range to the drained node that it c
   expect(indebted.range.describe()).toMatchObject({ role: 'Leader', term })
 })
 
-test('a drained leader keeps its range while it is the only voter with disk space', async () => {
+test('a drained leader that is the only voter with disk space hands over once', async () => {
   const { leader, others, drain } = await start()
   for (const node of others) node.disk.fill('low')
   await sleep(30_000)
   const { term } = leader.range.driver
   await drain(leader)
   await sleep(20_000)
-  expect(leader.range.describe()).toMatchObject({ role: 'Leader', term })
+  expect(leader.range.describe()).toMatchObject({ role: 'Follower', term: term + 1 })
 })
 
 test.each([0, 1])('a leader that is low on space passes over drained voter %i', async (drained) => {

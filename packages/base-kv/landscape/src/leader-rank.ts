@@ -9,12 +9,12 @@ const HANDICAPS = [
   'isUnreachable',
   /** The voter is stalled or lags, so it would serve nothing for a while. */
   'isBehind',
-  /** The voter would refuse writes. */
-  'isLowOnSpace',
   /** The voter has a slow link to most nodes. */
   'isPoorlyLinked',
   /** The voter's node is drained, decommissioned or stopping. */
   'isLeaving',
+  /** The voter would refuse writes. If a drain finds no better voter, the range usually refuses them anyway. */
+  'isLowOnSpace',
   /** The voter has slow syncs or is in deep compaction debt. */
   'hasSlowDisk',
 ] as const
