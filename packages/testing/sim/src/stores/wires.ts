@@ -6,7 +6,9 @@ import { KvError, rangeIdFromBytes, type StoreId } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
   type Incoming,
+  LinkStatus,
   type PackedTransport,
+  PeerStatuses,
   type StoreTransport,
   toProtobuf,
   unpackFrame,
@@ -25,8 +27,12 @@ export function transportOf(
   accepts?: (to: Process, message: v1.RaftMessage) => boolean,
 ): StoreTransport & { readonly packed: PackedTransport } {
   const { machine } = process
+  const statuses = new PeerStatuses()
+  // On the longer links of a plan, leaders therefore keep several entries in flight.
+  const link = Object.assign(new LinkStatus(), { roundTripMs: 2 * world.plan.latencyMs })
   const transmit = (to: StoreId, frame: Uint8Array, decode: () => readonly Incoming[]): boolean => {
     if (!process.effect()) return false
+    statuses.of(to).link = link
     const target = machineOf(to)
     world.trace.add('send', machine.number, target, ...decode().map(({ type }) => type))
     world.network.send(machine.number, target, (there) => {
@@ -48,6 +54,7 @@ export function transportOf(
       reaches: (store) => machineOf(store) % 3 !== 2,
       send: (to, frame) => transmit(to, frame, () => unpackFrame(frame).messages),
     },
+    statuses,
     reachable: () => reachableFrom(process),
     pullSnapshot(from, request) {
       if (isDeniedFirstSnapshot(process, request)) throw new KvError('Unreachable', 'the snapshot connection failed')
