@@ -38,7 +38,9 @@ test('the command line sets, shows, simulates and explains the rule', async () =
   const c = await start(['1', '2', '3'])
   const whatIf = JSON.parse((await run(c, 'balancer what-if --rule preferredZones=3 -o json')).stdout)
   expect(whatIf.nodes.find(({ node }: { node: string }) => node === 'n3').leaders).toBe(1)
-  await ok(c, 'balancer rules set range-leader preferredZones=4,2')
+  expect((await run(c, 'balancer rules set range-leader preferredZones=4,2 -o table')).stdout).toBe(
+    'range-leader: set preferredZones=4,2\nno live node is in the zone 4; check its name against node.zone\n',
+  )
   await sleep(5_000)
   const table = async (command: string): Promise<string> => (await run(c, `balancer ${command} -o table`)).stdout
   expect((await c.leader()).name).toBe('n2')

@@ -387,7 +387,9 @@ class LeaderPlan {
       const isAlone = this.#isAloneInZone(candidate)
       if (isAlone || (!isOverloaded && measured <= limit)) {
         if (!this.#view.explain) continue
-        const share = isAlone ? 'the range has no other live voter there' : `${leads}, which is no more than its share`
+        const share = isAlone
+          ? 'it is the only live voter of the range there'
+          : `${leads}, which is no more than its share`
         const excluded = range.config.voters.flatMap((id) => this.#problems.get(id)?.reason ?? [])
         const reason = [...new Set([...this.#zoneReasons(candidate, share), ...excluded])].join('; ')
         const verdict = this.#zones.verdictOn(store.id) ?? { status: 'ok', rule: 'leaderCount', measured, limit }

@@ -49,9 +49,9 @@ describe('leaders', () => {
     const reasons = findingsOf(model, preferring(['east', 'west'])).map(({ reason }) => reason)
     expect(model.ranges.map(({ leader }) => leader)).toEqual([2, 2, 1])
     expect(reasons).toEqual([
-      'n2 is in the preferred zone west; the range has no other live voter there; the range has no live voter in zone east',
-      'n2 is in the preferred zone west; the range has no other live voter there; n1 is not keeping up with the leader',
-      'n1 is in the preferred zone east; the range has no other live voter there',
+      'n2 is in the preferred zone west; it is the only live voter of the range there; the range has no live voter in zone east',
+      'n2 is in the preferred zone west; it is the only live voter of the range there; n1 is not keeping up with the leader',
+      'n1 is in the preferred zone east; it is the only live voter of the range there',
     ])
   })
 

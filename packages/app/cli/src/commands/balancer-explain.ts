@@ -157,7 +157,7 @@ async function rulesByBalancer(flags: WhatIfFlags): Promise<Record<string, Recor
           .map((one) => one.className)
     if (owner === undefined || other !== undefined) {
       throw new KvError('BadRequest', `${other ? 'several balancers have' : 'no balancer has'} the rule "${key}"`, {
-        hint: 'write BALANCER.RULE=NUMBER; `base-kv balancer list` shows the rules',
+        hint: 'write BALANCER.RULE=VALUE; `base-kv balancer list` shows the rules',
       })
     }
     rules.set(owner, distinctRules([...Object.entries(rules.get(owner) ?? {}), [key, value]]))

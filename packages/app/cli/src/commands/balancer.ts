@@ -155,6 +155,14 @@ export async function rulesGet(name: string, flags: ClientFlags): Promise<void> 
   })
 }
 
+/** A zone without a node may be down or planned, so it is accepted. More often its name is misspelt. */
+async function emptyZoneRemarks(zones: unknown, flags: ClientFlags): Promise<string[]> {
+  if (!Array.isArray(zones)) return []
+  const stores = await callAdmin(flags, { path: '/store/landscape' }).catch(() => null)
+  const empty = zones.filter((zone) => stores?.every(({ attributes }) => attributes['zone'] !== zone))
+  return empty.map((zone) => `no live node is in the zone ${String(zone)}; check its name against node.zone`)
+}
+
 /** @param given each `rule=value`, or a JSON object of them */
 export async function rulesSet(name: string, given: readonly string[], flags: ClientFlags): Promise<void> {
   const body = distinctRules(given.flatMap(parseRules))
@@ -164,7 +172,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
       [className, shortName, ...aliases].includes(name),
     )?.rules
     const service = (flags.store ?? 'kv.store') === 'kv.store' ? '' : ` --service ${flags.store}`
-    return Object.entries(body).flatMap(([rule, value]) => {
+    const ruleRemarks = Object.entries(body).flatMap(([rule, value]) => {
       const reason = whyInactive(states, rule, value)
       if (reason !== undefined) return `${rule} is not in effect: ${reason}`
       const automatic = specs?.find(({ key }) => key === rule)?.automatic
@@ -173,6 +181,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
         `${rule} replaces the automatic behaviour, in which ${automatic}; \`base-kv balancer rules unset ${name} ${rule}${service}\` removes the override`,
       )
     })
+    return [...ruleRemarks, ...(await emptyZoneRemarks(body['preferredZones'], flags))]
   }
   await change(
     flags,
