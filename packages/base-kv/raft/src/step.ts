@@ -22,7 +22,7 @@ export function step(core: Core, message: Message): void {
   // Drop delayed messages from a replica that a newer one on the same store has replaced.
   const known = memberOf(core.config, from.store)
   if (known && known.replica > from.replica) return
-  if (!nonWaking.has(type)) wakeUp(core, false)
+  if (!nonWaking.has(type) && !isLateProbe(core, message)) wakeUp(core, false)
   switch (type) {
     case MessageType.preVote:
       return onPreVote(core, message)
@@ -56,6 +56,14 @@ const nonWaking: ReadonlySet<MessageType> = new Set([
   MessageType.sleep,
   MessageType.sleepResponse,
 ])
+
+/** An empty append that brings no news. The request to hibernate can overtake it, and its response would not wake the leader. */
+const isLateProbe = (core: Core, { type, term, entries, index, commit }: Message): boolean =>
+  core.hibernating &&
+  type === MessageType.append &&
+  term === core.term &&
+  entries.length === 0 &&
+  Math.max(index, commit) <= core.commit
 
 function onResponse(core: Core, message: Message): void {
   const { from, term, type } = message
