@@ -1,15 +1,6 @@
 /** Long and slow links between nodes: a large write deposes no leader, and concurrent writes take one round trip. */
 import { expect } from '@jest/globals'
-import {
-  type ClusterNode,
-  lead,
-  noBalancers,
-  type NodeCluster,
-  sleep,
-  splitAt,
-  startNodes,
-  test,
-} from '@base-kv/sim/nodes'
+import { type ClusterNode, lead, noBalancers, NodeCluster, sleep, splitAt, startNodes, test } from '@base-kv/sim/nodes'
 
 const MIB = 2 ** 20
 /** Link probes need half a minute to forget a shorter round trip. */
@@ -63,6 +54,33 @@ test.each([200, 240, 260, 280, 300, 350])('an idle range keeps its leader on lin
   for (const node of c.nodes) c.degradeLinks(node, { delayMs: roundTripMs / 2 })
   const term = await termOf(c)
   await sleep(20_000)
+  expect(await termOf(c)).toBe(term)
+})
+
+test('ranges that hibernate while their link has a backlog keep their leaders', async () => {
+  const { c, client } = await start()
+  const keys = Array.from({ length: 8 }, (_, at) => `key${at}`)
+  for (const key of keys) await splitAt(c, key)
+  for (const node of c.nodes) c.degradeLinks(node, { delayMs: 75, slowStart: true })
+  await sleep(5_000)
+  const terms = () => Promise.all(keys.map((key) => termOf(c, key)))
+  const before = await terms()
+  await Promise.all(keys.map((key) => client.put(key, Buffer.alloc(MIB))))
+  await sleep(5_000)
+  expect(await terms()).toEqual(before)
+})
+
+test('two links to one node, through its seed address and its advertised one, both stay up', async () => {
+  const c = new NodeCluster(3, { isSteady: true, settings: noBalancers })
+  for (const node of c.nodes) {
+    c.wiring.aliases.set(`${node.name}:7701`, node.address)
+    node.settings = { 'cluster.seeds': c.nodes.flatMap(({ name, address }) => [`${name}:7701`, address]) }
+    c.degradeLinks(node, { delayMs: 75 })
+  }
+  await Promise.all(c.nodes.map((node) => node.start()))
+  const term = await termOf(c)
+  for (let left = 100; left > 0; left--)
+    expect(await timed(c.client.put('key', 'x'))).toBeLessThan(left > 90 ? 5_000 : 200)
   expect(await termOf(c)).toBe(term)
 })
 

@@ -68,6 +68,11 @@ export interface BidiEvents {
 export interface ClientBidi {
   /** Bytes passed to `write` that have not reached the socket. */
   readonly queuedBytes: number
+  /**
+   * Rises while the connection has a backlog that the peer is taking. No message may be delivered meanwhile.
+   * @internal
+   */
+  readonly sendProgress?: number
   /** Always queues the bytes. After false, wait for `onDrain`; the caller must bound `queuedBytes`. */
   write(request: Uint8Array): boolean
   /** Half-closes the stream. */

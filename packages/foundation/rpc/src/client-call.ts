@@ -91,6 +91,10 @@ export class ClientCall implements ClientBidi {
     this.#read()
   }
 
+  get sendProgress(): number {
+    return this.#connection?.backlog.progress ?? 0
+  }
+
   /** Fails the call because its connection is being dropped. */
   abandon(reason: string): void {
     this.#abort(new KvError(this.#mayBeSent ? 'OutcomeUnknown' : 'Unreachable', `${reason} (${this.#options.address})`))

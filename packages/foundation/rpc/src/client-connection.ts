@@ -14,6 +14,7 @@ import { dial, dialError } from './dial.ts'
 import { sessionOf } from './grpc-internals.ts'
 import { SilenceWatch } from './silence-watch.ts'
 import { clientKeyPair } from './tls-options.ts'
+import { WriteBacklog } from './write-backlog.ts'
 
 const STUCK_MS = 2000
 const WINDOW_BYTES = 1024 * 1024
@@ -36,6 +37,7 @@ export class ClientConnection {
   readonly channel: grpc.Channel
   /** The server sent GOAWAY with an error code, which Node.js copies to streams that the server may have processed. */
   wasAborted = false
+  readonly backlog = new WriteBacklog()
   readonly #address: string
   readonly #options: ChannelOptions
   readonly #deps: ClientConnectionDeps
@@ -174,7 +176,8 @@ export class ClientConnection {
   #check(): void {
     const session = this.#session
     const bytesRead = session?.destroyed === false ? (session.socket?.bytesRead ?? 0) : 0
-    if (bytesRead !== this.#bytesRead) this.#silence.received()
+    const hasDrained = session?.destroyed === false && this.backlog.hasDrained(session)
+    if (bytesRead !== this.#bytesRead || hasDrained) this.#silence.received()
     this.#bytesRead = bytesRead
     const silentMs = this.#silence.silentMs()
 

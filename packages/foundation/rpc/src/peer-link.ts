@@ -16,13 +16,13 @@ import type { ChannelOpener, ChannelOptions, ClientBidi, RpcChannel } from './ch
 import { LinkProbe } from './link-probe.ts'
 import type { PeerLink, PeerLinkOptions, PeerTiming } from './peer-types.ts'
 import {
-  callerHostMetadata,
   controlPath,
   defaultTiming,
   emptyFrame,
   expectedHostMetadata,
   helloMetadata,
   helloPath,
+  linkIdMetadata,
   pullSnapshotPath,
   raftPath,
   slowLinkFrame,
@@ -64,6 +64,8 @@ class DiallingLink implements PeerLink {
   #upSince = 0
   /** The process whose connection has just been lost, until it answers again or is reported as gone. */
   #missing: { readonly hostId: string; readonly timer: NodeJS.Timeout } | undefined
+  #attempts = 0
+  #sendProgress = 0
   #readsPacked = false
   #wroteSinceBeat = false
   #refused = ''
@@ -198,12 +200,13 @@ class DiallingLink implements PeerLink {
       return
     }
     this.#refused = ''
+    const linkId = Buffer.from(`${hello.hostId} ${this.address} ${++this.#attempts}`).toString('base64')
     const stream = channel.bidi(
       raftPath,
       {
         onMessage: (frame) => {
           watch.received()
-          if (this.#channel === channel && this.#hello === undefined) this.#up(channel, hello, reply, frame)
+          if (this.#channel === channel && this.#hello === undefined) this.#up(channel, linkId, reply, frame)
         },
         onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
       },
@@ -211,6 +214,7 @@ class DiallingLink implements PeerLink {
         metadata: {
           [helloMetadata]: encodeStreamHello(hello),
           [expectedHostMetadata]: Buffer.from(reply.hostId).toString('base64'),
+          [linkIdMetadata]: linkId,
         },
       },
     )
@@ -222,9 +226,9 @@ class DiallingLink implements PeerLink {
    * The encoding follows the stream's first frame, not the handshake: the peer may have restarted in between as an earlier
    * release, which accepts the stream and would ignore packed frames.
    */
-  #up(channel: RpcChannel, hello: v1.HelloRequest.$Properties, reply: v1.HelloReply, firstFrame: Uint8Array): void {
+  #up(channel: RpcChannel, linkId: string, reply: v1.HelloReply, firstFrame: Uint8Array): void {
     const { readsPacked, servesControl } = decode(() => v1.RaftFrame.decode(firstFrame), this.address)
-    if (servesControl) this.#openControlStream(channel, hello.hostId ?? '')
+    if (servesControl) this.#openControlStream(channel, linkId)
     this.#readsPacked = readsPacked
     this.#hello = reply
     this.#upSince = performance.now()
@@ -233,7 +237,7 @@ class DiallingLink implements PeerLink {
     this.#options.onUp(reply)
   }
 
-  #openControlStream(channel: RpcChannel, ownHost: string): void {
+  #openControlStream(channel: RpcChannel, linkId: string): void {
     this.#controlChannel = this.#open(this.address, this.#channelOptions())
     const stream = this.#controlChannel.bidi(
       controlPath,
@@ -243,12 +247,15 @@ class DiallingLink implements PeerLink {
         },
         onEnd: (error) => this.#lost(channel, error?.message ?? 'the peer ended the stream'),
       },
-      { metadata: { [callerHostMetadata]: Buffer.from(ownHost).toString('base64') } },
+      { metadata: { [linkIdMetadata]: linkId } },
     )
     stream.write(emptyFrame)
   }
 
   #beat(channel: RpcChannel, watch: SilenceWatch): void {
+    const sendProgress = this.#stream?.sendProgress ?? 0
+    if (sendProgress > this.#sendProgress) watch.received()
+    this.#sendProgress = sendProgress
     if (watch.silent) return this.#lost(channel, `nothing was heard for ${this.#timing.silenceMs} ms`)
     if (this.#hello?.answersProbes && this.isSlow) this.#stream?.write(slowLinkFrame)
     else if (this.#hello !== undefined && !this.#wroteSinceBeat) this.#stream?.write(emptyFrame)

@@ -2,13 +2,13 @@ import { KvError, limits, type Log } from '@base-kv/base/internal'
 import { PACKED_FRAME_TAG, v1 } from '@base-kv/protocol/internal'
 import type { PeerHandlers, PeerTiming } from './peer-types.ts'
 import {
-  callerHostMetadata,
   controlPath,
   defaultTiming,
   emptyFrame,
   expectedHostMetadata,
   helloMetadata,
   helloPath,
+  linkIdMetadata,
   probePath,
   pullSnapshotPath,
   raftPath,
@@ -22,7 +22,7 @@ export interface PeerServiceOptions {
   readonly timing?: Partial<PeerTiming>
 }
 
-/** The latest Raft stream of each calling process, by its host ID, while that stream is open. */
+/** The open Raft streams, by their link IDs. */
 type Callers = Map<string, Caller>
 
 interface Caller {
@@ -82,10 +82,12 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
 
   const watch = new SilenceWatch(timing.silenceMs)
   const caller: Caller = { from, control: null }
-  callers.set(from.hostId, caller)
+  // Releases up to 0.5.0 send none, and open no control stream.
+  const linkId = call.get(linkIdMetadata)
+  if (linkId) callers.set(linkId, caller)
   const stop = (): void => {
     clearInterval(timer)
-    if (callers.get(from.hostId) === caller) callers.delete(from.hostId)
+    if (linkId && callers.get(linkId) === caller) callers.delete(linkId)
     caller.control?.end()
     caller.control = null
   }
@@ -127,7 +129,7 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
 
 /** The stream is admitted through the caller's Raft stream, and delivers nothing after that has closed. */
 function takeControlStream({ handlers, callers }: StreamDeps, call: CallContext, stream: BidiStream): void {
-  const caller = callers.get(Buffer.from(call.get(callerHostMetadata) ?? '', 'base64').toString())
+  const caller = callers.get(call.get(linkIdMetadata) ?? '')
   if (caller === undefined || caller.control !== null) {
     throw new KvError('TryLater', 'no Raft stream of the caller is waiting for a control stream')
   }

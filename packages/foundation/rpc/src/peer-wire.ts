@@ -14,8 +14,11 @@ export const helloMetadata = 'base-kv-hello-bin'
  * a restart between the two calls, the link would stay up under the identity of a process that has ended.
  */
 export const expectedHostMetadata = 'base-kv-host-bin'
-/** The metadata key of the caller's host ID, in base64, which ties a control stream to its Raft stream. */
-export const callerHostMetadata = 'base-kv-caller-bin'
+/**
+ * The metadata key of the ID, in base64, that ties a control stream to its Raft stream. The caller's host ID would not do, because
+ * a node that has two addresses is dialled twice.
+ */
+export const linkIdMetadata = 'base-kv-link-bin'
 
 /** An empty RaftFrame, used as a keepalive. */
 export const emptyFrame = new Uint8Array(0)

@@ -10,7 +10,7 @@ import * as net from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { until } from '@base-kv/test-kit/internal'
 import { openChannel, parseAddress, type RpcChannel, type ServiceTable, startRpcServer } from '../src/internal.ts'
-import { advanceUntilSettled, useSimulatedTime } from './simulated-time.ts'
+import { advance, advanceUntil, advanceUntilSettled, useSimulatedTime } from './simulated-time.ts'
 import { stallProxy } from './stall-proxy.ts'
 import { failure, log } from './support.ts'
 
@@ -329,6 +329,42 @@ test('a request that takes long to arrive does not count as silence', async () =
   const reply = channel.unary('/t/Echo', Buffer.alloc(500 * 1024))
   expect(await advanceUntilSettled(reply)).toBeGreaterThan(1_200)
   expect((await reply).length).toBe(500 * 1024)
+})
+
+test('a peer that takes the backlog of a large request does not count as silent, until it stops', async () => {
+  useSimulatedTime()
+  const server = http2.createServer({ settings: { initialWindowSize: 2 ** 30 } })
+  server.on('session', (session) => session.on('error', () => {}).setLocalWindowSize(2 ** 30))
+  server.on('stream', (stream) => stream.on('error', () => {}).resume())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  cleanups.push(() => server.close())
+  // It takes 256 KiB of the request every 20 ms, and leaves the rest in the sockets' buffers.
+  let allowedBytes = Infinity
+  let refill: NodeJS.Timeout | undefined
+  const proxy = net.createServer((near) => {
+    const far = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
+    near.on('error', () => {})
+    near.on('data', (bytes: Buffer) => {
+      far.write(bytes)
+      if ((allowedBytes -= bytes.length) <= 0) near.pause()
+    })
+    refill = setInterval(() => ((allowedBytes = 256 * 1024), near.resume()), 20)
+    far.on('error', () => {}).pipe(near)
+    cleanups.push(() => [clearInterval(refill), near.destroy(), far.destroy()])
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  cleanups.push(() => proxy.close())
+  const channel = open(`127.0.0.1:${(proxy.address() as net.AddressInfo).port}`, 1_200)
+  let hasEnded = false
+  const call = channel.bidi('/t/Deaf', { onMessage() {}, onEnd: () => (hasEnded = true) })
+  await advanceUntil(() => refill !== undefined)
+  await advance(100)
+  call.write(Buffer.alloc(96 * 1024 * 1024))
+  await advance(3_000)
+  expect(hasEnded).toBe(false)
+  expect(call.sendProgress).toBeGreaterThan(0)
+  clearInterval(refill)
+  await advanceUntil(() => hasEnded)
 })
 
 test('thousands of calls at once on one connection', async () => {
