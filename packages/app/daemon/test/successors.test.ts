@@ -40,6 +40,16 @@ test('a drained leader that is the only voter with disk space hands over once', 
   expect(leader.range.describe()).toMatchObject({ role: 'Follower', term: term + 1 })
 })
 
+test('drained voters that have disk space keep the range from one that would refuse writes', async () => {
+  const { leader, others, writeFor, drain } = await start()
+  others[0].disk.fill('low')
+  await sleep(30_000)
+  await drain(others[1])
+  await drain(leader)
+  await writeFor(10)
+  expect(others[0].range.isLeader).toBe(false)
+})
+
 test.each([0, 1])('a leader that is low on space passes over drained voter %i', async (drained) => {
   const { leader, others, writeFor, drain } = await start()
   await drain(others[drained]!)

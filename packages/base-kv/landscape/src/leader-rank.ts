@@ -9,12 +9,14 @@ const HANDICAPS = [
   'isUnreachable',
   /** The voter is stalled or lags, so it would serve nothing for a while. */
   'isBehind',
+  /** The voter is low on disk space, and would refuse writes that another leader could commit. */
+  'isLowOnSpace',
   /** The voter has a slow link to most nodes. */
   'isPoorlyLinked',
   /** The voter's node is drained, decommissioned or stopping. */
   'isLeaving',
-  /** The voter would refuse writes. If a drain finds no better voter, the range usually refuses them anyway. */
-  'isLowOnSpace',
+  /** The voter is low on disk space, but so many are that the range refuses writes under any leader. */
+  'isLowLikeOthers',
   /** The voter has slow syncs or is in deep compaction debt. */
   'hasSlowDisk',
 ] as const

@@ -39,17 +39,25 @@ export class Successors {
     const gossiped = deps.gossipedStores?.() ?? []
     const poor = poorlyLinked(gossiped)
     const reachable = this.#context.reachable()
+    const { voters } = described.config
+    const isLow = (voter: StoreId): boolean =>
+      voter === id
+        ? storage.space.low
+        : gossiped.some((one) => one.id === voter && one.lowSpace) || this.#space.isShort({ store: voter })
+    const writable = voters.filter((voter) => (voter === id || reachable.includes(voter)) && !isLow(voter))
+    const spaceHandicap = 2 * writable.length > voters.length ? 'isLowOnSpace' : 'isLowLikeOthers'
     const ownRank = leaderRank({
-      isLowOnSpace: storage.space.low,
+      [spaceHandicap]: isLow(id),
       isLeaving: leaving !== 'no',
       hasSlowDisk: this.#pacer.isInDeepDebt,
     })
     const byRank = new Map<number, StoreId[]>()
-    for (const voter of described.config.voters) {
+    for (const voter of voters) {
       if (voter === id) continue
       const store = gossiped.find((one) => one.id === voter) ?? { id: voter }
       const rank = leaderRank({
         ...this.#diskHandicaps(voter, store, described),
+        [spaceHandicap]: isLow(voter),
         isUnreachable: !reachable.includes(voter),
         isPoorlyLinked: poor.has(voter),
         isLeaving: (store.leaving ?? 'no') !== 'no',
@@ -69,7 +77,6 @@ export class Successors {
     const syncMs = limit ? this.#context.peers.of(voter).syncMs : 0
     return {
       isBehind: kind === 'stalled' || kind === 'lagging' || syncMs >= impairmentLimits.stalledMs,
-      isLowOnSpace: store.lowSpace === true || this.#space.isShort({ store: voter }),
       hasSlowDisk:
         kind === 'slowDisk' ||
         syncMs >= impairmentLimits.slowSyncMs ||
