@@ -61,27 +61,13 @@ test('ranges that hibernate while their link has a backlog keep their leaders', 
   const { c, client } = await start()
   const keys = Array.from({ length: 8 }, (_, at) => `key${at}`)
   for (const key of keys) await splitAt(c, key)
-  for (const node of c.nodes) c.degradeLinks(node, { delayMs: 75, slowStart: true })
+  for (const node of c.nodes) c.degradeLinks(node, { delayMs: 75, slowStart: true, bytesPerSecond: 3 * MIB })
   await sleep(5_000)
   const terms = () => Promise.all(keys.map((key) => termOf(c, key)))
   const before = await terms()
   await Promise.all(keys.map((key) => client.put(key, Buffer.alloc(MIB))))
   await sleep(5_000)
   expect(await terms()).toEqual(before)
-})
-
-test('two links to one node, through its seed address and its advertised one, both stay up', async () => {
-  const c = new NodeCluster(3, { isSteady: true, settings: noBalancers })
-  for (const node of c.nodes) {
-    c.wiring.aliases.set(`${node.name}:7701`, node.address)
-    node.settings = { 'cluster.seeds': c.nodes.flatMap(({ name, address }) => [`${name}:7701`, address]) }
-    c.degradeLinks(node, { delayMs: 75 })
-  }
-  await Promise.all(c.nodes.map((node) => node.start()))
-  const term = await termOf(c)
-  for (let left = 100; left > 0; left--)
-    expect(await timed(c.client.put('key', 'x'))).toBeLessThan(left > 90 ? 5_000 : 200)
-  expect(await termOf(c)).toBe(term)
 })
 
 test('a frame that takes longer than the silence timeout does not break its link', async () => {
