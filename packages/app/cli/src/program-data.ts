@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { addClientOptions } from './client-options.ts'
+import { addClientOptions, addLongCommandOptions } from './client-options.ts'
 import { command, type ExitSlot, withExamples, withLiteral, withSpan } from './command.ts'
 import { fitParagraph } from './help.ts'
 
@@ -202,6 +202,5 @@ export function addDataCommands(root: Command, slot: ExitSlot): void {
 
   for (const one of [put, get, del, scan, cas, increment, txn, watch, renew, lock, elect, exportKeys])
     root.addCommand(addClientOptions(withLiteral(one, one === exportKeys ? '--start, --end and --prefix' : undefined)))
-  // An import has a mebibyte in flight, which takes many seconds on a long link that loses packets.
-  root.addCommand(addClientOptions(withLiteral(importKeys), { timeout: '30s' }))
+  root.addCommand(addLongCommandOptions(withLiteral(importKeys), {}))
 }

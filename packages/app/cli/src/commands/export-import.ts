@@ -93,6 +93,9 @@ export const recordLine = ({ key, value, ttlMs }: Omit<ImportRecord, 'place'>): 
     ...(ttlMs !== undefined && { ttlMs: Math.max(ttlMs, limits.ttlMinMs) }),
   })
 
+/** Replaces the default. An import has a mebibyte in flight, which takes many seconds on a long link that loses packets. */
+const IMPORT_TIMEOUT = '30s'
+
 const REPEAT_HINT =
   'more keys may have been written; check `base-kv status`, then import again, if necessary with a longer --timeout'
 
@@ -106,7 +109,7 @@ export async function importKeys(
   const progress = new Progress('imported')
   // `export` and `backup` also load this module, and need no parsers.
   const { openSource } = await import('../import/source.ts')
-  await withKeys(flags, async (client) => {
+  await withKeys(flags.isTimeoutDefault ? { ...flags, timeout: IMPORT_TIMEOUT } : flags, async (client) => {
     try {
       const { summary, chunks } = await openSource(openInput(path, flags.encoding), flags, (warning) => {
         progress.clear()
