@@ -78,7 +78,8 @@ export class LeaderSearch extends Alarm {
     if (leftMs > 0) return
     this.#silentSinceMs = sinceMs
     this.#deps.query(requests)
-    this.#deps.follow()
+    // Its last report may be from just before a transfer, after which it forwards the requests itself.
+    if (this.#wasAsked) this.#deps.follow()
   }
 
   get #isStillSilent(): boolean {
