@@ -60,10 +60,10 @@ test.each([
     await sleep(1_000)
     const [left, mergee] = [n1.rangeAt('a')!, n3.rangeAt('m')!]
     if (isFrozen) {
+      // The left range logs the preparation, and then the merge.
+      const mergeIndex = left.describe().lastIndex + 2
       const merged = mergeAt(c, 'm')
-      while (!mergee.isFrozen) await sleep(0.1)
-      const prepared = left.describe().lastIndex
-      while (left.describe().lastIndex === prepared) await sleep(0.1)
+      while (!mergee.isFrozen || left.describe().lastIndex < mergeIndex) await sleep(0.1)
       n3.crash()
       await merged
     } else {
@@ -96,6 +96,8 @@ test.each([
   await splitAt(c, 'm')
   await place(c, 'z', voters)
   await putAll(c, 'az', 'new')
+  const { lastIndex } = (await c.leaderOf('z')).range.describe()
+  await until('n4 has the new value', () => c.named('n4').rangeAt('z')!.describe().lastIndex >= lastIndex)
   for (const node of [n1, n2]) node.crash()
   await n3.start()
   await until('n3 holds all keys', () => startKeys(n3).join() === '')
