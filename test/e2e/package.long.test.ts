@@ -120,7 +120,7 @@ test('the README examples and the samples compile under tsc --strict', async () 
   const readmes = globSync(
     [
       'docs/client.md',
-      'docs/internals/custom-balancers.md',
+      'docs/reference/custom-balancers.md',
       'packages/base-kv/client/README.md',
       'packages/adapters/*/README.md',
     ],

@@ -1,4 +1,4 @@
-/** Every administrative command on a sick cluster. docs/internals/sick-cluster.md has the results as a table. */
+/** Every administrative command on a sick cluster. docs/reference/sick-cluster.md has the results as a table. */
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/nodes'
 import { quickFaults } from './fault-matrix/faults.ts'

@@ -109,7 +109,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'plugins' },
     default: [],
     about:
-      'Packages that register [custom balancers](internals/custom-balancers.md), resolved relative to the configuration file.',
+      'Packages that register [custom balancers](reference/custom-balancers.md), resolved relative to the configuration file.',
     tradeOff: 'Their balancers stay disabled until listed in `balancers` or enabled at run time.',
   },
   {
@@ -318,7 +318,7 @@ export const schema: readonly SettingSpec[] = [
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
     tradeOff:
       '`journal` uses append-only files, which need no compaction. Only such a store can be ' +
-      '[rolled back](internals/older-releases.md#rollback) to release 0.1.0.',
+      '[rolled back](reference/older-releases.md#rollback) to release 0.1.0.',
   },
   {
     key: 'storage.scrubBytesPerSecond',

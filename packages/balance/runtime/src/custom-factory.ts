@@ -27,7 +27,7 @@ const RULE = /^[A-Za-z][A-Za-z0-9]{0,39}$/
 export function pluginFactories(exported: unknown): BalancerFactory[] {
   const { balancers } = (exported ?? {}) as Partial<BalancerPlugin>
   if (typeof balancers !== 'object' || balancers === null) {
-    throw new KvError('BadConfig', 'the export has no "balancers"', { hint: 'see docs/internals/custom-balancers.md' })
+    throw new KvError('BadConfig', 'the export has no "balancers"', { hint: 'see docs/reference/custom-balancers.md' })
   }
   return Object.entries(balancers).map(([className, balancer]) => {
     if (NAME.test(className)) return customFactory(className, balancer)
@@ -44,7 +44,7 @@ export function pluginFactories(exported: unknown): BalancerFactory[] {
 export function customFactory(className: string, exported: unknown): BalancerFactory {
   const refuse = (what: string) =>
     new KvError('BadConfig', `${className} is not a balancer: ${what}`, {
-      hint: 'see docs/internals/custom-balancers.md',
+      hint: 'see docs/reference/custom-balancers.md',
     })
   if (className.length > NAME_LENGTH_MAX) throw refuse(`its name is longer than ${NAME_LENGTH_MAX} characters`)
   if (typeof exported !== 'object' || exported === null) throw refuse('the export is not an object')

@@ -1,6 +1,6 @@
 /** balance/runtime, published as `base-kv/balancer`: the balancer interface, and the controller that runs it. */
 
-// For plugin authors; see docs/internals/custom-balancers.md.
+// For plugin authors; see docs/reference/custom-balancers.md.
 export type { Balancer, Evidence, Finding, Move, Outcome, Pins, Timestamps, View } from './balancer.ts'
 export type { BalancerPlugin, CustomBalancer } from './custom-factory.ts'
 export type { NodeSummary } from './node-summary.ts'

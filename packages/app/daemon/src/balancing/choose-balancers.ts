@@ -34,7 +34,7 @@ export async function chooseBalancers(config: NodeConfig, log: Log): Promise<Cho
       const found = registry.find(service, name)
       if (!found.found) continue
       await found.factory.prepareRules?.(rulesOf(rules)).catch((thrown: unknown) => {
-        throw configError(origin, toKvError(thrown).message, 'see docs/internals/custom-balancers.md')
+        throw configError(origin, toKvError(thrown).message, 'see docs/reference/custom-balancers.md')
       })
     }
     const { balancers, problems } = configure(registry, service, { named, builtin: { zombieProbeDelayMs } })
@@ -58,7 +58,7 @@ async function addCustomBalancers(registry: FactoryRegistry, config: NodeConfig)
       for (const factory of await isolatedFactories({ name, folder, kind })) registry.add(factory)
     } catch (thrown) {
       const { message } = toKvError(thrown)
-      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/internals/custom-balancers.md')
+      throw configError(origin, `cannot load ${kind} ${name}: ${message}`, 'see docs/reference/custom-balancers.md')
     }
   }
   for (const plugin of config.plugins) await load('plugin', plugin)
