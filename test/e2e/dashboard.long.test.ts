@@ -484,6 +484,20 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Health', '✓ Healthy')
   })
 
+  test.each([390, 412])('gives an event the full width at %i px, and keeps buttons together', async (phoneWidth) => {
+    await signInAsAdmin()
+    await page.setViewportSize({ width: phoneWidth, height: 700 })
+    const json = [{ atMs: 0, kind: 'up', message: 'n2 is reachable' }]
+    await page.route('**/store/history/events?*', (route) => route.fulfill({ json }))
+    await open('overview')
+    const { width } = (await page.getByText('n2 is reachable').boundingBox())!
+    await open('balancers')
+    const balancer = page.getByRole('group', { name: 'replica-count' })
+    await balancer.getByText('disabled').waitFor()
+    const topOf = async (name: string) => (await balancer.getByRole('button', { name }).boundingBox())!.y
+    expect({ isWide: width > 300, top: await topOf('Enable…') }).toEqual({ isWide: true, top: await topOf('Rules') })
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

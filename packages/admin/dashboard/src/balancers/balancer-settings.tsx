@@ -73,16 +73,18 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         {enabled > 0 && (
           <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length} nodes`}</Badge>
         )}
-        <button
-          disabled={fields.length === 0}
-          aria-expanded={isOpen}
-          onClick={() => setParams({ balancer: isOpen ? '' : shortName })}
-        >
-          Rules
-        </button>
-        <button disabled={!data} aria-disabled={isBusy} onClick={() => simulate(toggle)}>
-          {titles[toggle]}…
-        </button>
+        <div class="row">
+          <button
+            disabled={fields.length === 0}
+            aria-expanded={isOpen}
+            onClick={() => setParams({ balancer: isOpen ? '' : shortName })}
+          >
+            Rules
+          </button>
+          <button disabled={!data} aria-disabled={isBusy} onClick={() => simulate(toggle)}>
+            {titles[toggle]}…
+          </button>
+        </div>
       </div>
       {suspended && <p class="note bad">{suspended}</p>}
       {isOpen && fields.length > 0 && (
