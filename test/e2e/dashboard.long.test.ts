@@ -498,6 +498,21 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect({ isWide: width > 300, top: await topOf('Enable…') }).toEqual({ isWide: true, top: await topOf('Rules') })
   })
 
+  test('shows the verdict on every view', async () => {
+    await signInAsAdmin()
+    await open('keys')
+    const header = page.getByRole('banner')
+    await header.getByText('Healthy').waitFor()
+    for (const name of ['n2', 'n3']) await nodes.stop(name, 'SIGKILL')
+    for (const view of ['keys', 'ranges', 'heat', 'balancers', 'overview']) {
+      await open(view)
+      await header.getByText('Unavailable').waitFor()
+      expect(await header.locator('.good').count()).toBe(0)
+    }
+    await nodes.stop('n1', 'SIGKILL')
+    await header.getByText('Unknown').waitFor()
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

@@ -14,6 +14,7 @@ import { Ranges } from './ranges/ranges.tsx'
 import { linkTo, useRoute } from './route.ts'
 import { ThemeContext, useTheme } from './theme.ts'
 import { discardAllEdits, useHasUnsavedEdits } from './unsaved-edits.ts'
+import { useHealth, verdicts } from './verdict.ts'
 
 const DEFAULT_SERVICE = 'kv.store'
 
@@ -35,6 +36,8 @@ export function App() {
   const { data, error } = placement
   const isStale = error !== undefined
   const cluster = useMemo(() => data && { ...data, isStale }, [data, isStale])
+  const health = useHealth(cluster)
+  const verdict = health.verdict && verdicts[health.verdict]
   const view = views.find(({ name }) => name === route.view)
   const title = `${view?.title ?? 'Not found'} · ${service} · base-kv`
   useEffect(() => {
@@ -57,8 +60,10 @@ export function App() {
             </a>
           ))}
         </nav>
-        {cluster &&
-          (error ? <Badge tone="warn">Stale</Badge> : <Badge tone="good">Live from {cluster.servedBy}</Badge>)}
+        <div class="row">
+          {verdict && <Badge tone={verdict.tone}>{verdict.label}</Badge>}
+          {cluster && <small>{error ? 'Stale' : `Live from ${cluster.servedBy}`}</small>}
+        </div>
         <Select
           label="Service"
           value={service}
@@ -83,7 +88,9 @@ export function App() {
             <DeniedView service={service} error={error} />
           ) : (
             <Loaded polled={cluster ? { data: cluster } : placement}>
-              {() => (view ? <view.View params={route.params} /> : <Empty>There is no such view.</Empty>)}
+              {() =>
+                view ? <view.View params={route.params} health={health} /> : <Empty>There is no such view.</Empty>
+              }
             </Loaded>
           )}
         </ClusterContext.Provider>

@@ -71,7 +71,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         {winners.size > 0 && <Badge tone="info">yields to {[...winners].join(', ')}</Badge>}
         {data && enabled === 0 && <Badge tone="muted">disabled</Badge>}
         {enabled > 0 && (
-          <Badge tone="good">enabled{enabled < states.length && ` on ${enabled} of ${states.length} nodes`}</Badge>
+          <Badge tone="info">enabled{enabled < states.length && ` on ${enabled} of ${states.length} nodes`}</Badge>
         )}
         <div class="row">
           <button

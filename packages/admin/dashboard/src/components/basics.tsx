@@ -8,7 +8,7 @@ export interface Parent {
   readonly children: ComponentChildren
 }
 
-const symbols = { good: '✓', warn: '▲', bad: '✕', info: '●', muted: '○' }
+export const symbols = { good: '✓', warn: '▲', bad: '✕', info: '●', muted: '○' }
 export type Tone = keyof typeof symbols
 
 export const Badge = ({ tone, children }: Parent & { tone: Tone }) => (

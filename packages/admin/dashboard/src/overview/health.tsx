@@ -1,20 +1,15 @@
 import type { ClusterHealth, HealthProblem } from '@base-kv/health/internal'
 import type { ApiError } from '../api/request.ts'
 import { useCluster } from '../cluster.ts'
-import { Badge, Hint } from '../components/basics.tsx'
+import { Badge, Hint, symbols } from '../components/basics.tsx'
 import { bytes, number, plural } from '../format.ts'
 import { revealControls } from '../keys.ts'
 import { linkTo } from '../route.ts'
+import { verdicts } from '../verdict.ts'
 import { headline, ownFirst } from './headline.ts'
 
-const verdicts = {
-  healthy: ['good', '✓ Healthy'],
-  degraded: ['warn', '▲ Degraded'],
-  unavailable: ['bad', '✕ Unavailable'],
-} as const
 const tones = { critical: 'bad', warning: 'warn', info: 'info' } as const
 
-/** The last verdict says nothing about a cluster whose serving node has failed since. */
 export const UnknownHealth = ({ error }: { error: ApiError | undefined }) => (
   <section class="panel health muted" aria-label="Health">
     <div role="status">
@@ -31,7 +26,7 @@ export function Health({ health }: { health: ClusterHealth }) {
   const { status, faultTolerance, nodes, services } = health
   const { ranges, service } = useCluster()
   const problems = ownFirst(health.problems, service)
-  const [tone, verdict] = verdicts[status]
+  const { tone, label } = verdicts[status]
   const members = nodes.filter(({ lifecycle }) => lifecycle !== 'decommissioned')
   // A partial sum would look like lost data.
   const isMeasured = ranges.every((range) => range.bytes !== null)
@@ -45,7 +40,9 @@ export function Health({ health }: { health: ClusterHealth }) {
     <section class={`panel health ${tone}`} aria-label="Health">
       <header>
         <div role="status">
-          <h2>{verdict}</h2>
+          <h2>
+            {symbols[tone]} {label}
+          </h2>
           <small>{revealControls(headline(health, service))}</small>
         </div>
         <dl class="stats">
