@@ -513,6 +513,17 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await header.getByText('Unknown').waitFor()
   })
 
+  test('counts the under-replicated and the unavailable ranges', async () => {
+    await signInAsAdmin()
+    await open('overview')
+    await shows('Health', /^Under-replicated0$/)
+    await nodes.stop('n3', 'SIGKILL')
+    await shows('Health', /^Under-replicated1$/)
+    await shows('Health', /^Unavailable0$/)
+    await nodes.stop('n2', 'SIGKILL')
+    await shows('Health', /^Unavailable1$/)
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

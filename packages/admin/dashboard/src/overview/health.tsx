@@ -30,10 +30,14 @@ export function Health({ health }: { health: ClusterHealth }) {
   const members = nodes.filter(({ lifecycle }) => lifecycle !== 'decommissioned')
   // A partial sum would look like lost data.
   const isMeasured = ranges.every((range) => range.bytes !== null)
+  const own = services.find(({ name }) => name === service)
   const stats = {
     'Nodes up': `${members.filter(({ state }) => state === 'up').length} of ${members.length}`,
     'Failures tolerated': Math.max(0, faultTolerance),
-    [`Ranges in ${service}`]: number(services.find(({ name }) => name === service)?.ranges ?? ranges.length),
+    [`Ranges in ${service}`]: number(own?.ranges ?? ranges.length),
+    // Ranges without a reachable replica cannot be counted, but each span of them has at least one.
+    Unavailable: own ? `${number(own.unavailableRanges + own.unservedSpans)}${own.unservedSpans > 0 ? '+' : ''}` : '–',
+    'Under-replicated': own ? number(own.underReplicatedRanges) : '–',
     [`Data in ${service}`]: bytes(isMeasured ? ranges.reduce((sum, range) => sum + (range.bytes ?? 0), 0) : null),
   }
   return (
