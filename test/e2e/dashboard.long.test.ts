@@ -524,6 +524,19 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Health', /^Unavailable1$/)
   })
 
+  test('does not claim that an outage filled its interval of the heat map', async () => {
+    await signInAsAdmin()
+    const json = {
+      intervalMs: 5_000,
+      keys: [''],
+      columns: [{ atMs: Date.now(), spans: [[0, 7, 1]], unavailable: [0] }],
+    }
+    await page.route('**/store/history/heat?*', (route) => route.fulfill({ json }))
+    await open('heat')
+    await page.getByRole('application').press('ArrowDown')
+    await shows('Load by key and time', 'unavailable at some point from (start)')
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

@@ -207,7 +207,7 @@ function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
           {shown && (selected || shown.load > 0) && (
             <>
               {selected ? time(shown.atMs) : 'Busiest now'}:{' '}
-              <b>{selected?.isUnavailable ? 'unavailable' : `${number(shown.load)} keys/s`}</b>
+              <b>{selected?.isUnavailable ? 'unavailable at some point' : `${number(shown.load)} keys/s`}</b>
               {shown.ranges > 1 && ` in the busiest of ${shown.ranges} ranges`} from <Key value={keys[shown.row]} /> to{' '}
               <Key value={keys[shown.endRow] ?? part.endKey} open="end" />
             </>
@@ -218,7 +218,7 @@ function HeatPlot({ map, view }: { map: HeatMap; view: HeatView }) {
             <b>●</b> split
           </li>
           <li>
-            <span class="hatched" /> unavailable
+            <span class="hatched" /> unavailable at some point
           </li>
           {loadMax > 0 && (
             <li>
