@@ -537,6 +537,17 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Load by key and time', 'unavailable at some point from (start)')
   })
 
+  test('says how to run a suggested command in a clone', async () => {
+    await signInAsAdmin()
+    await open('overview')
+    await nodes.stop('n3', 'SIGKILL')
+    await shows('Health', 'Degraded')
+    expect(await panel('Health').innerText()).not.toContain('decommission')
+    await nodes.stop('n2', 'SIGKILL')
+    await shows('Health', 'base-kv cluster recover')
+    await page.getByText('bin/base-kv').waitFor()
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

@@ -5,7 +5,7 @@ import { Balancers } from './balancers/balancers.tsx'
 import { DeniedView } from './browser/denied.tsx'
 import { KeyBrowser } from './browser/key-browser.tsx'
 import { ClusterContext, usePlacement } from './cluster.ts'
-import { Badge, Empty, Loaded, Select } from './components/basics.tsx'
+import { Badge, Empty, Hint, Loaded, Select } from './components/basics.tsx'
 import { ConnectionBanner } from './components/connection-banner.tsx'
 import { SignIn, switchToken } from './components/sign-in.tsx'
 import { Heat } from './heat/heat.tsx'
@@ -95,6 +95,9 @@ export function App() {
           )}
         </ClusterContext.Provider>
       </main>
+      <footer class="empty">
+        <Hint text="If `base-kv` is not on your PATH, type `bin/base-kv` in a clone, or `npx base-kv` in a project." />
+      </footer>
     </ThemeContext.Provider>
   )
 }
