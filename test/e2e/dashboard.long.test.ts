@@ -548,6 +548,24 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await page.getByText('bin/base-kv').waitFor()
   })
 
+  test('keeps the failure of a node in view while transfers follow it', async () => {
+    await signInAsAdmin()
+    await nodes.stop('n3', 'SIGKILL')
+    const events = [
+      { kind: 'down', node: 'n3', message: 'n3 is unreachable' },
+      ...Array.from({ length: 10 }, (_, i) => ({ kind: 'election', message: `election ${i}` })),
+      ...Array.from({ length: 30 }, (_, i) => ({ kind: i % 2 ? 'transfer' : 'split', message: `${MARKUP} ${i}` })),
+    ].map((event, atMs) => ({ ...event, atMs }))
+    await page.route('**/store/history/events?*', (route) => route.fulfill({ json: events }))
+    await open('overview')
+    const rows = panel('Timeline').getByRole('listitem')
+    await until('the events are folded', async () => (await rows.count()) === 3)
+    await panel('Timeline').getByText('29 similar events').click()
+    await shows('Timeline', `${MARKUP} 0`)
+    nodes.startNode('n3')
+    await until('each event has a row again', async () => (await rows.count()) === events.length)
+  })
+
   test('rejects an invalid rule at its field, previews a valid one, and shows the replicas move', async () => {
     await signInAsAdmin()
     await open('balancers?balancer=replica-count')

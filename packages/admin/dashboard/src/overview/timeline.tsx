@@ -5,9 +5,10 @@ import type { DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
 import { Reason } from '../components/command.tsx'
-import { time } from '../format.ts'
+import { plural, time } from '../format.ts'
 import { revealControls } from '../keys.ts'
 import { linkTo, setParams } from '../route.ts'
+import { type Row, timelineRows } from './timeline-rows.ts'
 
 const tones: Record<ClusterEvent['kind'], Tone> = {
   down: 'bad',
@@ -57,7 +58,7 @@ export function Timeline({ kind }: { kind: string }) {
     >
       <Loaded polled={events}>
         {(all) => {
-          const shown = all.filter((event) => !kind || event.kind === kind).reverse()
+          const shown = all.filter((event) => !kind || event.kind === kind)
           if (shown.length === 0)
             return (
               <Empty>
@@ -66,12 +67,9 @@ export function Timeline({ kind }: { kind: string }) {
             )
           return (
             <ol class="list scroll" tabIndex={0}>
-              {shown.map((event) => (
-                <Entry
-                  key={`${event.atMs} ${event.range} ${event.message}`}
-                  event={event}
-                  reason={event.kind === 'transfer' ? reasonOf(event) : undefined}
-                />
+              {timelineRows(shown, nodes).map((row) => (
+                // The oldest event is the key, so that an expanded row stays expanded as it grows.
+                <Entry key={keyOf(row.at(-1) ?? row[0])} row={row} reasonOf={reasonOf} />
               ))}
             </ol>
           )
@@ -81,19 +79,37 @@ export function Timeline({ kind }: { kind: string }) {
   )
 }
 
-const Entry = ({
-  event: { atMs, kind, message, range },
-  reason,
-}: {
-  event: ClusterEvent
-  reason: string | undefined
-}) => (
+const keyOf = ({ atMs, range, message }: ClusterEvent): string => `${atMs} ${range} ${message}`
+
+type ReasonOf = (transfer: ClusterEvent) => string | undefined
+
+const Entry = ({ row: [latest, ...earlier], reasonOf }: { row: Row; reasonOf: ReasonOf }) => (
   <li>
-    <time>{time(atMs)}</time>
+    <time>{time(latest.atMs)}</time>
     <span class="tag">
-      <Badge tone={tones[kind]}>{kind}</Badge>
+      <Badge tone={tones[latest.kind]}>{latest.kind}</Badge>
     </span>
     <div class="grow">
+      <Message event={latest} reasonOf={reasonOf} />
+      {earlier.length > 0 && (
+        <details>
+          <summary>{plural(earlier.length, 'similar event')}</summary>
+          {earlier.map((event) => (
+            <p key={keyOf(event)}>
+              <time>{time(event.atMs)}</time> <Message event={event} reasonOf={reasonOf} />
+            </p>
+          ))}
+        </details>
+      )}
+    </div>
+  </li>
+)
+
+function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf }) {
+  const { kind, message, range } = event
+  const reason = kind === 'transfer' && reasonOf(event)
+  return (
+    <>
       {range ? (
         <a class="quiet" href={linkTo('ranges', { range })}>
           {revealControls(message)}
@@ -106,6 +122,6 @@ const Entry = ({
           <Reason text={reason} />
         </small>
       )}
-    </div>
-  </li>
-)
+    </>
+  )
+}
