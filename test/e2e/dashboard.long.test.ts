@@ -477,6 +477,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Health', 'Degraded')
     await shows('Health', /^kv.store: 1 of 1 range is under-replicated/)
     await shows('Timeline', `${victim} is unreachable`)
+    await shows('Timeline', /^Failover took [\d.]+ m?s until the election/)
     await open('balancers')
     await shows('Decision log', `No answer from ${victim}:`)
     await open('overview')
@@ -553,13 +554,18 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await nodes.stop('n3', 'SIGKILL')
     const events = [
       { kind: 'down', node: 'n3', message: 'n3 is unreachable' },
-      ...Array.from({ length: 10 }, (_, i) => ({ kind: 'election', message: `election ${i}` })),
+      ...Array.from({ length: 10 }, (_, i) => ({
+        kind: 'election',
+        message: `election ${i}`,
+        failover: { ms: 120, wasIdle: true },
+      })),
       ...Array.from({ length: 30 }, (_, i) => ({ kind: i % 2 ? 'transfer' : 'split', message: `${MARKUP} ${i}` })),
     ].map((event, atMs) => ({ ...event, atMs }))
     await page.route('**/store/history/events?*', (route) => route.fulfill({ json: events }))
     await open('overview')
     const rows = panel('Timeline').getByRole('listitem')
     await until('the events are folded', async () => (await rows.count()) === 3)
+    await shows('Timeline', 'Failover took up to 120 ms until the election, plus the time for an idle range')
     await panel('Timeline').getByText('29 similar events').click()
     await shows('Timeline', `${MARKUP} 0`)
     nodes.startNode('n3')

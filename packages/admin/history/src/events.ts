@@ -1,6 +1,7 @@
 /** Derives events from two successive placements. A change that is undone between them leaves no event. */
 import { compareKeys, shortRangeId } from '@base-kv/base/internal'
 import { parseBytes } from '@base-kv/client/internal'
+import type { Failover } from '@base-kv/landscape/internal'
 import type { LeaderChange } from './leader-changes.ts'
 import type { PlacedRange, Placement } from './placement.ts'
 
@@ -23,6 +24,8 @@ export interface ClusterEvent {
   readonly message: string
   readonly node?: string
   readonly range?: string
+  /** For an election, if the new leader has reported it. For several, the longest time, and whether any range was idle. */
+  readonly failover?: Failover
 }
 
 type Change = Omit<ClusterEvent, 'atMs'>
@@ -36,13 +39,22 @@ export function eventsBetween(
   departing: ReadonlySet<string>,
 ): ClusterEvent[] {
   const changes = [...nodeChanges(before, after, departing)]
-  const ofRanges = [...rangeChanges(before, after), ...leaders.map(leaderChange)]
+  const slowestLast = leaders.toSorted((a, b) => (a.failover?.ms ?? 0) - (b.failover?.ms ?? 0))
+  const ofRanges = [...rangeChanges(before, after), ...slowestLast.map(leaderChange)]
   for (const kind of Object.keys(summaries) as (keyof typeof summaries)[]) {
     const all = ofRanges.filter((change) => change.kind === kind)
-    if (all.length > RANGE_EVENTS_PER_KIND_MAX) changes.push({ kind, message: `${all.length} ${summaries[kind]}` })
+    if (all.length > RANGE_EVENTS_PER_KIND_MAX)
+      changes.push({ kind, message: `${all.length} ${summaries[kind]}`, ...longestFailover(all) })
     else changes.push(...all)
   }
   return changes.map((change) => ({ atMs, ...change }))
+}
+
+/** Empty unless every time is known, because an unknown one could be the longest. */
+function longestFailover(changes: readonly Change[]): Pick<Change, 'failover'> {
+  const known = changes.flatMap(({ failover }) => failover ?? [])
+  if (known.length < changes.length) return {}
+  return { failover: { ms: Math.max(...known.map(({ ms }) => ms)), wasIdle: known.some(({ wasIdle }) => wasIdle) } }
 }
 
 const upNodes = ({ nodes }: Placement) => new Set(nodes.flatMap(({ name, up }) => (up ? name : [])))
@@ -90,12 +102,12 @@ function* rangeChanges(before: Placement, after: Placement): Iterable<Change> {
   }
 }
 
-function leaderChange({ kind, range, from, to }: LeaderChange): Change {
+function leaderChange({ kind, range, from, to, failover }: LeaderChange): Change {
   const message =
     kind === 'transfer'
       ? `${from} handed the leadership of range ${describe(range)} to ${to}`
       : `${to} was elected leader of range ${describe(range)}${from !== null && from !== to ? `, replacing ${from}` : ''}`
-  return { kind, range: range.id, node: to, message }
+  return { kind, range: range.id, node: to, message, ...(kind === 'election' && failover && { failover }) }
 }
 
 function memberChanges(old: PlacedRange, now: PlacedRange): string {

@@ -3,6 +3,7 @@
  * an election if the former leader failed or did not step down, or if the range was unavailable meanwhile.
  */
 import { sharedTimes } from '@base-kv/base/internal'
+import type { Failover } from '@base-kv/landscape/internal'
 import type { PlacedRange, Placement, PlacementSource } from './placement.ts'
 
 /** How late the former leader's report can be: the longest pause between two reports of a node, and a second for gossip. */
@@ -13,6 +14,8 @@ export interface LeaderChange {
   readonly range: PlacedRange
   readonly from: string | null
   readonly to: string
+  /** As measured by the new leader; see `ReplicaDescriptor.failover`. */
+  readonly failover: Failover | undefined
 }
 
 type Store = PlacementSource['stores'][number]
@@ -40,9 +43,11 @@ export class LeaderChanges {
   ): LeaderChange[] {
     const byNode = new Map(nodes.map(({ name, store }) => [name, stores.find(({ id }) => id === store)]))
     const storeOf = (node: string | null): Store | undefined => (node === null ? undefined : byNode.get(node))
-    const claims = new Set(
+    const claims = new Map(
       stores.flatMap(({ id: store, ranges: replicas }) =>
-        (replicas ?? []).flatMap(({ id, role }) => (role === 'Leader' ? `${store} ${id}` : [])),
+        (replicas ?? []).flatMap((replica) =>
+          replica.role === 'Leader' ? [[`${store} ${replica.id}`, replica] as const] : [],
+        ),
       ),
     )
     const changes: LeaderChange[] = []
@@ -73,8 +78,11 @@ export class LeaderChanges {
       }
       // Transfers to another node and back take at least two terms.
       const isElection = last.hasFailed || stillClaims || (isSameNode && term === last.term + 1)
+      const { failoverMs, failoverWasIdle } = claims.get(`${storeOf(leader)?.id} ${id}`) ?? {}
+      const failover =
+        typeof failoverMs === 'number' ? { ms: failoverMs, wasIdle: failoverWasIdle ?? false } : undefined
       if (isElection || (last.node !== null && !isSameNode))
-        changes.push({ kind: isElection ? 'election' : 'transfer', range, from: last.node, to: leader })
+        changes.push({ kind: isElection ? 'election' : 'transfer', range, from: last.node, to: leader, failover })
       known.set(id, current)
     }
     this.#known = known

@@ -200,6 +200,23 @@ describe('events', () => {
     expect(messages(whole, partial, whole)).toEqual(['Range r1 (starting at "m") has no reachable replica'])
   })
 
+  test('end with the slowest failover, and summarize failovers only if all were measured', () => {
+    const failovers = (times: (number | null)[]) => {
+      const splits = times.slice(1).map((_, i) => String(100 + i))
+      const after = cluster({ splits, up: ['n1', 'n3'], leader: 'n3', term: 2 })
+      for (const [i, ms] of times.entries())
+        Object.assign(after.stores[1]!.ranges![i]!, { failoverMs: ms, failoverWasIdle: ms === 20 })
+      return observe([cluster({ splits }), after])
+        .events(KV)
+        .filter(({ kind }) => kind === 'election')
+        .map(({ failover }) => failover)
+    }
+    const many = Array<number>(10).fill(50)
+    expect(failovers([90, null, 20])).toMatchObject([undefined, { ms: 20 }, { ms: 90 }])
+    expect(failovers([90, 20, ...many])).toEqual([{ ms: 90, wasIdle: true }])
+    expect(failovers([null, ...many])).toEqual([undefined])
+  })
+
   test('are summarized and bounded', () => {
     const splits = Array.from({ length: 99 }, (_, i) => String(100 + i))
     expect(messages(cluster({ splits }), cluster({ splits, leader: 'n1' }))).toEqual([

@@ -20,7 +20,8 @@ async function observedCluster() {
     return [...new Set((await events()).slice(length).map(({ kind }) => kind))].sort()
   }
   await kindsAfter(() => lead(cluster, '', n2))
-  return { cluster, n1, n2, n3, kindsAfter }
+  const failover = async () => (await events()).findLast(({ kind }) => kind === 'election')?.failover
+  return { cluster, n1, n2, n3, kindsAfter, failover }
 }
 
 test('splits, transfers, merges and moves cause no election and no outage', async () => {
@@ -41,6 +42,39 @@ test.each(['crash', 'pause'] as const)('a %s of the leader causes an election', 
   const kinds = await kindsAfter(() => n2[fault]())
   expect(kinds).toContain('election')
   expect(kinds).not.toContain('transfer')
+})
+
+test.each(['crash', 'pause'] as const)(
+  'the failover after a %s is the time until another node leads',
+  async (fault) => {
+    const { cluster, n1, n2, n3, kindsAfter, failover } = await observedCluster()
+    await cluster.client.put('key', 'value')
+    let outageMs = 0
+    await kindsAfter(async () => {
+      n2[fault]()
+      for (; !n1.range.isLeader && !n3.range.isLeader; outageMs++) await sleep(1)
+    })
+    const { ms, wasIdle } = (await failover())!
+    expect(wasIdle).toBe(false)
+    expect(Math.abs(ms - outageMs)).toBeLessThan(20)
+  },
+)
+
+test.each(['crash', 'pause'] as const)('the failover after a %s leaves out hibernation, and says so', async (fault) => {
+  const { n2, kindsAfter, failover } = await observedCluster()
+  await sleep(10_000)
+  await kindsAfter(() => n2[fault]())
+  const { ms, wasIdle } = (await failover())!
+  expect(wasIdle).toBe(true)
+  expect(ms).toBeLessThan(2_000)
+})
+
+test('a leader reports no failover after a transfer, or if it has restarted during the outage', async () => {
+  const { cluster, n2 } = await observedCluster()
+  expect(n2.range.describe().failover).toBeUndefined()
+  for (const node of cluster.nodes) node.crash()
+  await Promise.all(cluster.nodes.map((node) => node.start()))
+  expect((await cluster.leader()).range.describe().failover).toBeUndefined()
 })
 
 test('a decommissioned node that stops was removed, and is not down', async () => {

@@ -147,7 +147,14 @@ export const historyEndpoints = [
             kind: text('down, up, removed, unavailable, election, transfer, split, merge or move'),
             message: text('What happened'),
           },
-          { node: nodeName, range: text('Range ID') },
+          {
+            node: nodeName,
+            range: text('Range ID'),
+            failover: record({
+              ms: integer('Time from the last message of a leader to the election; for several ranges, the longest'),
+              wasIdle: flag('A range was hibernating, so its time is counted only from when it woke'),
+            }),
+          },
         ),
       ),
     ),

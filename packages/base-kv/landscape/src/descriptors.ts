@@ -47,6 +47,14 @@ export interface MemberLag {
   readonly bytes: number
 }
 
+/** How long a replica waited for a leader until it was elected itself. */
+export interface Failover {
+  /** Counted from the last message of a leader, unless `wasIdle` is set. */
+  readonly ms: number
+  /** The range was hibernating, so the time is counted from when it woke. Its leader may have failed earlier. */
+  readonly wasIdle: boolean
+}
+
 /** One replica's view of its range. */
 export interface ReplicaDescriptor {
   readonly id: RangeId
@@ -79,6 +87,8 @@ export interface ReplicaDescriptor {
    * Absent up to release 0.4.0.
    */
   readonly stalled?: boolean
+  /** Only on the leader. Absent after a transfer, if the replica had known no leader since it was opened, and up to release 0.5.0. */
+  readonly failover?: Failover
   /** Data that the service publishes with the range; may be empty. */
   readonly fact: Uint8Array
   /** From the last complete window. The leader's hints are authoritative. */

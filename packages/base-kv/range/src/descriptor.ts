@@ -1,6 +1,6 @@
 /** Builds a replica's descriptor from its Raft status and replicated state. */
 import type { LogIndex, RangeId, StoreId } from '@base-kv/base/internal'
-import type { ClusterConfig, ReplicaDescriptor, RangeRole, SplitHint } from '@base-kv/landscape/internal'
+import type { ClusterConfig, Failover, ReplicaDescriptor, RangeRole, SplitHint } from '@base-kv/landscape/internal'
 import type { Config, Member, RaftStatus } from '@base-kv/raft/internal'
 import type { ReplicatedState } from './range-state.ts'
 import type { Lags } from './replica-lag.ts'
@@ -15,6 +15,7 @@ export interface ReplicaPicture extends Lags {
   readonly fact: Uint8Array
   readonly hints: readonly SplitHint[]
   readonly stalled: boolean
+  readonly failover: Failover | null
   readonly target?: ReplicaDescriptor['target']
 }
 
@@ -30,6 +31,7 @@ export function replicaDescriptor({
   lags,
   applyLagMs,
   stalled,
+  failover,
   target,
 }: ReplicaPicture): ReplicaDescriptor {
   return {
@@ -58,6 +60,7 @@ export function replicaDescriptor({
     lags,
     applyLagMs,
     stalled,
+    ...(failover && { failover }),
     fact,
     hints,
     replicasDiffer: state?.replicasDiffer ?? false,

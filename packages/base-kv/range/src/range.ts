@@ -126,6 +126,7 @@ export class Range extends RangeAliases {
       status,
       ...this.#parts.lag.measure(status),
       stalled: this.#parts.stall.isStalled(this.#context.nowMs()),
+      failover: this.#parts.leadership.failover,
       target: this.#context.target,
       state,
       applied,

@@ -84,6 +84,9 @@ function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | unde
     ...(wire.lags?.length ? { lags: wire.lags.flatMap(lagFromWire) } : {}),
     ...(typeof wire.applyLagMs === 'number' ? { applyLagMs: wire.applyLagMs } : {}),
     ...(typeof wire.stalled === 'boolean' ? { stalled: wire.stalled } : {}),
+    ...(typeof wire.failoverMs === 'number' && {
+      failover: { ms: wire.failoverMs, wasIdle: wire.failoverWasIdle ?? false },
+    }),
     fact: wire.fact ?? new Uint8Array(0),
     hints: (wire.hints ?? []).map(hintFromWire),
     replicasDiffer: wire.replicasDiffer ?? false,

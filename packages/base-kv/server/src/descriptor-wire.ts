@@ -50,6 +50,8 @@ export function rangeToWire(range: ReplicaDescriptor): v1.RangeDescriptor.$Prope
     lags: [...(range.lags ?? [])],
     applyLagMs: range.applyLagMs ?? null,
     stalled: range.stalled ?? null,
+    failoverMs: range.failover?.ms ?? null,
+    failoverWasIdle: range.failover?.wasIdle ?? null,
     snapshotIndex: range.snapshotIndex,
     flushedIndex: range.flushed,
     replicasDiffer: range.replicasDiffer,

@@ -145,6 +145,8 @@ function replicaOf(range: DescribedRange, store: DescribedStore): DescribedRange
     lags: range.lags,
     applyLagMs: range.applyLagMs,
     stalled: range.stalled,
+    failoverMs: range.failoverMs,
+    failoverWasIdle: range.failoverWasIdle,
   })
 }
 

@@ -16392,6 +16392,12 @@ export namespace basekv {
             /** RangeDescriptor stalled. */
             stalled?: (boolean|null);
 
+            /** RangeDescriptor failoverMs. */
+            failoverMs?: (number|null);
+
+            /** RangeDescriptor failoverWasIdle. */
+            failoverWasIdle?: (boolean|null);
+
             /**
              * Encodes the specified RangeDescriptor message. Does not implicitly {@link basekv.v1.RangeDescriptor.verify|verify} messages.
              * @param message RangeDescriptor message or plain object to encode
@@ -16508,6 +16514,12 @@ export namespace basekv {
 
                 /** RangeDescriptor stalled */
                 stalled?: (boolean|null);
+
+                /** RangeDescriptor failoverMs */
+                failoverMs?: (number|null);
+
+                /** RangeDescriptor failoverWasIdle */
+                failoverWasIdle?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -25485,6 +25485,8 @@ export const basekv = $root.basekv = (() => {
             RangeDescriptor.prototype.lags = $util.emptyArray;
             RangeDescriptor.prototype.target = null;
             RangeDescriptor.prototype.stalled = null;
+            RangeDescriptor.prototype.failoverMs = null;
+            RangeDescriptor.prototype.failoverWasIdle = null;
 
             let $oneOfFields;
 
@@ -25515,6 +25517,18 @@ export const basekv = $root.basekv = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RangeDescriptor.prototype, "_stalled", {
                 get: $util.oneOfGetter($oneOfFields = ["stalled"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeDescriptor.prototype, "_failoverMs", {
+                get: $util.oneOfGetter($oneOfFields = ["failoverMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeDescriptor.prototype, "_failoverWasIdle", {
+                get: $util.oneOfGetter($oneOfFields = ["failoverWasIdle"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -25591,6 +25605,10 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.ClusterConfig.encode(message.target, writer.uint32(346).fork(), _depth + 1).ldelim();
                 if (message.stalled != null && $Object.hasOwnProperty.call(message, "stalled"))
                     writer.uint32(352).bool(message.stalled);
+                if (message.failoverMs != null && $Object.hasOwnProperty.call(message, "failoverMs"))
+                    writer.uint32(361).double(message.failoverMs);
+                if (message.failoverWasIdle != null && $Object.hasOwnProperty.call(message, "failoverWasIdle"))
+                    writer.uint32(368).bool(message.failoverWasIdle);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25909,6 +25927,20 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.stalled = reader.bool();
                             message._stalled = "stalled";
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 1)
+                                break;
+                            message.failoverMs = reader.double();
+                            message._failoverMs = "failoverMs";
+                            continue;
+                        }
+                    case 46: {
+                            if (wireType !== 0)
+                                break;
+                            message.failoverWasIdle = reader.bool();
+                            message._failoverWasIdle = "failoverWasIdle";
                             continue;
                         }
                     }

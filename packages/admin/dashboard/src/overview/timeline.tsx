@@ -5,7 +5,7 @@ import type { DecisionHistory } from '../api/types.ts'
 import { useCluster } from '../cluster.ts'
 import { Badge, Empty, Loaded, Panel, Select, type Tone } from '../components/basics.tsx'
 import { Reason } from '../components/command.tsx'
-import { plural, time } from '../format.ts'
+import { duration, plural, time } from '../format.ts'
 import { revealControls } from '../keys.ts'
 import { linkTo, setParams } from '../route.ts'
 import { type Row, timelineRows } from './timeline-rows.ts'
@@ -106,7 +106,7 @@ const Entry = ({ row: [latest, ...earlier], reasonOf }: { row: Row; reasonOf: Re
 )
 
 function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf }) {
-  const { kind, message, range } = event
+  const { kind, message, range, failover } = event
   const reason = kind === 'transfer' && reasonOf(event)
   return (
     <>
@@ -116,6 +116,17 @@ function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf 
         </a>
       ) : (
         revealControls(message)
+      )}
+      {failover && (
+        <small>
+          Failover took{' '}
+          <b>
+            {!range && 'up to '}
+            {duration(failover.ms)}
+          </b>{' '}
+          until the election
+          {failover.wasIdle && ', plus the time for an idle range to notice the failure (seconds, if its leader froze)'}
+        </small>
       )}
       {reason && (
         <small>

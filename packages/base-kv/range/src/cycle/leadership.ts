@@ -1,4 +1,5 @@
 /** Tracks the replica's Raft role and reacts when it gains or loses leadership. */
+import type { Failover } from '@base-kv/landscape/internal'
 import { MessageType } from '@base-kv/raft/internal'
 import type { ReplicaContext } from '../replica-context.ts'
 import { RangeCommand } from '../log/command-batch.ts'
@@ -17,6 +18,13 @@ export class Leadership {
   #confirmAskedTerm = 0
   #leaderContactMs: number
   #hibernating = false
+  /** Whether the replica has known a leader since it was opened. If not, it cannot tell when an outage began. */
+  #hasKnownLeader = false
+  /** When hibernation last ended. The leader's silence until then was agreed, and does not show when it failed. */
+  #wokeMs = Number.NEGATIVE_INFINITY
+  /** The latest term in which a leader has asked this replica to take over. */
+  #transferTerm = 0
+  #failover: Failover | null = null
 
   constructor(context: ReplicaContext) {
     this.#context = context
@@ -35,8 +43,14 @@ export class Leadership {
     return raft.role === 'leader' || raft.status(now).asleep ? 0 : now - this.#leaderContactMs
   }
 
+  /** See `ReplicaDescriptor.failover`. */
+  get failover(): Failover | null {
+    return this.#failover
+  }
+
   received(type: MessageType, nowMs: number): void {
     if (LEADERS.has(type)) this.#leaderContactMs = nowMs
+    else if (type === MessageType.timeoutNow) this.#transferTerm = this.#context.raft.term + 1
   }
 
   /** Called when the Raft core reports a status change. */
@@ -44,17 +58,22 @@ export class Leadership {
     const { raft, machine, proposals, logger } = this.#context
     const now = this.#context.nowMs()
     const leads = raft.role === 'leader'
+    if (this.#hibernating) this.#wokeMs = now
     this.#hibernating = raft.status(now).asleep
     if (this.#hibernating) machine.requests?.rest()
     if (leads && !this.#wasLeader) proposals.gainedLeadership(raft.lastIndex)
     if (!leads) proposals.lostLeadership(now, 'this node is no longer the range leader')
     if (leads !== this.#wasLeader) {
+      const isFailover = leads && this.#hasKnownLeader && raft.term !== this.#transferTerm
+      const ms = Math.round(now - Math.max(this.#leaderContactMs, this.#wokeMs))
+      this.#failover = isFailover ? { ms, wasIdle: this.#wokeMs > this.#leaderContactMs } : null
       if (leads) this.#context.host.counters.electionsWon++
       else this.#leaderContactMs = now
       const leader = raft.leader?.store ?? null
       logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
     }
     this.#wasLeader = leads
+    this.#hasKnownLeader ||= raft.leader !== null
     this.confirmBootstrap()
   }
 
