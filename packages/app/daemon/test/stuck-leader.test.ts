@@ -157,7 +157,7 @@ test.each([0, 3_000, 7_000])(
     await until(
       'a put succeeds',
       () => c.client.put('key', Buffer.alloc(2_000), { timeoutMs: 3_000 }).then(() => true),
-      60_000,
+      35_000,
     )
   },
 )
