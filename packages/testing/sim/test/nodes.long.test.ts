@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
+import { force, search } from './node-search.ts'
 
 test('complete nodes keep every invariant under faults, and a seed always gives the same trace', async () => {
   const [first, second] = await Promise.all([0, 1].map(() => sim('--nodes', '--from', '5', '--trace')))
@@ -9,8 +10,8 @@ test('complete nodes keep every invariant under faults, and a seed always gives 
 }, 600_000)
 
 test('a search of complete nodes meets every fault and episode, and finds no violation', async () => {
-  const { out } = await sim('--nodes', '--seeds', '150', '--from', '11581', '--json')
-  expect(JSON.parse(out)).toMatchObject({ violations: [], seeds: 150, missing: [] })
+  const missing = await search({ from: 11_581, seeds: 150 })
+  expect(await force(missing, { from: 11_581, seeds: 40 })).toEqual([])
 }, 900_000)
 
 test('complete nodes heal themselves after minutes of faults', async () => {

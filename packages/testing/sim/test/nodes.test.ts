@@ -1,25 +1,10 @@
 import { expect, test } from '@jest/globals'
-import { ownProcess as sim } from '../src/own-process.ts'
+import type { Counted } from '../src/stores/coverage.ts'
+import { force, search } from './node-search.ts'
 
-/** Each situation that the test requires, and the episode that leads to it. */
-const EPISODES = {
-  faultsStayed: 'lastingFaults',
-  rangeRecovered: 'lostMajority',
-  drained: 'stopNodes',
-  electedAtOnce: 'closeConnections',
-}
-
-/** Each violation carries its seed and a replay command. */
-async function coverageOf(seeds: number, ...flags: string[]): Promise<Readonly<Record<string, number>>> {
-  const { out } = await sim('--nodes', '--seeds', String(seeds), '--from', '54', '--json', ...flags)
-  const sums = JSON.parse(out) as { readonly coverage: Readonly<Record<string, number>> }
-  expect(sums).toMatchObject({ violations: [], seeds })
-  return sums.coverage
-}
+const REQUIRED: readonly Counted[] = ['faultsStayed', 'rangeRecovered', 'drained', 'electedAtOnce']
 
 test('complete nodes serve with a healthy majority, and the tools tell an operator the truth', async () => {
-  const drawn = await coverageOf(10)
-  // Any change to the product alters what the seeds meet, so the episodes that they have missed are forced.
-  for (const [situation, episode] of Object.entries(EPISODES))
-    expect(drawn[situation] ? drawn : await coverageOf(4, '--episode', episode)).toHaveProperty(situation)
+  const missing = (await search({ from: 54, seeds: 10 })).filter((one) => REQUIRED.includes(one))
+  expect(await force(missing, { from: 54, seeds: 4 })).toEqual([])
 }, 300_000)
