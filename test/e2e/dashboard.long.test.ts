@@ -616,7 +616,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
       .first()
       .waitFor()
     expect(await balancer.getByLabel('maxSizePerRange', { exact: true }).inputValue()).toBe('')
-    expect(await balancer.innerText()).toContain('Default: 64 MiB to 16 GiB.')
+    expect(await balancer.innerText()).toContain('Default: 2 to 16 GiB.')
   })
 
   test('marks its data stale when the serving node dies, links to the others and reconnects', async () => {
