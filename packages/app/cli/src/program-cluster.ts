@@ -136,7 +136,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
     nodeCommand('kill', 'Kill a node or broker (SIGKILL); it is not restarted', NODE),
     nodeCommand('stop', 'Stop a node or broker gracefully (SIGTERM); a node transfers its leaderships', NODE),
     nodeCommand('start', 'Restart a stopped broker, or a node with its existing data', 'node or broker name'),
-    nodeCommand('pause', 'Pause a node or broker (SIGSTOP); its connections stay open', NODE),
+    nodeCommand('pause', 'Pause a node or broker (SIGSTOP), which is the nearest to a network partition', NODE),
     nodeCommand(
       'resume',
       'Resume a paused node or broker (SIGCONT)',

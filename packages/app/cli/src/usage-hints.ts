@@ -41,6 +41,19 @@ const FOREIGN_COMMANDS: ReadonlyMap<string, string> = new Map([
   ['move-leader', 'did you mean `base-kv range transfer`?'],
 ])
 
+const onLocalNode = (words: string): string => `for a local cluster, use \`base-kv cluster ${words}\``
+const RESTART = `${onLocalNode('stop NODE')} and then \`base-kv cluster start NODE\``
+
+/** Subcommands that a group lacks. */
+const ABSENT_COMMANDS: ReadonlyMap<string, string> = new Map([
+  ['node status', 'did you mean `base-kv node list`?'],
+  ['node add', onLocalNode('add')],
+  ...['kill', 'stop', 'pause', 'resume', 'logs'].map((verb) => [`node ${verb}`, onLocalNode(`${verb} NODE`)] as const),
+  ['node restart', RESTART],
+  ['cluster restart', RESTART],
+  ['cluster partition', 'the nearest fault is `base-kv cluster pause NODE`'],
+])
+
 const READ_PREFIX = 'to read a prefix, use `base-kv scan --prefix KEY`'
 
 /** Options of etcdctl and consul. Each pattern matches the command's name and the option without its dashes. */
@@ -69,7 +82,14 @@ const FOREIGN_CLIENT_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:command|dial)-timeout$/, '--timeout'],
 ]
 
+const ONE_NODE: ReadonlyMap<string, string> = new Map([
+  ['cluster start', 'name one node, or start all with `base-kv cluster up`'],
+  ['cluster stop', 'name one node, or stop all with `base-kv cluster down`'],
+])
+
 const EXCESS_ARGUMENTS: ReadonlyMap<string, string> = new Map([
+  ...ONE_NODE,
+  ['node start', `give --config FILE; ${onLocalNode('start NODE')}`],
   ['scan', 'to list a prefix, use `base-kv scan --prefix KEY`'],
   ['export', 'to export a prefix, use `base-kv export --prefix KEY`'],
   ['get', 'to read several keys, use `base-kv scan --start KEY --end KEY`'],
@@ -89,6 +109,8 @@ export function habitHint(
       return optionHint(command, message)
     case 'commander.excessArguments':
       return EXCESS_ARGUMENTS.get(pathOf(command))
+    case 'commander.missingArgument':
+      return ONE_NODE.get(pathOf(command))
     case 'commander.optionMissingArgument':
       return message.includes("'--prefix ") ? 'the prefix follows the option, as in --prefix user/' : undefined
     default:
@@ -97,10 +119,9 @@ export function habitHint(
 }
 
 function commandHint(parent: Command, word: string): string | undefined {
-  if (parent.name() === 'node' && word === 'status') return 'did you mean `base-kv node list`?'
   const meant = SYNONYMS.find((words) => words.includes(word))?.find((one) => subcommand(parent, one))
   if (meant) return `did you mean ${meant}?`
-  if (parent.parent) return undefined
+  if (parent.parent) return ABSENT_COMMANDS.get(`${pathOf(parent)} ${word}`)
   const paths = inGroups(parent, word).map((path) => `\`base-kv ${path}\``)
   return paths.length === 0 ? FOREIGN_COMMANDS.get(word) : `did you mean ${paths.join(' or ')}?`
 }
