@@ -84,12 +84,17 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   })
   withExamples(status, 'cluster status', 'cluster status -o json')
 
-  const nodeCommand = (name: 'kill' | 'stop' | 'start' | 'pause' | 'resume', about: string, argument: string) => {
+  const nodeCommand = (name: 'stop' | 'start' | 'pause' | 'resume', about: string, argument: string) => {
     const one = withData(command(name, about))
       .argument('<node>', argument)
       .action(async (node: string, flags) => (await control())[name](await folder(flags), node, say))
     return withExamples(one, name === 'start' || name === 'resume' ? `cluster ${name} n2` : `cluster ${name} leader`)
   }
+  const kill = withData(command('kill', 'Kill nodes or brokers (SIGKILL); they are not restarted'))
+    .argument('<node...>', NODE)
+    .action(async (nodes: string[], flags) => (await control()).kill(await folder(flags), nodes, say))
+  withExamples(kill, 'cluster kill leader', 'cluster kill n1 n2')
+
   const wipe = withData(command('wipe', 'Delete the data of a stopped node'))
     .argument('<node>', 'node name')
     .option('--force', 'wipe even if a range would lose its quorum')
@@ -133,7 +138,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
     up,
     down,
     status,
-    nodeCommand('kill', 'Kill a node or broker (SIGKILL); it is not restarted', NODE),
+    kill,
     nodeCommand('stop', 'Stop a node or broker gracefully (SIGTERM); a node transfers its leaderships', NODE),
     nodeCommand('start', 'Restart a stopped broker, or a node with its existing data', 'node or broker name'),
     nodeCommand('pause', 'Pause a node or broker (SIGSTOP), which is the nearest to a network partition', NODE),

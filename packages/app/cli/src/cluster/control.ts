@@ -63,13 +63,17 @@ export async function down(folder: string, say: Say): Promise<void> {
   say(`${stopped}; data is kept in ${showFolder(folder)}\n`)
 }
 
-/** SIGKILL, without a graceful shutdown. */
-export async function kill(folder: string, target: string, say: Say): Promise<void> {
-  const node = await runningNode(folder, target)
-  noteExit(exitPath(folder, node.name), null, 'SIGKILL')
-  signal(node, 'SIGKILL')
-  await requireGone([node])
-  say(`killed ${node.name} (pid ${node.pid}); to restart: ${clusterCommand(folder, `start ${node.name}`)}\n`)
+/** SIGKILL, without a graceful shutdown. Kills nothing unless all targets are running. */
+export async function kill(folder: string, targets: readonly string[], say: Say): Promise<void> {
+  const named = await Promise.all(targets.map((target) => runningNode(folder, target)))
+  const nodes = [...new Map(named.map((node) => [node.name, node])).values()]
+  for (const node of nodes) {
+    noteExit(exitPath(folder, node.name), null, 'SIGKILL')
+    signal(node, 'SIGKILL')
+  }
+  await requireGone(nodes)
+  for (const { name, pid } of nodes)
+    say(`killed ${name} (pid ${pid}); to restart: ${clusterCommand(folder, `start ${name}`)}\n`)
 }
 
 /** SIGTERM: leaderships are handed over first. */

@@ -1,0 +1,12 @@
+/** What the commands print while a user breaks and repairs a local cluster. */
+import { expect, test } from '@jest/globals'
+import { runs, TestCluster } from '../harness/cluster.ts'
+
+test('cluster kill takes several nodes, and kills none if a name is wrong', async () => {
+  await using cluster = await TestCluster.up()
+  const running = () => cluster.nodes().flatMap(({ name, pid }) => (runs(pid) ? name : []))
+  expect(await cluster.run(['cluster', 'kill', 'n1', 'n9'])).toMatchObject({ code: 2 })
+  expect(running()).toEqual(['n1', 'n2', 'n3'])
+  expect(await cluster.ok(['cluster', 'kill', 'n1', 'n2', 'n1'])).toMatch(/^killed n1 .*\nkilled n2 .*\n$/)
+  expect(running()).toEqual(['n3'])
+})
