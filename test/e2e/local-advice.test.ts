@@ -10,3 +10,10 @@ test('cluster kill takes several nodes, and kills none if a name is wrong', asyn
   expect(await cluster.ok(['cluster', 'kill', 'n1', 'n2', 'n1'])).toMatch(/^killed n1 .*\nkilled n2 .*\n$/)
   expect(running()).toEqual(['n3'])
 })
+
+test('cluster down without a cluster does not advise starting one', async () => {
+  await using cluster = await TestCluster.reserve()
+  expect(await cluster.run(['cluster', 'down'])).toMatchObject({ code: 69, stderr: expect.stringMatching(/--data/) })
+  expect((await cluster.run(['cluster', 'down'])).stderr).not.toContain('cluster up')
+  expect((await cluster.run(['cluster', 'status'])).stderr).toContain('cluster up')
+})

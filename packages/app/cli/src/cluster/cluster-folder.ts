@@ -89,14 +89,16 @@ export function readCluster(folder: string): ClusterFile | undefined {
 export const withoutProcess = <T extends object>(one: T): T & ProcessIdentity => ({ ...one, pid: 0, startTicks: 0 })
 
 /** @throws KvError Unreachable when there is none */
-export function needCluster(folder: string): ClusterFile {
+export function needCluster(folder: string, { suggestsStart = true } = {}): ClusterFile {
   const cluster = readCluster(folder)
   if (cluster) return cluster
   const above = clusterAbove(dirname(folder))
+  const select = above
+    ? `a parent directory has one: add --data ${shellWord(above)}`
+    : 'if it is in another directory, select that with --data'
+  const start = above ? 'another with `base-kv cluster up --base-port PORT`' : 'one with `base-kv cluster up`'
   throw new KvError('Unreachable', `there is no cluster in ${folder}`, {
-    hint: above
-      ? `a parent directory has one: add --data ${shellWord(above)}, or start another with \`base-kv cluster up --base-port PORT\``
-      : 'start one with `base-kv cluster up`, or select its directory with --data',
+    hint: suggestsStart ? `${select}, or start ${start}` : select,
   })
 }
 

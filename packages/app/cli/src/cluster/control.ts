@@ -40,7 +40,7 @@ const POLL_MS = 50
 
 /** Stops everything; the data stays. */
 export async function down(folder: string, say: Say): Promise<void> {
-  const before = needCluster(folder)
+  const before = needCluster(folder, { suggestsStart: false })
   const { supervisor } = before
   const running = processesOf(before).filter(isAlive)
   if (supervisor && isAlive(supervisor)) {
