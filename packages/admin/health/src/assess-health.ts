@@ -33,6 +33,8 @@ const CLOCK_OFFSET_MAX_MS = 5_000
 /** Among equal problems its own come first, so that the summary does not blame an MQTT service that may be unused. */
 const MAIN_SERVICE = 'kv.store'
 
+export const NODE_DOWN_HINT = 'start it; if it is running, check its network and whether it is paused'
+
 const hints: Readonly<Record<HealthProblem['code'], string>> = {
   NotBootstrapped:
     'start the nodes that have data, if there are any, or else as many as bootstrap.expect requires, and check cluster.seeds; remove a service that you do not need from `stores`',
@@ -44,7 +46,7 @@ const hints: Readonly<Record<HealthProblem['code'], string>> = {
     'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
-  NodeDown: 'start it; if it is running, check its network and whether it is paused',
+  NodeDown: NODE_DOWN_HINT,
   LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
   NodeDegraded: 'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node',
   LowDisk: 'free disk space, delete keys or add a node',

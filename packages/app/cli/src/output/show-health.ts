@@ -1,5 +1,6 @@
 import { formatSize, shortRangeId } from '@base-kv/base/internal'
 import type { ClusterHealth } from '@base-kv/health/internal'
+import { localHint } from '../cluster/local-hint.ts'
 import { asTyped } from '../program-name.ts'
 import { wrapSentence } from './fit-columns.ts'
 import type { Screen } from './print.ts'
@@ -20,7 +21,7 @@ export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHea
     // The hints for nodes differ in their cause or name.
     const hints =
       code === 'CannotConnect' || group[0]?.node
-        ? new Set(group.slice(0, SHOWN_MAX).map(({ hint }) => hint))
+        ? new Set(group.slice(0, SHOWN_MAX).map(({ hint, message }) => localHint(hint, message)))
         : [group[0]?.hint ?? '']
     for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
