@@ -31,4 +31,5 @@ test('status and can-stop name the command that brings a local node back', async
   for (const one of [cluster, other]) await one.ok(['cluster', 'kill', 'n2'])
   for (const line of ['status', 'node can-stop n1']) await prints(line, 'cluster start n2`')
   await prints('status', 'hint: start it;', { BASE_KV_DATA: other.folder })
+  expect(await cluster.ok(['cluster', 'start', 'n2'])).toMatch(/n2 is serving \(pid \d+\)\n$/)
 })

@@ -46,7 +46,7 @@ test.each(['dead', 'running'])('the removal of a %s third node is reported until
   const { stderr } = await run(c, 'node decommission n2')
   await sleep(120_000)
   const report = await status(c, /^degraded[^]*has 2 of 3 voters/)
-  expect(commandsIn(stderr)).toEqual(commandsIn(report))
+  expect(commandsIn(stderr)).toEqual([...new Set(commandsIn(report))])
   expect((await c.named('n1').admin.request('/readyz?strict')).status).toBe(200)
   if (state === 'dead') await c.named('n2').start()
   await follow(c, await status(c, /undrain n2/))
@@ -58,6 +58,14 @@ test('a cluster that shrinks on purpose is healthy once its rule is lowered', as
   await ok(c, 'node decommission n2 n3')
   await follow(c, /only one node.*/.exec(await status(c, /^degraded[^]*only one node/))![0])
   await status(c, /^healthy/)
+})
+
+test.each(['drain', 'decommission'])('status says how to undo the %s of a spare node', async (verb) => {
+  const c = await startNodes(4)
+  await sleep(10_000)
+  await ok(c, `node ${verb} n2`)
+  await follow(c, await status(c, /^healthy[^]*info: node n2 is \w+ed /))
+  expect(await status(c, TOLERANT)).not.toContain('info: node n2')
 })
 
 test('undrain warns if the node is not running', async () => {

@@ -151,8 +151,7 @@ export async function start(folder: string, target: string, say: Say): Promise<v
     })
   }
   await poll(answers, { intervalMs: POLL_MS })
-  const flag = endpointsFlag(needCluster(folder))
-  say(`${name} is serving (pid ${spawned.pid}); to watch it catch up: ${programName()} range list${flag}\n`)
+  say(`${name} is serving (pid ${spawned.pid})\n`)
 }
 
 async function startBroker(folder: string, ports: BrokerPorts, say: Say): Promise<void> {

@@ -25,9 +25,11 @@ export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHea
         : [group[0]?.hint ?? '']
     for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
-  for (const { name, lifecycle, replicas, leaders } of nodes) {
-    if (lifecycle !== 'active')
-      lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)`))
+  for (const { name, state, lifecycle, replicas, leaders } of nodes) {
+    if (lifecycle === 'active') continue
+    const isIdle = state === 'up' && lifecycle !== 'decommissioning'
+    const undo = isIdle ? asTyped(`; \`base-kv node undrain ${name}\` returns it to service`) : ''
+    lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)${undo}`))
   }
   for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {
     const amount = formatSize(copiedBytes) + (totalBytes === null ? '' : ` of ${formatSize(totalBytes)}`)
