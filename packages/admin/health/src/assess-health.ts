@@ -18,6 +18,7 @@ import {
   allMembers,
   hasReplica,
   isAvailable,
+  rangeName,
   type ServiceSurvey,
   showRange,
   showSpan,
@@ -180,7 +181,8 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
     nodes,
   }
   const copies = surveys.flatMap(copiesIn)
-  return { status, summary: summarize({ status, ...health }), ...health, ...(copies.length > 0 && { copies }) }
+  const summary = summarize({ status, ...health }, surveys)
+  return { status, summary, ...health, ...(copies.length > 0 && { copies }) }
 }
 
 /** How many voters each range should have: the configured number, as far as there are stores for them. */
@@ -454,7 +456,7 @@ function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
     })
 }
 
-function summarize(health: Omit<ClusterHealth, 'summary'>): string {
+function summarize(health: Omit<ClusterHealth, 'summary'>, surveys: readonly ServiceSurvey[]): string {
   const { status, problems, services, nodes } = health
   const total = (field: 'ranges' | 'unavailableRanges' | 'underReplicatedRanges') =>
     services.reduce((sum, service) => sum + service[field], 0)
@@ -475,7 +477,8 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const idle = nodes.length - counted.length - joining
   const more = (count: number, state: string): string =>
     count === 0 ? '' : `; ${count} more ${count === 1 ? 'node is' : 'nodes are'} ${state}`
-  const spare = toleranceText(health) + more(joining, 'joining') + more(idle, 'down, without replicas')
+  const limit = status === 'healthy' ? limitingRange(surveys, health.faultTolerance) : ''
+  const spare = toleranceText(health) + limit + more(joining, 'joining') + more(idle, 'down, without replicas')
   if (status === 'healthy') {
     const changing = problems.filter(({ code }) => code === 'RangeUnavailable').length
     const leaders =
@@ -489,6 +492,20 @@ function summarize(health: Omit<ClusterHealth, 'summary'>): string {
   const cause =
     unwritable?.message ?? (short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message)
   return `${head}, ${cause}, ${spare}`
+}
+
+/** Names a range whose number of voters sets the fault tolerance, if other ranges would tolerate more. */
+function limitingRange(surveys: readonly ServiceSurvey[], faultTolerance: number): string {
+  const votersOf = ({ voterSets }: SurveyedRange): number => voterSets[0]?.length ?? 0
+  const toleranceOf = (range: SurveyedRange): number => Math.floor((votersOf(range) - 1) / 2)
+  if (!surveys.some(({ ranges }) => ranges.some((range) => toleranceOf(range) > faultTolerance))) return ''
+  for (const survey of surveys) {
+    const range = survey.ranges.find((one) => toleranceOf(one) === faultTolerance)
+    if (!range) continue
+    const voters = votersOf(range) === 1 ? 'one voter' : `${votersOf(range)} voters`
+    return ` (range ${rangeName(survey, range)} of ${survey.name} has only ${voters})`
+  }
+  return ''
 }
 
 function toleranceText({

@@ -90,3 +90,12 @@ test('status shows no key count for a range that has not been scanned yet', asyn
   expect(text).toContain('counting')
   expect(text).not.toContain('~1000')
 })
+
+test('status names the range that lowers the fault tolerance of a healthy cluster', async () => {
+  const c = await startNodes(3, { settings: { stores: ['kv.store', 'dist.worker'] } })
+  await sleep(10_000)
+  expect(await ok(c, 'status -o raw')).toMatch(/any one node may fail\n$/)
+  await ok(c, 'balancer rules set replica-count votersPerRange=1 --service dist.worker')
+  await sleep(30_000)
+  expect(await ok(c, 'status -o raw')).toMatch(/^healthy.* may fail \(range r0 of dist.worker has only one voter\)/)
+})
