@@ -12,6 +12,7 @@ import {
   isOutage,
   observeCluster,
   servedServices,
+  type StoreRef,
 } from '@base-kv/health/internal'
 import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, givenEndpoints, parseDuration, withClient } from './client-options.ts'
@@ -66,7 +67,8 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
     listBrokers(flags, answering).catch(() => null),
   ])
   const observation = observeCluster([own, ...others], context)
-  const view = givenEndpoints(flags) ? clusterView(own) : withoutUnknownNodes(clusterView(own), context)
+  const named = withMemberNames(clusterView(own), context)
+  const view = givenEndpoints(flags) ? named : withoutUnknownNodes(named, context)
   const hiddenNodes = context
     ? await hiddenFromHere({ ...flags, endpoints: answering.join() }, observation, context)
     : []
@@ -74,6 +76,22 @@ export async function clusterHealth(flags: ClientFlags): Promise<HealthReport> {
   const reported = [...(observation.reported ?? []), ...ofNewNodes, ...brokerProblems(mqtt?.brokers ?? [])]
   const served = context && { servedServices: servedServices(observation, context) }
   return { health: assessHealth({ ...observation, ...served, reported }), view, mqtt, hiddenNodes }
+}
+
+/** A node that restarts during an outage has met no peer, but its report remembers the members. */
+export function withMemberNames(view: ClusterView, report: ClusterHealth | undefined): ClusterView {
+  const names = new Map(report?.nodes.flatMap(({ name, stores }) => stores.map(({ id }) => [id, name])))
+  const running = new Set(view.nodes.flatMap(({ node, state }) => (state === 'up' ? node : [])))
+  const named = (members: readonly StoreRef[]): StoreRef[] =>
+    members
+      .map(({ node, store }) => {
+        const name = names.get(store) ?? node
+        // The former store of a wiped node must not look like its present one.
+        return { node: running.has(name) ? node : name, store }
+      })
+      .sort((a, b) => (a.node < b.node ? -1 : 1))
+  const ranges = view.ranges.map((one) => ({ ...one, voters: named(one.voters), learners: named(one.learners) }))
+  return { ...view, ranges }
 }
 
 /** A default endpoint that does not answer, and that no node knows, was only a guess. */

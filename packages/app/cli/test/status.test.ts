@@ -99,3 +99,13 @@ test('status names the range that lowers the fault tolerance of a healthy cluste
   await sleep(30_000)
   expect(await ok(c, 'status -o raw')).toMatch(/^healthy.* may fail \(range r0 of dist.worker has only one voter\)/)
 })
+
+test('the voters have names when only one node has restarted', async () => {
+  const c = await startNodes(3)
+  await sleep(10_000)
+  for (const node of c.nodes) node.crash()
+  await c.named('n1').start()
+  await sleep(5_000)
+  for (const line of ['status', 'range list'])
+    expect((await run(c, `${line} -o table`)).stdout).toMatch(/NO LEADER +n1 n2 n3 /)
+})

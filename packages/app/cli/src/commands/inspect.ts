@@ -11,8 +11,9 @@ import {
 } from '@base-kv/health/internal'
 import { formatVersion, versionNumber } from '@base-kv/landscape/internal'
 import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
+import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
-import { type MqttOverview, withTenants } from '../mqtt-overview.ts'
+import { bestInformedFirst, type MqttOverview, withTenants } from '../mqtt-overview.ts'
 import { type Format, parseFormat, print, type Screen } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
@@ -21,7 +22,7 @@ import { boundaryCells, namesFor } from '../output/show-names.ts'
 import { nodeState, replicaColumns } from '../output/show-nodes.ts'
 import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
-import { clusterHealth } from '../cluster-health.ts'
+import { clusterHealth, withMemberNames } from '../cluster-health.ts'
 import { asTyped } from '../program-name.ts'
 
 /** Ranges that `status` lists on a terminal. */
@@ -107,7 +108,12 @@ function mqttTables({ brokers, tenants }: MqttOverview, screen: Screen | null): 
 export async function rangeList(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const description = await withClient(flags, (client) => client.describe())
-  const view = clusterView(description)
+  let view = clusterView(description)
+  if (view.ranges.some(({ voters, learners }) => [...voters, ...learners].some(({ node }) => node === '?'))) {
+    const endpoints = bestInformedFirst(description).join()
+    const report = callAdmin<ClusterHealth>({ ...flags, endpoints }, { path: '/cluster/health' })
+    view = withMemberNames(view, await report.catch(() => undefined))
+  }
   for (const { code, message } of assessHealth(observeCluster([description])).problems) {
     if (code === 'KeysUnserved') printWarning(`${message}; see \`base-kv status\``)
     // Descriptors alone do not tell a new cluster from one whose replicas are all down.
