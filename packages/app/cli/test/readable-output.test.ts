@@ -3,9 +3,10 @@ import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-import { ok, run, start } from './simulated-cli.ts'
+import { ok, run, start, useCluster } from './simulated-cli.ts'
 
 await import('../src/commands/node-list.ts')
+const { untilReady } = await import('../src/cluster/readiness.ts')
 
 async function onTerminal(c: NodeCluster, line: string): Promise<string> {
   const { result } = start(c, line)
@@ -134,4 +135,13 @@ test('a node that has restarted twice gives its share of the replicas to a new n
   await c.add().start()
   await sleep(100_000)
   expect(JSON.parse(await ok(c, 'node list'))).toMatchObject(c.nodes.map(() => ({ replicas: 3 })))
+})
+
+test('cluster up counts no ranges while it waits for nodes', async () => {
+  const c = await startNodes(1)
+  useCluster(c)
+  const lines: string[] = []
+  const endpoints = [c.named('n1').address, 'n2:1']
+  await expect(untilReady({ endpoints, check() {}, say: (line) => lines.push(line) })).rejects.toThrow('not ready')
+  expect(lines).toEqual(['1 of 2 nodes reachable …\n'])
 })

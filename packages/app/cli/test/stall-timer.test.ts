@@ -23,3 +23,14 @@ test('expires after 30 s without progress, and never while there is progress', (
 test('does not expire because this process was suspended', () => {
   expect(wait(10, (second) => (second === 5 ? 3_600_000 : 0))).toBeNull()
 })
+
+test('does not repeat an unchanged line', () => {
+  const lines: string[] = []
+  let nowMs = 0
+  const stall = new StallTimer(
+    (line) => lines.push(line),
+    () => nowMs,
+  )
+  for (; nowMs < 20_000; nowMs += 1_000) stall.reached(0, nowMs < 10_000 ? 'one' : 'two')
+  expect(lines).toEqual(['one …\n', 'two …\n'])
+})

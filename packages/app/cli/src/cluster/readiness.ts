@@ -60,10 +60,9 @@ export async function untilReady({
         return view
       }
       last = isServing ? 'some nodes fail GET /readyz?strict' : view.health
-      stall.reached(
-        up + ready,
-        `${up} of ${endpoints.length} nodes reachable, ${ready} of ${view.ranges.length} ranges ready`,
-      )
+      const isCounting = ready > 0 && ready < view.ranges.length
+      const ranges = isCounting ? `, ${ready} of ${view.ranges.length} ranges of kv.store ready` : ''
+      stall.reached(up + ready, `${up} of ${endpoints.length} nodes reachable${ranges}`)
     }
     return undefined
   }

@@ -19,6 +19,7 @@ export class StallTimer {
   /** Time since the last progress. */
   #waitedMs = 0
   #reportedMs: number
+  #reported = ''
 
   constructor(say: (text: string) => void, nowMs = () => performance.now()) {
     this.#say = say
@@ -51,7 +52,8 @@ export class StallTimer {
 
   #report(text: string): void {
     const nowMs = this.#nowMs()
-    if (nowMs - this.#reportedMs < REPORT_EVERY_MS) return
+    if (text === this.#reported || nowMs - this.#reportedMs < REPORT_EVERY_MS) return
+    this.#reported = text
     this.#reportedMs = nowMs
     this.#say(`${text} …\n`)
   }
