@@ -235,7 +235,8 @@ function noRoute(
       hint: `use ${methods.join(' or ')}`,
     })
   }
-  const meant = nearest(path, new Set(served.map((endpoint) => endpoint.path)))
+  const isStatus = path === '/status' || path === '/cluster/status'
+  const meant = isStatus ? '/cluster/health' : nearest(path, new Set(served.map((endpoint) => endpoint.path)))
   return new KvError('NotFound', `unknown path ${path}`, { hint: meant ? `did you mean ${meant}?` : OPENAPI_HINT })
 }
 

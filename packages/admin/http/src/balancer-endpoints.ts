@@ -233,7 +233,10 @@ export function balancerOf(node: AdminNode, given: Readonly<Record<(typeof which
   )
   const found = byName.get(name)
   if (found) return { ...found, store }
-  const meant = nearest(name, byName.keys())
+  // Apache BifroMQ's manual names a balancer without its package and without "Factory".
+  const bare = (text: string): string => text.replaceAll(/^.*\.|Factory$/g, '')
+  const byBareName = new Map([...byName].map(([text, { shortName }]) => [bare(text), shortName]))
+  const meant = nearest(name, byName.keys()) ?? byBareName.get(nearest(bare(name), byBareName.keys()) ?? '')
   throw new KvError('NotFound', `Balancer not found: ${name}`, {
     hint: meant ? `did you mean ${meant}?` : `known balancers: ${all.map(({ shortName }) => shortName).join(', ')}`,
   })

@@ -108,3 +108,14 @@ test('a hint acts on the service that it is about', async () => {
   const { problems } = JSON.parse(await ok(c, 'status'))
   expect(await follow(c, problems.find(({ service }) => service === 'dist.worker').hint)).toContain(id)
 })
+
+test('a name from another interface gets a suggestion', async () => {
+  const c = await startNodes(1)
+  for (const [name, meant] of [
+    ['ReplicaCntBalancer', 'replica-count'],
+    ['RangeLeaderBalancerFactory', 'range-leader'],
+    ['RangeSplitBalancer', 'range-split'],
+  ])
+    expect((await run(c, `balancer state ${name}`)).stderr).toContain(`did you mean ${meant}?`)
+  expect((await c.named('n1').admin.request('/status')).text).toContain('did you mean /cluster/health?')
+})
