@@ -145,3 +145,9 @@ test('cluster up counts no ranges while it waits for nodes', async () => {
   await expect(untilReady({ endpoints, check() {}, say: (line) => lines.push(line) })).rejects.toThrow('not ready')
   expect(lines).toEqual(['1 of 2 nodes reachable …\n'])
 })
+
+test('load accepts a percent sign', async () => {
+  const c = await startNodes(1)
+  expect(await ok(c, 'load --rate 10 --duration 2s --reads 100%')).toMatch(/"writes": ?0\b/)
+  for (const text of ['101%', '%']) expect(await run(c, `load --reads ${text}`)).toMatchObject({ code: 2 })
+})

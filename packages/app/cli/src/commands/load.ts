@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { withClient } from '../client-options.ts'
 import { whole } from '../command.ts'
 import { claimPrefix, cleanPrefix, keyAt, spreadPrefix } from '../load/key-space.ts'
-import { type LoadFlags, parseLoadFlags } from '../load/load-flags.ts'
+import { type LoadFlags, parseLoadFlags, parseShare } from '../load/load-flags.ts'
 import { interruptible, type Report, runAndReport, storeLoad } from '../load/report.ts'
 import { Workload } from '../load/workload.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
@@ -15,7 +15,7 @@ const DEFAULT_RATE = 3_000
 export async function load(flags: LoadFlags & Record<'keys' | 'reads', string>): Promise<number> {
   const format = parseFormat(flags.output)
   const keys = whole(flags.keys, '--keys', 1, 1e9)
-  const readShare = whole(flags.reads, '--reads', 0, 100) / 100
+  const readShare = parseShare(flags.reads, '--reads')
   const options = parseLoadFlags(flags, keys, DEFAULT_RATE)
   const { prefix, pickKey, valueBytes } = options
   return withClient(flags, async (client) => {

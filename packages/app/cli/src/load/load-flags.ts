@@ -54,3 +54,9 @@ function concurrencyOf(flag: string, valueBytes: number): number {
     printWarning(`--concurrency is lowered to ${most}, to keep at most ${formatSize(IN_FLIGHT_BYTES_MAX)} in flight`)
   return Math.min(requested, most)
 }
+
+/**
+ * @param text a whole percentage, with or without its sign
+ * @returns a share from 0 to 1
+ */
+export const parseShare = (text: string, flag: string): number => whole(text.replace(/(?<=\d)%$/, ''), flag, 0, 100) / 100

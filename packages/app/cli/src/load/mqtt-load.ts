@@ -2,7 +2,7 @@
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { whole } from '../command.ts'
 import { isTable, parseFormat, print } from '../output/print.ts'
-import { DEFAULT_PREFIX, type LoadFlags, parseLoadFlags } from './load-flags.ts'
+import { DEFAULT_PREFIX, type LoadFlags, parseLoadFlags, parseShare } from './load-flags.ts'
 import { probeBrokers } from './mqtt-client.ts'
 import { type MqttFlags, mqttSettings } from './mqtt-settings.ts'
 import { MqttTraffic } from './mqtt-traffic.ts'
@@ -21,7 +21,7 @@ export async function loadMqtt(flags: Flags): Promise<number> {
   const format = parseFormat(flags.output)
   const clients = parseClients(flags)
   const topics = clients.subscribers * clients.filters
-  const retainShare = whole(flags.retain, '--retain', 0, 100) / 100
+  const retainShare = parseShare(flags.retain, '--retain')
   const options = parseLoadFlags(flags, topics, DEFAULT_RATE)
   const prefix = topicPrefix(options.prefix)
   const settings = await mqttSettings(flags)
