@@ -52,7 +52,7 @@ export function addManagementCommands(root: Command, slot: ExitSlot): void {
   )
   withExamples(list, 'range list', 'range list -o json')
 
-  const transfer = command('transfer', 'Transfer leadership to another voter; fails if that voter already leads')
+  const transfer = command('transfer', 'Transfer leadership to a voter, unless it already leads')
     .option('--range <id>', 'short or full range ID (optional if there is only one range)')
     .option('--key <key>', 'select the range that contains this key')
     .requiredOption('--to <store>', STORE)

@@ -40,11 +40,18 @@ test('split prints both halves at their new version, and scan crosses the bounda
   expect(await ok(c, 'scan --prefix k/ --keys-only -o raw')).toBe('k/a\nk/z\n')
 })
 
+test('a repeated transfer succeeds with the same output, and says that nothing changed', async () => {
+  const c = await startSplitAt('m')
+  const line = `range transfer --key a --to ${c.others(await c.leader())[0]!.name} -o table`
+  const stdout = await ok(c, line)
+  const stderr = expect.stringMatching(/^warning: node n\d is already the leader: nothing was changed/)
+  expect(await run(c, line)).toEqual({ code: 0, stdout, stderr })
+})
+
 test('invalid changes are refused with their reason and exit code, and change nothing', async () => {
   const c = await startSplitAt('m', 't')
   const before = await versions(c)
   const [first, second, third] = (await c.ranges()).map(({ id }) => id)
-  const leader = await c.leader()
   const refusals: [string, number, RegExp][] = [
     ['split --key m', 2, /first key/],
     ['split --key hex:', 2, /empty/],
@@ -59,7 +66,6 @@ test('invalid changes are refused with their reason and exit code, and change no
     ['replicas --voters n1', 2, /there are 3 ranges/],
     [`transfer --range ${first} --to n9`, 3, /no store "n9"/],
     [`transfer --range ${first} --key a --to n1`, 2, /both a range ID and a key/],
-    [`transfer --key a --to ${leader.name}`, 2, /node n[1-3] is already the leader/],
     [`merge --left ${first}`, 2, /the boundary key or both range IDs/],
     ['merge --key t --left r0', 2, /the ranges that meet at that key are r\d{8} and r\d{8};/],
     ['compact --range r7', 3, /no range r7;/],

@@ -22,6 +22,8 @@ const releasedTexts = {
   replicasMissing: /^waiting for \d+ replicas/,
   tooManyFeeds: /the range has too many open watches/,
   serviceNotHosted: /hosts no store/,
+  /** The target of a leader transfer leads the range already. */
+  alreadyLeader: / is already the leader\b/,
   /** Older nodes do not know this field of a what-if request. */
   timeLimitRejected: /timeLimitMs/,
   /** A token has an unknown key while its issuer's keys cannot be loaded. Release 0.4.0 sends no reason for this. */

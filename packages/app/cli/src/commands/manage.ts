@@ -1,5 +1,5 @@
 /** range transfer, replicas, split, merge. */
-import { compareKeys, KvError, showBytes } from '@base-kv/base/internal'
+import { compareKeys, forService, KvError, receivedReason, shortRangeId, showBytes, toKvError } from '@base-kv/base/internal'
 import { chosenPair, chosenRange, type KvClient, parseBytes, type RangeSelector } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
@@ -22,10 +22,17 @@ const VERSION_NOTE = '(VER is the version: it counts splits and merges, then oth
 export async function transfer(flags: ClientFlags & RangeSelector & { to: string; pinFor?: string }): Promise<void> {
   const format = parseFormat(flags.output)
   await withClient(flags, async (client) => {
-    const range = await client.transfer({
-      rangeId: await chosenRange(client, flags),
-      to: flags.to,
-      ...pinOption(flags.pinFor),
+    const rangeId = await chosenRange(client, flags)
+    const request = { rangeId, to: flags.to, ...pinOption(flags.pinFor) }
+    const range = await client.transfer(request).catch(async (thrown: unknown): Promise<Range> => {
+      const { reason, message } = toKvError(thrown)
+      // A management reply has no field for the reason.
+      if (receivedReason(reason, message) !== 'alreadyLeader') throw thrown
+      const now = clusterView(await client.describe({ rangeIds: [rangeId] })).ranges.find(({ id }) => id === rangeId)
+      if (!now) throw thrown
+      const pin = forService(`\`base-kv balancer pin --range ${shortRangeId(rangeId)} --kind leader\``, flags.store)
+      printWarning(`${message}: nothing was changed; to set or renew its pin, run ${pin}`)
+      return { id: rangeId, startKey: now.startKey, endKey: now.endKey, verHigh: now.ver.high, verLow: now.ver.low }
     })
     await printRange(client, format, range)
   })
