@@ -14,6 +14,7 @@ import {
   type View,
   wholeFrom,
 } from '@base-kv/runtime/internal'
+import { DecisionLog } from '../../runtime/src/decision-log.ts'
 import { ModelCluster, modelStore, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
 import { builtInFactories } from '../src/internal.ts'
 
@@ -370,7 +371,7 @@ describe('operators', () => {
     expect(bench.controller.decided().at(-1)?.what).toBe('done')
   })
 
-  test('see each decision logged once, with its reason and result, up to a thousand', () => {
+  test('see each decision logged once, with its reason and result, and only the latest of an idle spell', () => {
     let reason = 'nothing'
     const bench = new Bench([
       stubBalancer('talking', () => ({ reason })),
@@ -393,7 +394,16 @@ describe('operators', () => {
       bench.tell()
       bench.time.advance(1_000)
     }
-    expect(bench.controller.decided()).toHaveLength(limits.balancingDecisionsMax)
-    expect(bench.controller.decided().at(-1)?.reason).toContain('1999th')
+    const idle = bench.controller.decided().filter(({ what }) => what === 'idle')
+    expect(idle.map((one) => one.reason)).toEqual(['nothing for the 1999th time'])
+    expect(bench.controller.decided()[0]?.what).toBe('issue')
+  })
+
+  test('see the latest thousand decisions', () => {
+    const log = new DecisionLog()
+    for (let atWallMs = 0; atWallMs < 2_000; atWallMs++)
+      log.add({ atWallMs, balancer: 'moving', what: atWallMs % 2 ? 'idle' : 'done', command: null, reason: '' })
+    expect(log.decided).toHaveLength(limits.balancingDecisionsMax)
+    expect(log.decided.slice(-3).map(({ atWallMs }) => atWallMs)).toEqual([1_997, 1_998, 1_999])
   })
 })

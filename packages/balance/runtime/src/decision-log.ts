@@ -25,7 +25,12 @@ export class DecisionLog {
     return this.#decided
   }
 
+  /** Of a balancer's consecutive idle entries only the latest is kept, so that they do not push the moves out of the log. */
   add(decided: Decided): void {
+    if (decided.what === 'idle') {
+      const last = this.#decided.findLastIndex(({ balancer }) => balancer === decided.balancer)
+      if (this.#decided[last]?.what === 'idle') this.#decided.splice(last, 1)
+    }
     this.#decided.push(decided)
     if (this.#decided.length > limits.balancingDecisionsMax) this.#decided.shift()
   }
