@@ -102,7 +102,7 @@ test('why says how far a node is from a split for load', async () => {
   await sleep(30_000)
   for (let i = 0; i < 150; i++) await Promise.all([c.client.get(`k${i}`), sleep(100)])
   expect(await ok(c, 'balancer why -o table')).toMatch(
-    /n\d is not busy enough for a split \([\d.]+% of the threshold\)/,
+    /the total load of n\d is [\d.]+% of what a split requires/,
   )
 })
 

@@ -82,7 +82,7 @@ describe('a split', () => {
       const { measured, limit, ...rest } = first(balancer('range-split'), model)
       expect(rest).toMatchObject({
         rule: 'benefit',
-        reason: expect.stringMatching(/serves 5,000 keys\/s.* by about \d+%; .* to justify a split \(.* MiB to copy\)/),
+        reason: expect.stringMatching(/serves 5,000 keys\/s.* by about \d+%; .* to justify a split and copying .* MiB/),
         figures: { parts: 2, benefit: measured, cost: limit, loadBefore: expect.any(Number) },
       })
       expect(measured! >= limit!).toBe('command' in rest)

@@ -61,7 +61,7 @@ describe('transfers', () => {
       limit: 200,
       waitMs: 10_500,
       reason: expect.stringMatching(
-        /^n1 has 186% more than its share .*, but the imbalance has just begun, and must last 11 s to justify moving a leader$/,
+        /^n1 has 186% more than its share of the load on leaders, but the imbalance has just begun, and must last 11 s to justify moving a leader$/,
       ),
     })
     expect(secondsUntilMove(leaders, model)).toBe(11)

@@ -127,12 +127,12 @@ export class LoadSplits {
         ? {
             ...load,
             status: 'waiting',
-            reason: `${served}; ${store.node} is busy enough for a split, but must stay so for 8 of 10 seconds`,
+            reason: `${served}; the total load of ${store.node} is high, and must stay so for 8 of 10 seconds before any of its ranges splits`,
           }
         : {
             ...load,
             status: 'ok',
-            reason: `${served}; ${store.node} is not busy enough for a split (${percentText(load.measured / load.limit)} of the threshold)`,
+            reason: `${served}; the total load of ${store.node} is ${percentText(load.measured / load.limit)} of what a split requires`,
           }
     }
     const own = {

@@ -29,7 +29,7 @@ export function indivisible(range: RangeDescriptor, hint: SplitHint | undefined)
     hint?.load.keys === 1
       ? 'the load is on one key, which no split can divide'
       : inside(range, hint?.splitKey)
-        ? `a split would leave only ${percentText(measured)} of the load on one side, and ${percentText(SPLIT_SHARE_MIN)} is needed; the cause is a hot key, or sequential or moving keys`
+        ? `over ${percentText(1 - SPLIT_SHARE_MIN)} of the load would stay on one side of a split, because one key is hot or the busy keys keep changing`
         : 'no split key was found, because the busy keys must stay in one range'
   return { status: 'blocked', rule: 'splitShare', measured, limit: SPLIT_SHARE_MIN, reason }
 }

@@ -61,7 +61,7 @@ export function payoff(change: Change): Payoff {
 }
 
 function reasonOf({ kind, bytes, lastedMs }: Change, dueMs: number, waitMs: number): string {
-  const effort = CHANGES[kind].noun + (bytes > 0 ? ` (${formatSize(bytes)} to copy)` : '')
+  const effort = CHANGES[kind].noun + (bytes > 0 ? ` and copying ${formatSize(bytes)}` : '')
   const cause = kind === 'split' || kind === 'merge' ? 'this load' : 'the imbalance'
   if (waitMs === 0) return `${cause} has lasted the ${durationText(dueMs)} needed to justify ${effort}`
   if (waitMs === Infinity) return `this is too little to justify ${effort}`

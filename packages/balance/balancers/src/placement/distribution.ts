@@ -167,9 +167,8 @@ export class Distribution {
     const isHigh = this.of(store) >= this.#mean
     const limit = this.#mean + allowance + (isHigh ? this.#trigger : -this.#trigger)
     const share = this.#mean + allowance
-    const percentOf = (amount: number): string => percentText(amount / Math.max(1, share))
-    const offset = `${percentOf(Math.abs(measured - share))} ${isHigh ? 'more' : 'less'}`
-    const reason = `${name} has ${offset} than its share of ${noun} (${percentOf(this.#trigger)} is tolerated)`
+    const offset = `${percentText(Math.abs(measured - share) / Math.max(1, share))} ${isHigh ? 'more' : 'less'}`
+    const reason = `${name} has ${offset} than its share of ${noun}`
     return { rule, measured, limit, reason }
   }
 }
