@@ -382,7 +382,7 @@ class LeaderPlan {
       if (this.#heldBack.has(candidate)) continue
       const measured = this.#count(store.id)
       const limit = (fewest.get(this.#zones.tierOf(store.id)) ?? measured) + 1
-      const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load)
+      const isOverloaded = this.#load.side(store.id) > 0 && this.#load.matters(load) && !this.#mustBeUneven(candidate)
       const leads = `${store.node} leads ${countText(measured, 'range')}`
       const isAlone = this.#isAloneInZone(candidate)
       if (isAlone || (!isOverloaded && measured <= limit)) {
@@ -406,6 +406,12 @@ class LeaderPlan {
         reason: this.#zoneReasons(candidate, `${excess.reason}, but ${obstacle.reason}`).join('; '),
       })
     }
+  }
+
+  /** With fewer ranges than stores, the leader of a single range exceeds the mean load wherever it is. */
+  #mustBeUneven(candidate: Candidate): boolean {
+    const hasFewRanges = this.#view.route.length < this.#counts.size && this.#count(candidate.store.id) === 1
+    return hasFewRanges && this.#obstacle(candidate, true).status === 'blocked'
   }
 
   #isAloneInZone(entry: RouteEntry): boolean {

@@ -135,6 +135,12 @@ describe('transfers', () => {
     ])
   })
 
+  test.each([1, 2])('are not reported as blocked if three nodes have only %d ranges', (ranges) => {
+    const [model, leaders] = [cluster(3, ranges), balancer('range-leader')]
+    load(model.range(1), 5_000)
+    expect(finding(leaders, model)).toMatchObject({ status: 'ok', reason: expect.stringContaining('leads 1 range') })
+  })
+
   test('of a hot key are reported as useless, not as waiting for the cool-down', () => {
     const [model, leaders] = [cluster(3, 3), balancer('range-leader')]
     load(model.range(1), 5_000)
