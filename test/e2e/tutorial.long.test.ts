@@ -55,7 +55,7 @@ withCurl('the quick start of the README works as written', async () => {
         .replace(cluster.rpcAddress('n1'), cluster.rpcAddress(killed))
         // This cluster runs none of the three MQTT services.
         .replace('4 of 4 ranges', '1 of 1 ranges')
-        .replaceAll(/(?<=led by )n2|[\d.]+s(?= left)/g, '…'),
+        .replaceAll(/(?<=led by )n2|\d+(?= s left)/g, '…'),
     )
   for (const { command, listing } of steps) {
     const check = async () => {

@@ -133,3 +133,14 @@ test('the advice to remove a pin runs as printed', async () => {
     expect(await ok(c, `${advice} -o table`)).toBe('removed 1 pin\n')
   }
 })
+
+test('on a terminal, why shows what is ok only for a single range', async () => {
+  const c = await startNodes(3)
+  await preSplit(c, 3)
+  await sleep(20_000)
+  const brief = await onTerminal(c, 'balancer why')
+  expect(brief).toMatch(/range-merge +blocked[^]*-o wide adds/)
+  expect(brief).not.toContain('replica-count')
+  for (const flag of ['--range r0', '-o wide'])
+    expect(await onTerminal(c, `balancer why ${flag}`)).toMatch(/replica-count +ok/)
+})

@@ -50,7 +50,7 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
     json,
     table: (screen) =>
       screen && json.ranges.length > 0
-        ? json.ranges.map((range) => rangeText(range, names, screen)).join('\n')
+        ? rangesText(json.ranges, names, screen)
         : table(
             ['RANGE', 'BALANCER', 'STATUS', 'RULE', 'NEXT', 'WHY'],
             rows(() => []),
@@ -62,12 +62,27 @@ export async function why(flags: ClientFlags & { range?: string }): Promise<void
   })
 }
 
+/** With several ranges, the balancers that have nothing to do are left out. */
+function rangesText(ranges: readonly RangeExplanation[], names: Names, screen: Screen): string {
+  const isShown = ({ status }: Explanation): boolean => ranges.length === 1 || status !== 'ok'
+  const tables = ranges.flatMap((range) => {
+    const balancers = range.balancers.filter(isShown)
+    return balancers.length > 0 ? rangeText({ ...range, balancers }, names, screen) : []
+  })
+  const isComplete = ranges.every(({ balancers }) => balancers.every(isShown))
+  const note = isComplete ? '' : '(--range ID or -o wide adds the balancers whose status is ok)\n'
+  return (tables.join('\n') || 'no range needs a change\n') + note
+}
+
+/** The reasons, too, give up to two minutes in seconds. */
+const showWait = (ms: number): string => (ms < 120_000 ? `${Math.ceil(ms / 1_000)} s` : showTime(ms))
+
 /** On a terminal, each range has a table of its own, which leaves more room for the sentences. */
 function rangeText({ id, leader, balancers }: RangeExplanation, names: Names, screen: Screen): string {
   const rows = balancers.map((one) => [
     one.shortName,
     one.status,
-    names.decision(one) + (one.nextAttemptInMs ? ` (${showTime(one.nextAttemptInMs)} left)` : ''),
+    names.decision(one) + (one.nextAttemptInMs ? ` (${showWait(one.nextAttemptInMs)} left)` : ''),
   ])
   const heading = `range ${names.range(id)}, ${leader ? `led by ${names.node(leader)}` : 'without a leader'}`
   return `${heading}\n${table(['BALANCER', 'STATUS', 'WHY'], rows, { screen })}`
