@@ -28,10 +28,14 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-require_root() {
-  step 'Check that this script runs as root'
-  [ "$(id -u)" = 0 ] || exit 78
+# Ends the script without a verdict, because nothing has been tested.
+lacks() {
+  trap - EXIT
+  echo "This script needs $1." >&2
+  exit 78
 }
+require_root() { [ "$(id -u)" = 0 ] || lacks root; }
+require_program() { command -v "$1" > /dev/null || lacks "$1"; }
 
 # Prints a JavaScript expression, in which `json` is the standard input.
 from_json() { node -p "const json = JSON.parse(fs.readFileSync(0, 'utf8')); $1"; }

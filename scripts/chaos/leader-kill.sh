@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Kills a leader, and measures how long writes wait until another node leads. Acknowledged writes are still there.
 . "$(dirname "$0")/common.sh"
+require_program curl
 use_local_cluster
 
 step 'Write a key'

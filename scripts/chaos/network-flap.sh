@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Needs root and iptables. Blocks a node's TCP port five times. The argument is the port, by default that of n2.
 . "$(dirname "$0")/common.sh"
+require_program iptables
 require_root
 use_local_cluster
 

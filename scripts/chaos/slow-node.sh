@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Pauses a node repeatedly, as on a machine that swaps. The other nodes are a majority and do not wait for it.
 . "$(dirname "$0")/common.sh"
+require_program curl
 use_local_cluster
 
 step 'Choose a node other than the leader'

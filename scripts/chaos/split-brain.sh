@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Pauses a leader until another is elected. When it resumes, it still acts as the leader, but must not return its old value.
 . "$(dirname "$0")/common.sh"
+require_program curl
 use_local_cluster
 
 step 'Write a key'

@@ -1,5 +1,6 @@
 /** The shell scripts in scripts/chaos. */
 import { spawnSync } from 'node:child_process'
+import { symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
@@ -14,8 +15,8 @@ const withCurl = hasCurl ? test : test.skip
 const asRoot = isRoot ? test : test.skip
 
 /** The script starts outside the clone, with endpoints in its environment that it must ignore. */
-function runScript(name: string, cluster: TestCluster) {
-  const env = { ...process.env, ...cluster.environment, BASE_KV_ENDPOINTS: 'not:an:address' }
+function runScript(name: string, cluster: TestCluster, more = {}) {
+  const env = { ...process.env, ...cluster.environment, BASE_KV_ENDPOINTS: 'not:an:address', ...more }
   const options = { env, cwd: tmpdir(), encoding: 'utf8', timeout: WITHIN_MS } as const
   const { status, stdout, stderr } = spawnSync(`${root}scripts/chaos/${name}.sh`, options)
   return { status, output: stderr + stdout }
@@ -41,3 +42,16 @@ withCurl(
   },
   WITHIN_MS,
 )
+
+test.each([
+  ['network-flap', 'iptables'],
+  ['leader-kill', 'curl'],
+])('%s.sh gives no verdict without %s', async (name, program) => {
+  await using cluster = await TestCluster.reserve()
+  for (const tool of ['bash', 'date', 'dirname', 'id']) {
+    const path = spawnSync('bash', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim()
+    symlinkSync(path, `${cluster.folder}/${tool}`)
+  }
+  const output = `This script needs ${program}.\n`
+  expect(runScript(name, cluster, { PATH: cluster.folder })).toEqual({ status: 78, output })
+})
