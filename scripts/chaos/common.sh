@@ -5,7 +5,9 @@ base_kv=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/bin/base-kv.mjs
 # A script writes only under this prefix, so that it neither overwrites a user's keys nor counts those of an earlier run.
 prefix=chaos/$(date +%s)-$$/
 
-kv() { node "$base_kv" "$@"; }
+# The commands that base-kv suggests begin with the value of `_`.
+node_as_kv() { env _="${base_kv/#"$PWD"\//./}" node "$@"; }
+kv() { node_as_kv "$base_kv" "$@"; }
 
 # Announces a step, and remembers it for the verdict.
 step() {
@@ -70,7 +72,7 @@ with_outage() {
   local url
   url=http://$(node_field "$1" admin)/kv/${prefix}probe
   shift
-  node --input-type=module - "$url" "$base_kv" "$@" << 'JS'
+  node_as_kv --input-type=module - "$url" "$base_kv" "$@" << 'JS'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -26,6 +26,7 @@ async function passes(name: string) {
   await using cluster = await TestCluster.up()
   const result = runScript(name, cluster)
   expect(result).toEqual({ status: 0, output: expect.stringMatching(/\nPASS: .*\n$/) })
+  expect(result.output).not.toContain(': base-kv ')
   if (name === 'leader-kill') expect(result.output).toMatch(/without an acknowledged write: \d+ ms\n/)
 }
 
