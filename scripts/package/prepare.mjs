@@ -10,6 +10,7 @@ import { root } from '../launch/root.mjs'
 if (process.env.npm_command !== 'ci') {
   refuseWindows()
   await ensureInstalled()
+  console.error('base-kv: building the package …')
   // Standard output belongs to npm, which prints the tarball's name there.
   const build = spawnSync(process.execPath, ['scripts/tasks/build.mjs'], { cwd: root, stdio: ['ignore', 2, 2] })
   process.exitCode = build.status ?? 1

@@ -72,7 +72,7 @@ step('npm start in a fresh clone says how much it downloads, and runs a cluster'
 })
 
 step('npm pack prints the name of the tarball, which omits unlinked sources and unreachable declarations', async () => {
-  expect(await quietly('npm pack', clone, 4)).toContain(`base-kv-${version}.tgz`)
+  expect(await quietly('npm pack', clone, 4)).toContain(`building the package …\nbase-kv-${version}.tgz`)
   const files = (await user.run('tar', ['-tzf', tarball])).split('\n')
   expect(files.filter((file) => file.includes('/src/')).length).toBeLessThan(500)
   expect(files.filter((file) => file.endsWith('.d.ts')).length).toBeLessThan(500)
