@@ -48,7 +48,7 @@ const ruleRows = shortNames.flatMap((shortName) => {
   return [...numbers, ...listSpecs].map(({ key, aliases = [], allowed, about }) => {
     const initial = ({ specs }) => {
       const spec = specs.find((one) => one.key === key)
-      return spec ? (spec.initialText ?? String(spec.initial)) : 'none'
+      return spec ? (spec.initialText ?? (shortName === 'range-split' ? 'automatic' : String(spec.initial))) : 'none'
     }
     const initials = new Set(alike.map(initial))
     const text =
@@ -119,7 +119,7 @@ kvStoreConfig:
 \`\`\`
 
 By default, a busy range is split or merged only if that would reduce the load of the busiest node. Setting a rule of \`range-split\` or
-\`range-merge\` [changes this behaviour](operations.md#change-the-rules), even if you set the value that is shown as its default.
+\`range-merge\` [changes this behaviour](operations.md#change-the-rules), even if you set the value that \`balancer list\` shows.
 The design notes have the exact conditions for [splits and merges](internals/balancing.md#splits-and-merges), and for
 [replacing a node](internals/balancing.md#outages).
 

@@ -36,7 +36,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 0.8,
     ...share,
     about:
-      'If you set this rule, a hot range is not split while the CPU usage of its leader is at least this high. The default value does not delay the automatic splitting of hot ranges.',
+      'If you set this rule, a hot range is not split while the CPU usage of its leader is at least this high.',
   },
   {
     key: 'maxIODensityPerRange',
@@ -54,7 +54,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     initial: 30_000,
     ...notNegative,
     about:
-      'A hot range is not split while accessing one key takes this many nanoseconds or more. Until you set this rule, it restricts only the splits that maxIODensityPerRange causes.',
+      'A hot range is not split while accessing one key takes this many nanoseconds or more. Until you set this rule, a limit of 30000 restricts only the splits that maxIODensityPerRange causes.',
   },
   {
     key: 'maxRangesPerStore',
