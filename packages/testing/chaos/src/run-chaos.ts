@@ -23,7 +23,7 @@ import { sharedClock } from './shared-clock.ts'
 import { longestSilence, SILENCE_MS_MAX, timesWithoutMajority } from './silence.ts'
 import { StarvationWatch } from './starvation.ts'
 import { leftOut, Surroundings } from './surroundings.ts'
-import { judge, summarize } from './verdict.ts'
+import { judge, showLeaderChanges, summarize } from './verdict.ts'
 import { watchCluster } from './watch.ts'
 import { asReads, compareWhenIdle, whyUnhealthy, waitFor } from './health.ts'
 
@@ -145,9 +145,9 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     longestSilence(requests, { fromMs, toMs }, timesWithoutMajority([...hindrances, ...starvation.hindrances]))
       ?.lastedMs ?? 0
   let availability = silence
-    ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s, for the keys that begin with ${silence.letter}`
+    ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s`
     : 'no request waited'
-  if (blamedMs > SILENCE_MS_MAX) unavailable.push(`${availability}, and the limit is ${SILENCE_MS_MAX / 1_000} s`)
+  if (blamedMs > SILENCE_MS_MAX) unavailable.push(`${availability} (key prefix "${silence?.letter}" in the histories), and the limit is ${SILENCE_MS_MAX / 1_000} s`)
   else if (silence && silence.lastedMs > SILENCE_MS_MAX) availability += ', while the machine starved the nodes'
 
   let replicas = 0
@@ -168,7 +168,7 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   broken.push(...data.violations)
   broken.push(...(await problemsInLogs(folder, cluster.nodes(), nemesis.corrupted)))
   const { operations, keys, flaws, undecided } = checkLinearizability(history)
-  note(`checked ${operations} operations on ${keys} keys: ${flaws.length} keys are not linearizable`)
+  note(`checked ${operations} operations on ${keys} keys for linearizability: ${flaws.length} violations`)
   return {
     broken: [...broken, ...flaws],
     unavailable,
@@ -204,6 +204,6 @@ function progressOf({ reports }: Load, leaderChanges: number): string {
     reports.reduce((total, report) => total + of(report), 0)
   return (
     `${sum(({ operations }) => operations)} operations, ${sum(({ unknown }) => unknown)} with unknown outcome, ` +
-    `${sum(({ refused }) => refused)} refused; ${leaderChanges} leader changes`
+    `${sum(({ refused }) => refused)} refused; ${showLeaderChanges(leaderChanges)}`
   )
 }

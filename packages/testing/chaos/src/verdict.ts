@@ -31,6 +31,8 @@ export interface Verdict {
   readonly line: string
 }
 
+export const showLeaderChanges = (count: number): string => `${count} leader ${count === 1 ? 'change' : 'changes'}`
+
 export function judge(findings: Findings): Verdict {
   const { broken, operations, leaderChanges, faults, replicas, leftOut, property = 'linearizable' } = findings
   const [first, ...others] = broken
@@ -53,7 +55,7 @@ export function judge(findings: Findings): Verdict {
   return {
     passed: true,
     line:
-      `verdict: PASS ${operations} operations ${property} through ${total} faults and ${leaderChanges} leader changes, ` +
+      `verdict: PASS ${operations} operations ${property} through ${total} faults and ${showLeaderChanges(leaderChanges)}, ` +
       `${replicas} replicas equal key by key` +
       (leftOut.length === 0 ? '' : `; SKIPPED: ${leftOut.join('; ')}`),
   }

@@ -6,7 +6,7 @@ const EVERY_MS = 400
 const DESCRIBE_TIMEOUT_MS = 1_000
 
 export interface Watch {
-  /** Observed leader changes. */
+  /** How often a range of kv.store was seen with another leader. A leader that is elected again does not count. */
   readonly leaderChanges: number
   /** How often a store was seen to have become a voter of an existing range. */
   readonly replicaMoves: number

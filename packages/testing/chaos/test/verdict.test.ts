@@ -90,3 +90,7 @@ test('operations before the first fault and after the last do not count', async 
     jest.useRealTimers()
   }
 })
+
+test('one leader change is in the singular', () => {
+  expect(judge({ ...fine, leaderChanges: 1 }).line).toContain(' 1 leader change, ')
+})
