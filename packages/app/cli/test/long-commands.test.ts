@@ -17,7 +17,7 @@ import {
 import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
 import { writeCluster } from '../src/cluster/cluster-folder.ts'
 import { identify } from '../src/cluster/process-identity.ts'
-import { run, useCluster } from './simulated-cli.ts'
+import { run, start, useCluster } from './simulated-cli.ts'
 
 // These must load after simulated-cli.ts has replaced the network.
 const { remove } = await import('../src/cluster/remove.ts')
@@ -223,4 +223,22 @@ test.each([
 ])('%s gives up on a compaction at %d bytes per ms', async (command, bytesPerMs, reason) => {
   const result = await run(await slowCompaction(bytesPerMs), command)
   expect(result).toMatchObject({ code: 1, stdout: expect.stringMatching(reason) })
+})
+
+test('status lists the copies that wait, and asks for them only while others are in flight', async () => {
+  const c = await startFilled(3, withBalancers({ 'replica-count': { replaceDeadAfterMs: 1_000 } }))
+  for (const key of ['x2', 'x3', 'x4', 'x5']) await c.client.split({ key })
+  await sleep(20_000)
+  const idle = start(c, 'status -o table')
+  await idle.result
+  expect(idle.calls.map(({ name }) => name)).not.toContain('GET /store/balancer/why')
+  using _ = slowCopies(100)
+  Object.assign(limits, { copySlotBytes: VALUE_BYTES })
+  c.named('n3').crash()
+  await sleep(20_000)
+  await c.add().start()
+  await sleep(20_000)
+  const { stdout } = await run(c, 'status -o table')
+  expect(stdout.match(/copying range/g)).toHaveLength(3)
+  expect(stdout).toMatch(/kv.store: waiting to be copied: r\d+, r\d+\n/)
 })

@@ -14,7 +14,7 @@ import { askEndpoint, bestConnectedFirst } from '../ask-endpoint.ts'
 import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, withClient } from '../client-options.ts'
 import { bestInformedFirst, type MqttOverview, withTenants } from '../mqtt-overview.ts'
-import { type Format, parseFormat, print, type Screen } from '../output/print.ts'
+import { type Format, isTable, parseFormat, print, type Screen } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { brokersTable, tenantsTable } from '../output/show-brokers.ts'
 import { briefHealth, showHealth } from '../output/show-health.ts'
@@ -24,6 +24,7 @@ import { showBytesCount, showTime } from '../output/show-units.ts'
 import { type Cell, table } from '../output/table.ts'
 import { clusterHealth, withMemberNames } from '../cluster-health.ts'
 import { asTyped } from '../program-name.ts'
+import { waitingCopies } from '../waiting-copies.ts'
 
 /** Ranges that `status` lists on a terminal. */
 const STATUS_RANGES_MAX = 10
@@ -48,6 +49,7 @@ export async function status(flags: ClientFlags): Promise<number> {
   const heading = health.services.some(({ name }) => name !== service)
     ? `Nodes and ranges of ${service} (--service selects another service):\n`
     : ''
+  const waiting = isTable(format) ? await waitingCopies(flags, health) : undefined
   const healthy = health.status !== 'unavailable'
   await print(format, {
     json: {
@@ -61,7 +63,7 @@ export async function status(flags: ClientFlags): Promise<number> {
     },
     table: (screen) =>
       [
-        showHealth(screen ? briefHealth(health, service) : health, screen),
+        showHealth(screen ? briefHealth(health, service) : health, screen, waiting),
         ...(isComplete ? [heading + nodesTable(view, health), firstRangesTable(view, service, format, screen)] : []),
         ...(mqtt ? mqttTables(mqtt, screen) : []),
       ].join('\n'),

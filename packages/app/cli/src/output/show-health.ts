@@ -9,8 +9,8 @@ import { showTime } from './show-units.ts'
 /** Maximum problems shown per problem code; `-o json` lists more. */
 const SHOWN_MAX = 8
 
-/** The summary, the problems with one hint for each kind, the nodes that are out of service, and the copies in progress. */
-export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHealth, screen: Screen | null): string {
+/** The summary, the problems with one hint for each kind, the nodes that are out of service, and the copies. */
+export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHealth, screen: Screen | null, waitingCopies: ReadonlyMap<string, readonly string[]> = new Map()): string {
   const labelled = (label: string, text: string): string =>
     label + (screen ? wrapSentence(text, screen.columns - label.length).join(`\n${' '.repeat(label.length)}`) : text)
   const lines = [labelled('', summary)]
@@ -38,6 +38,11 @@ export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHea
     lines.push(labelled('  info: ', `${service}: copying range ${shortRangeId(range)} to ${node}: ${progress}`))
   }
   if (copies.length > SHOWN_MAX) lines.push('  … and more copies; see -o json')
+  for (const [service, ids] of waitingCopies) {
+    const more = ids.length > SHOWN_MAX ? ` and ${ids.length - SHOWN_MAX} more` : ''
+    const shown = ids.slice(0, SHOWN_MAX).map((id) => shortRangeId(id))
+    lines.push(labelled('  info: ', `${service}: waiting to be copied: ${shown.join(', ')}${more}`))
+  }
   return `${lines.join('\n')}\n`
 }
 
