@@ -6,11 +6,16 @@ import type { ClientFlags } from './client-options.ts'
  * By service, the IDs of the ranges whose copy waits for those in flight. Only the balancers know them.
  * The list only annotates the output, so a failure is not an error.
  */
-export async function waitingCopies(flags: ClientFlags, { copies = [] }: ClusterHealth): Promise<Map<string, string[]>> {
+export async function waitingCopies(
+  flags: ClientFlags,
+  { copies = [] }: ClusterHealth,
+): Promise<Map<string, string[]>> {
   const waiting = new Map<string, string[]>()
   for (const store of new Set(copies.map(({ service }) => service))) {
     const why = await callAdmin({ ...flags, store }, { path: '/store/balancer/why' }).catch(() => null)
-    const ids = why?.ranges.flatMap(({ id, balancers }) => (balancers.some(({ rule }) => rule === 'copySlots') ? id : []))
+    const ids = why?.ranges.flatMap(({ id, balancers }) =>
+      balancers.some(({ rule }) => rule === 'copySlots') ? id : [],
+    )
     if (ids?.length) waiting.set(store, ids)
   }
   return waiting

@@ -101,9 +101,7 @@ test('why says how far a node is from a split for load', async () => {
   const c = await startNodes(3)
   await sleep(30_000)
   for (let i = 0; i < 150; i++) await Promise.all([c.client.get(`k${i}`), sleep(100)])
-  expect(await ok(c, 'balancer why -o table')).toMatch(
-    /the total load of n\d is [\d.]+% of what a split requires/,
-  )
+  expect(await ok(c, 'balancer why -o table')).toMatch(/the total load of n\d is [\d.]+% of what a split requires/)
 })
 
 test('load shows the errors of each interval, and counts each error code', async () => {

@@ -147,7 +147,10 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   let availability = silence
     ? `the longest outage with a healthy majority was ${(silence.lastedMs / 1_000).toFixed(2)} s`
     : 'no request waited'
-  if (blamedMs > SILENCE_MS_MAX) unavailable.push(`${availability} (key prefix "${silence?.letter}" in the histories), and the limit is ${SILENCE_MS_MAX / 1_000} s`)
+  if (blamedMs > SILENCE_MS_MAX)
+    unavailable.push(
+      `${availability} (key prefix "${silence?.letter}" in the histories), and the limit is ${SILENCE_MS_MAX / 1_000} s`,
+    )
   else if (silence && silence.lastedMs > SILENCE_MS_MAX) availability += ', while the machine starved the nodes'
 
   let replicas = 0

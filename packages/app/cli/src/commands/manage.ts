@@ -1,5 +1,13 @@
 /** range transfer, replicas, split, merge. */
-import { compareKeys, forService, KvError, receivedReason, shortRangeId, showBytes, toKvError } from '@base-kv/base/internal'
+import {
+  compareKeys,
+  forService,
+  KvError,
+  receivedReason,
+  shortRangeId,
+  showBytes,
+  toKvError,
+} from '@base-kv/base/internal'
 import { chosenPair, chosenRange, type KvClient, parseBytes, type RangeSelector } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'

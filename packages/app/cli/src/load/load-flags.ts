@@ -59,4 +59,5 @@ function concurrencyOf(flag: string, valueBytes: number): number {
  * @param text a whole percentage, with or without its sign
  * @returns a share from 0 to 1
  */
-export const parseShare = (text: string, flag: string): number => whole(text.replace(/(?<=\d)%$/, ''), flag, 0, 100) / 100
+export const parseShare = (text: string, flag: string): number =>
+  whole(text.replace(/(?<=\d)%$/, ''), flag, 0, 100) / 100

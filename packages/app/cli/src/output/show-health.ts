@@ -10,7 +10,11 @@ import { showTime } from './show-units.ts'
 const SHOWN_MAX = 8
 
 /** The summary, the problems with one hint for each kind, the nodes that are out of service, and the copies. */
-export function showHealth({ summary, problems, nodes, copies = [] }: ClusterHealth, screen: Screen | null, waitingCopies: ReadonlyMap<string, readonly string[]> = new Map()): string {
+export function showHealth(
+  { summary, problems, nodes, copies = [] }: ClusterHealth,
+  screen: Screen | null,
+  waitingCopies: ReadonlyMap<string, readonly string[]> = new Map(),
+): string {
   const labelled = (label: string, text: string): string =>
     label + (screen ? wrapSentence(text, screen.columns - label.length).join(`\n${' '.repeat(label.length)}`) : text)
   const lines = [labelled('', summary)]

@@ -35,8 +35,7 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
     aliases: ['maxCPUUsage'],
     initial: 0.8,
     ...share,
-    about:
-      'If you set this rule, a hot range is not split while the CPU usage of its leader is at least this high.',
+    about: 'If you set this rule, a hot range is not split while the CPU usage of its leader is at least this high.',
   },
   {
     key: 'maxIODensityPerRange',
