@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { LogIndex } from '@base-kv/base/internal'
+import { retainedBytes } from '@base-kv/test-kit/internal'
 import { Reads } from '../src/read/read-queue.ts'
 
 const callback = (): void => {}
@@ -29,4 +30,27 @@ test('a read waits to be batched, unless those before it came one at a time', ()
   reads.asked(++request, reads.take())
   reads.confirmed(request, 1 as LogIndex)
   expect(lone()).toBe(false)
+})
+
+test('reads that a ReadIndex round confirmed do not survive a young-generation collection', () => {
+  const reads = new Reads()
+  const bytes = retainedBytes((value, request) => {
+    reads.collect(() => value.pop())
+    reads.asked(request, reads.take())
+    reads.confirmed(request - 16, 1 as LogIndex)
+    reads.serve(1 as LogIndex, null)
+  })
+  expect(bytes).toBeLessThan(3e6)
+})
+
+test('reads that a leadership check confirmed do not survive a young-generation collection', () => {
+  const reads = new Reads()
+  const inFlight = Array.from({ length: 16 }, () => reads.takeBatch())
+  const bytes = retainedBytes((value) => {
+    reads.collectForBatch(() => value.pop())
+    inFlight.push(reads.takeBatch())
+    for (const batch of inFlight.splice(0, 1)) reads.confirmBatch(batch, 1 as LogIndex)
+    reads.serve(1 as LogIndex, null)
+  })
+  expect(bytes).toBeLessThan(3e6)
 })

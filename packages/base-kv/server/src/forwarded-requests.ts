@@ -3,7 +3,7 @@
  * times out, so they are released once their range has another leader. A former leader that still answers keeps them,
  * because after a transfer it completes or forwards them itself.
  */
-import { KvError, type StoreId, type Timers } from '@base-kv/base/internal'
+import { KvError, PendingMap, type StoreId, type Timers } from '@base-kv/base/internal'
 
 const CHECK_MS = 100
 /** The consecutive checks without an answer after which a store is silent. Together they are shorter than an election. */
@@ -23,13 +23,14 @@ export interface ForwardedRequest {
 }
 
 interface Target {
-  readonly requests: Set<ForwardedRequest>
+  readonly requests: PendingMap<number, ForwardedRequest>
   quietChecks: number
 }
 
 export class ForwardedRequests {
   readonly #timers: Timers
   readonly #targets = new Map<StoreId, Target>()
+  #lastId = 0
   /** Set exactly while there are targets. */
   #cancelCheck: (() => void) | undefined
 
@@ -37,18 +38,20 @@ export class ForwardedRequests {
     this.#timers = timers
   }
 
-  add(to: StoreId, request: ForwardedRequest): void {
+  /** @returns the ID to pass to `answered` */
+  add(to: StoreId, request: ForwardedRequest): number {
     let target = this.#targets.get(to)
-    if (!target) this.#targets.set(to, (target = { requests: new Set(), quietChecks: 0 }))
-    target.requests.add(request)
+    if (!target) this.#targets.set(to, (target = { requests: new PendingMap(), quietChecks: 0 }))
+    target.requests.set(++this.#lastId, request)
     this.#cancelCheck ??= this.#timers.after(CHECK_MS, () => this.#check())
+    return this.#lastId
   }
 
   /** @returns false if the request has been released, so that its answer must be dropped */
-  answered(to: StoreId, request: ForwardedRequest): boolean {
+  answered(to: StoreId, id: number): boolean {
     const target = this.#targets.get(to)
     if (target) target.quietChecks = 0
-    return target?.requests.delete(request) ?? false
+    return target?.requests.take(id) !== undefined
   }
 
   /** Releases no further request. */
@@ -62,8 +65,8 @@ export class ForwardedRequests {
     for (const [to, target] of this.#targets) {
       if (target.requests.size === 0) this.#targets.delete(to)
       else if (++target.quietChecks >= SILENT_CHECKS) {
-        for (const request of target.requests)
-          if ((request.leader() ?? to) !== to && target.requests.delete(request)) released.push(request)
+        for (const [id, request] of target.requests)
+          if ((request.leader() ?? to) !== to && target.requests.take(id)) released.push(request)
       }
     }
     this.#cancelCheck = this.#targets.size > 0 ? this.#timers.after(CHECK_MS, () => this.#check()) : undefined

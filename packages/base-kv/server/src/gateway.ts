@@ -21,7 +21,7 @@ import type { Range, ReadConsistency, RequestId } from '@base-kv/range/internal'
 import type { Store } from '@base-kv/store/internal'
 import { Blocked, Queued, SpansRanges } from './deferrals.ts'
 import type { Directory } from './directory.ts'
-import { type ForwardedRequest, ForwardedRequests, LeaderReplaced } from './forwarded-requests.ts'
+import { ForwardedRequests, LeaderReplaced } from './forwarded-requests.ts'
 import { type Parkable, ParkedOperations } from './parked-operations.ts'
 import { ReadAdmission, type ReadConsumer } from './read-admission.ts'
 
@@ -396,9 +396,9 @@ export class Gateway {
       const maxWaitMs = until === 0 ? (request.maxWaitMs ?? 0) : Math.max(1, Math.ceil(until - nowMs))
       wait = { maxWaitMs, waitedMs: Math.round(nowMs - sinceMs) }
     }
-    const forwarded = isRepeatable(request) ? this.#track(to, request, hops, until, reply) : null
+    const trackedId = isRepeatable(request) ? this.#track(to, request, hops, until, reply) : null
     const onReply: GatewayReply = (error, response, position) => {
-      if (forwarded && !this.#forwarded.answered(to, forwarded)) return
+      if (trackedId !== null && !this.#forwarded.answered(to, trackedId)) return
       if (!error || position !== undefined || !isRetryable(error)) reply(error, response, position)
       else this.#park({ ...request, sinceMs }, hops, until, reply, error)
     }
@@ -407,17 +407,15 @@ export class Gateway {
     if (!voter || !this.#forwarder.forward(voter, request, hops + 1, onReply, wait)) onReply(noLeader())
   }
 
-  #track(to: StoreId, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): ForwardedRequest {
+  #track(to: StoreId, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): number {
     const { store, key } = request
-    const forwarded: ForwardedRequest = {
+    return this.#forwarded.add(to, {
       leader: () => {
         const range = this.#stores.get(store)?.rangeOf(key)
         return range ? range.leader : this.#directory.leaderOfKey(store, key)
       },
       release: () => (request.write ? reply(new LeaderReplaced()) : this.#attempt(request, hops, untilMs, reply)),
-    }
-    this.#forwarded.add(to, forwarded)
-    return forwarded
+    })
   }
 
   /** A node without a replica learns of a new leader only by gossip. If the old one is gone, a voter knows sooner. */

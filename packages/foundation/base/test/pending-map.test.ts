@@ -1,6 +1,5 @@
-import { setFlagsFromString, getHeapStatistics } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { expect, test } from '@jest/globals'
+import { retainedBytes } from '@base-kv/test-kit/internal'
 import { PendingMap } from '../src/internal.ts'
 
 test('a value is taken once, also during an iteration', () => {
@@ -12,18 +11,10 @@ test('a value is taken once, also during an iteration', () => {
 })
 
 test('taken values do not survive a young-generation collection', () => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as (options?: { type: 'minor' }) => void
   const map = new PendingMap<number, number[]>()
-  const value = Array.from({ length: 1_000 }, () => 0.5)
-  collect()
-  collect()
-  const before = getHeapStatistics().used_heap_size
-  // 16 MB of values, 16 of them at a time.
-  for (let key = 0; key < 2_000; key++) {
-    map.set(key, value.slice())
+  const bytes = retainedBytes((value, key) => {
+    map.set(key, value)
     map.take(key - 16)
-  }
-  collect({ type: 'minor' })
-  expect(getHeapStatistics().used_heap_size - before).toBeLessThan(3e6)
+  })
+  expect(bytes).toBeLessThan(3e6)
 })

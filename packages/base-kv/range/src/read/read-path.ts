@@ -69,9 +69,9 @@ export class ReadPath {
   takeBatch(): ReadBatch | null {
     const { id, self, raft, closed } = this.#context
     if (closed) return null
-    const callbacks = this.#reads.takeBatch()
+    const batch = this.#reads.takeBatch()
     const fallBack = (): void => {
-      this.#reads.requeueBatch(callbacks)
+      this.#reads.requeueBatch(batch)
       if (!this.#context.closed) this.#context.schedule()
     }
     if (raft.role !== 'leader') {
@@ -85,7 +85,7 @@ export class ReadPath {
     const confirm = (followers: readonly Member[]): boolean => {
       const index = raft.confirmedReadIndex(term, followers)
       if (index === null) return false
-      this.#reads.confirmBatch(callbacks, index)
+      this.#reads.confirmBatch(batch, index)
       this.serve()
       return true
     }

@@ -2,7 +2,7 @@
  * Pending reads. They wait first for a quorum to confirm the leader, in the store's leadership check or in the range's
  * own ReadIndex round, and then for the state machine to apply the confirmed index.
  */
-import { KvError, limits, type LogIndex } from '@base-kv/base/internal'
+import { KvError, limits, type LogIndex, PendingMap } from '@base-kv/base/internal'
 import { complete } from '../write/proposals.ts'
 
 /** Called once: with an error, or with null when the state is fresh enough to answer. */
@@ -11,12 +11,15 @@ export type ReadCallback = (error: KvError | null) => void
 /** This many consecutive single-read rounds indicate that reads are not concurrent. */
 const LONE_ROUNDS = 4
 
+const takeAll = <V extends object>(map: PendingMap<number, V>): V[] => Array.from(map, ([key]) => map.take(key) as V)
+
 export class Reads {
   #collected: ReadCallback[] = []
   // Reads that wait for the store's leadership check: those not yet in a batch, and the batches in flight.
   #unbatched: ReadCallback[] = []
-  readonly #batches = new Set<readonly ReadCallback[]>()
-  readonly #asked = new Map<number, readonly ReadCallback[]>()
+  readonly #batches = new PendingMap<number, readonly ReadCallback[]>()
+  #lastBatch = 0
+  readonly #asked = new PendingMap<number, readonly ReadCallback[]>()
   // Waiting for apply; few at a time, so order does not matter.
   #confirmed: { readonly index: LogIndex; readonly callbacks: readonly ReadCallback[] }[] = []
   #count = 0
@@ -47,21 +50,22 @@ export class Reads {
     return true
   }
 
-  /** Follow with `confirmBatch` or `requeueBatch`, which do nothing after `close`. */
-  takeBatch(): readonly ReadCallback[] {
-    const callbacks = this.#unbatched
+  /** Returns the batch's number. Follow with `confirmBatch` or `requeueBatch`, which do nothing after `close`. */
+  takeBatch(): number {
+    this.#batches.set(++this.#lastBatch, this.#unbatched)
     this.#unbatched = []
-    this.#batches.add(callbacks)
-    return callbacks
+    return this.#lastBatch
   }
 
-  confirmBatch(callbacks: readonly ReadCallback[], index: LogIndex): void {
-    if (this.#batches.delete(callbacks)) this.#confirmed.push({ index, callbacks })
+  confirmBatch(batch: number, index: LogIndex): void {
+    const callbacks = this.#batches.take(batch)
+    if (callbacks) this.#confirmed.push({ index, callbacks })
   }
 
   /** Queues the reads for the next ReadIndex round. */
-  requeueBatch(callbacks: readonly ReadCallback[]): void {
-    if (this.#batches.delete(callbacks)) this.#collected = this.#collected.concat(callbacks)
+  requeueBatch(batch: number): void {
+    const callbacks = this.#batches.take(batch)
+    if (callbacks) this.#collected = this.#collected.concat(callbacks)
   }
 
   /** A read that a lease has confirmed already. */
@@ -81,10 +85,8 @@ export class Reads {
   }
 
   confirmed(request: number, index: LogIndex): void {
-    const callbacks = this.#asked.get(request)
-    if (!callbacks) return
-    this.#asked.delete(request)
-    this.#confirmed.push({ index, callbacks })
+    const callbacks = this.#asked.take(request)
+    if (callbacks) this.#confirmed.push({ index, callbacks })
   }
 
   /** Runs the reads whose index is at most `applied`, or fails them with `refusal`. */
@@ -97,10 +99,8 @@ export class Reads {
   }
 
   abort(request: number, error: KvError): void {
-    const callbacks = this.#asked.get(request)
-    if (!callbacks) return
-    this.#asked.delete(request)
-    this.#run(callbacks, error)
+    const callbacks = this.#asked.take(request)
+    if (callbacks) this.#run(callbacks, error)
   }
 
   refuse(callbacks: readonly ReadCallback[], error: KvError): void {
@@ -112,12 +112,10 @@ export class Reads {
     this.takeBatch()
     const all = [
       this.take(),
-      ...this.#batches,
-      ...this.#asked.values(),
+      ...takeAll(this.#batches),
+      ...takeAll(this.#asked),
       ...this.#confirmed.map((entry) => entry.callbacks),
     ]
-    this.#batches.clear()
-    this.#asked.clear()
     this.#confirmed = []
     for (const callbacks of all) this.#run(callbacks, error)
   }
