@@ -120,7 +120,7 @@ kvStoreConfig:
 
 By default, a busy range is split or merged only if that would reduce the load of the busiest node. Setting a rule of \`range-split\` or
 \`range-merge\` [changes this behaviour](operations.md#change-the-rules), even if you set the value that \`balancer list\` shows.
-The design notes have the exact conditions for [splits and merges](internals/balancing.md#splits-and-merges), and for
+The design notes have the conditions for [splits and merges](internals/balancing.md#splits-and-merges), and for
 [replacing a node](internals/balancing.md#outages).
 
 | Balancer | Rule | Allowed values | Default | Description |
