@@ -329,7 +329,8 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
   broker.on('subscribe', (_subscriptions, client) => handlers.subscribed(client))
   broker.on('unsubscribe', (_filters, client) => handlers.unsubscribed(client))
 
-  const [register, unregister] = [broker.registerClient.bind(broker), broker.unregisterClient.bind(broker)]
+  const register = broker.registerClient.bind(broker)
+  const unregister = broker.unregisterClient.bind(broker)
   broker.registerClient = (client) => {
     if (client.closed) return
     const previous = broker.clients[client.id]
@@ -341,7 +342,8 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
   }
 
   const { mq } = broker
-  const [on, close] = [mq.on.bind(mq), mq.close.bind(mq)]
+  const on = mq.on.bind(mq)
+  const close = mq.close.bind(mq)
   const announced: Listener = ({ topic, payload }, done) => {
     if (topic !== `$SYS/${broker.id}/new/clients`) handlers.connectedElsewhere(String(payload))
     done()

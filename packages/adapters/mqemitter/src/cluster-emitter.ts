@@ -356,7 +356,8 @@ export class ClusterEmitter {
   }
 
   #send(): void {
-    const [relay, epoch] = [this.#relay, this.#relayEpoch]
+    const relay = this.#relay
+    const epoch = this.#relayEpoch
     // Messages in flight must fit the deduplication window, because a new relay would get them all again.
     const sendLimit = Math.min(this.#sent.length, DEDUP_NUMBERS - FRAME_MESSAGES + 1)
     while (relay?.isOpen && this.#unsentAt < sendLimit) {

@@ -154,7 +154,8 @@ export class Identities<Owner> {
     const claims = [...section(value, at)]
     if (claims.length === 0) throw invalid(at, 'is empty', 'omit "claims" to accept every token of the issuer')
     return claims.flatMap(([name, expected]) => {
-      const [path, claimAt] = [[...parent, name], `${at}.${name}`]
+      const path = [...parent, name]
+      const claimAt = `${at}.${name}`
       return expected instanceof Map
         ? this.#readClaims(expected, claimAt, path)
         : { path, values: list(expected, claimAt, (item, itemAt) => this.#readClaimValue(item, itemAt)) }

@@ -96,7 +96,8 @@ export class KeySet {
   }
 
   async #load(): Promise<void> {
-    const [source, { clock, timers, log, directory }] = [this.#source, this.#deps]
+    const source = this.#source
+    const { clock, timers, log, directory } = this.#deps
     await this.restored
     const pauseMs = this.#loadedMs + LOAD_PAUSE_MS - clock.monotonicMs()
     if (pauseMs > 0) await sleep(timers, pauseMs)

@@ -24,7 +24,8 @@ export function rangeOfKey<T extends Pick<PlacedRange, 'startKey' | 'endKey'>>(
   const bytes = keyBytes(key)
   if (bytes === undefined) return undefined
   const isBefore = (bound: string) => bytes < (keyBytes(bound) ?? '')
-  let [low, high] = [0, ranges.length]
+  let low = 0
+  let high = ranges.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (isBefore(ranges[middle]?.startKey ?? '')) high = middle

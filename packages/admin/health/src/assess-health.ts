@@ -267,7 +267,8 @@ function rangeProblems(
   }
   const voters = [...new Set(range.voterSets.flat())]
   const missing = voters.filter((store) => !hasReplica(range, store))
-  const [working, required] = [voters.length - missing.length, Math.max(voters.length, target)]
+  const working = voters.length - missing.length
+  const required = Math.max(voters.length, target)
   const isSplit = !isAvailable(range) && missing.length === 0 && spareVoters(range) < 0
   const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
   const isCorrupt =
@@ -312,7 +313,8 @@ function machineProblems(survey: ServiceSurvey, machines: Machines): HealthProbl
 }
 
 function assessNodes(observation: ClusterObservation, surveys: readonly ServiceSurvey[]): NodeHealth[] {
-  const [memberships, leaderships] = [new Map<string, number>(), new Map<string, number>()]
+  const memberships = new Map<string, number>()
+  const leaderships = new Map<string, number>()
   for (const { members, leader } of surveys.flatMap(({ ranges }) => ranges)) {
     for (const store of members) memberships.set(store, (memberships.get(store) ?? 0) + 1)
     if (leader !== null) leaderships.set(leader, (leaderships.get(leader) ?? 0) + 1)
@@ -323,7 +325,8 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
     const own = members.filter(({ node }) => node === name)
     const reachable = observation.stores.filter(({ node }) => node === name)
     const sum = (counts: Map<string, number>) => own.reduce((total, { id }) => total + (counts.get(id) ?? 0), 0)
-    const [replicas, leaders] = [sum(memberships), sum(leaderships)]
+    const replicas = sum(memberships)
+    const leaders = sum(leaderships)
     const requested = observation.lifecycles?.get(name) ?? 'active'
     const isEmpty = replicas + leaders === 0 && !own.some(({ service }) => incomplete.has(service))
     const lifecycle = requested === 'decommissioning' && isEmpty ? 'decommissioned' : requested

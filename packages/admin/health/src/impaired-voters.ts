@@ -9,7 +9,8 @@ type Stores = Pick<ServiceSurvey, 'stores'>
 export function impairedVoters(range: SurveyedRange, { stores }: Stores): Map<string, Impairment> {
   const impaired = new Map<string, Impairment>()
   for (const id of range.voterSets.flat()) {
-    const [store, replica] = [stores.find((one) => one.id === id), range.replicas.get(id)]
+    const store = stores.find((one) => one.id === id)
+    const replica = range.replicas.get(id)
     if (!store || !replica || !hasReplica(range, id)) continue
     const impairment = range.leader === null ? diskImpairment(store) : voterImpairment(store, replica, range.descriptor)
     if (impairment) impaired.set(id, impairment)

@@ -60,7 +60,8 @@ function longestFailover(changes: readonly Change[]): Pick<Change, 'failover'> {
 const upNodes = ({ nodes }: Placement) => new Set(nodes.flatMap(({ name, up }) => (up ? name : [])))
 
 function* nodeChanges(before: Placement, after: Placement, departing: ReadonlySet<string>): Iterable<Change> {
-  const [was, is] = [upNodes(before), upNodes(after)]
+  const was = upNodes(before)
+  const is = upNodes(after)
   for (const { name: node, up, store, replicas } of before.nodes) {
     if (!up || is.has(node)) continue
     if (replicas === 0 && departing.has(store))
@@ -123,7 +124,8 @@ function memberChanges(old: PlacedRange, now: PlacedRange): string {
 function rangeAround({ ranges }: Placement, key: string | null): PlacedRange | undefined {
   if (key === null) return undefined
   const bytes = parseBytes(key)
-  let [low, high] = [0, ranges.length]
+  let low = 0
+  let high = ranges.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (compareKeys(parseBytes(ranges[middle]?.startKey ?? ''), bytes) < 0) low = middle + 1

@@ -94,7 +94,8 @@ export function place(survey: Survey, source: PlacementSource, previous: Placeme
     const { id, boundary, descriptor, leader, members, voterSets } = range
     const judged = judgeRange(range, survey, source)
     const available = !isUnavailable(judged)
-    const [startKey, endKey] = [boundary.start && showBytes(boundary.start), boundary.end && showBytes(boundary.end)]
+    const startKey = boundary.start && showBytes(boundary.start)
+    const endKey = boundary.end && showBytes(boundary.end)
     const before = earlier.get(id)
     // The report of a leader that was removed disappears before its successor's arrives.
     const kept = judged.availability === 'changing' && before?.endKey === endKey && before.load > 0 ? before : undefined

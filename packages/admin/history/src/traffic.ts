@@ -108,7 +108,8 @@ export class TrafficLog {
 function pointOf(atMs: number, samples: readonly Sample[]): Traffic['points'][number] {
   const merged = (kind: Kind) =>
     LATENCY_BOUNDS_MS.map((_, bucket) => samples.reduce((total, sample) => total + (sample[kind][bucket] ?? 0), 0))
-  const [reads, writes] = [merged('reads'), merged('writes')]
+  const reads = merged('reads')
+  const writes = merged('writes')
   return {
     atMs,
     reads: round(sum(samples.map((sample) => successesOf(sample, 'reads')))),
@@ -133,7 +134,8 @@ function quantile(buckets: readonly number[], share: number): number | null {
   let rank = share * sum(buckets)
   for (const [bucket, count] of buckets.entries()) {
     if (count > 0 && rank <= count) {
-      const [low, high] = [LATENCY_BOUNDS_MS[bucket - 1] ?? 0, LATENCY_BOUNDS_MS[bucket] ?? Infinity]
+      const low = LATENCY_BOUNDS_MS[bucket - 1] ?? 0
+      const high = LATENCY_BOUNDS_MS[bucket] ?? Infinity
       return high === Infinity ? low : round(low + ((high - low) * rank) / count)
     }
     rank -= count

@@ -16,7 +16,8 @@ export function addPlaygroundTools(root: Command, slot: ExitSlot): void {
     .option('--keys <n>', 'number of keys to write first', '1000')
     .action(async (flags) => {
       const { tour } = await import('./tour/tour.ts')
-      const [rounds, keys] = [whole(flags.rounds, '--rounds', 1, 1_000), whole(flags.keys, '--keys', 1, 100_000)]
+      const rounds = whole(flags.rounds, '--rounds', 1, 1_000)
+      const keys = whole(flags.keys, '--keys', 1, 100_000)
       slot.exitCode = await tour({ rounds, keys }, (text) => void process.stdout.write(text))
     })
   root.addCommand(withExamples(tour, 'tour', 'tour --rounds 3'))

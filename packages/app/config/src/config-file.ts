@@ -167,7 +167,8 @@ class Walk {
 
   #unknown(path: string, name: string, child: string, origin: Origin): KvError {
     if (this.#leaves.has(child)) {
-      const [section, leaf] = [child.slice(0, child.lastIndexOf('.')), child.slice(child.lastIndexOf('.') + 1)]
+      const section = child.slice(0, child.lastIndexOf('.'))
+      const leaf = child.slice(child.lastIndexOf('.') + 1)
       return configError(origin, `unknown key "${name}"`, `write "${section}:" and, indented below it, "${leaf}: ..."`)
     }
     const known = [...this.#leaves.keys(), ...this.#sections.keys()]

@@ -16,7 +16,8 @@ const nameOf = (hash: Uint8Array): string => Buffer.from(hash).toString('hex')
 
 /** Makes this node keep bases, up to `bytesMax`. It evicts replaced ones first, and then those stored longest ago. */
 export function serveCursorBases(gateway: Pick<Gateway, 'addStoreQuery'>, bytesMax = 16 * 1024 * 1024): void {
-  const [current, replaced] = [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()]
+  const current = new Map<string, Uint8Array>()
+  const replaced = new Map<string, Uint8Array>()
   let bytes = 0
   const take = (name: string): Uint8Array | undefined => {
     const cursor = current.get(name) ?? replaced.get(name)

@@ -9,7 +9,8 @@ import type { NodeConfig } from './config/index.ts'
 export function keyExposure({ admin, rpc, tls }: Pick<NodeConfig, 'admin' | 'rpc' | 'tls'>): KeyRoutesOptions {
   const names = { hostName: parseAddress(rpc.advertise ?? rpc.bind).host, hostNames: admin.hostNames ?? [] }
   if (typeof admin.keys === 'boolean') return { callers: admin.keys ? 'all' : 'none', ...names }
-  const [adminHost, rpcHost] = [parseAddress(admin.bind).host, parseAddress(rpc.bind).host]
+  const adminHost = parseAddress(admin.bind).host
+  const rpcHost = parseAddress(rpc.bind).host
   // 0.0.0.0 does not include IPv6.
   const isAsWide = rpcHost === adminHost || (isWildcard(rpcHost) && (rpcHost.includes(':') || !adminHost.includes(':')))
   return { callers: tls && isAsWide ? 'all' : 'local', ...names }

@@ -62,7 +62,9 @@ export class NodeDelay {
   #schedule(): () => void {
     const deps = this.#deps
     const intervalMs = INTERVAL_MIN_MS + Math.round(INTERVAL_SPREAD_MS * ((this.#count * GOLDEN_RATIO) % 1))
-    const [startMs, startCpuMs, startProcessMs] = [deps.clock.monotonicMs(), deps.cpuMs(), deps.processCpuMs()]
+    const startMs = deps.clock.monotonicMs()
+    const startCpuMs = deps.cpuMs()
+    const startProcessMs = deps.processCpuMs()
     return deps.timers.after(intervalMs, () => {
       const nowMs = deps.clock.monotonicMs()
       const waitedMs = nowMs - Math.min(startMs + intervalMs, deps.syncSinceMs())

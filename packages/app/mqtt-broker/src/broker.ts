@@ -99,7 +99,8 @@ export class Broker {
    * @throws KvError BadConfig
    */
   async start(): Promise<void> {
-    const [config, { log, credentials }] = [this.#config, this.#deps]
+    const config = this.#config
+    const { log, credentials } = this.#deps
     for (const { protocol, bind } of config.listeners) await checkAddress(`mqtt.${protocol}.bind`, bind)
     const admin = createAdminServer({ id: config.id, problem: () => this.#problem(), metrics: () => this.#scrape() })
     await this.#listen(admin, 'mqtt.admin.bind', config.adminBind)
@@ -158,7 +159,8 @@ export class Broker {
 
   #createServer(): MqttServer {
     const { sessionExpiryMs, keepAliveMaxMs = 0, disconnectOnRefusal = false, ...config } = this.#config
-    const [expirySeconds, keepAliveMaxSeconds] = [Math.ceil(sessionExpiryMs / 1_000), Math.ceil(keepAliveMaxMs / 1_000)]
+    const expirySeconds = Math.ceil(sessionExpiryMs / 1_000)
+    const keepAliveMaxSeconds = Math.ceil(keepAliveMaxMs / 1_000)
     return new MqttServer(
       { inFlightMax: IN_FLIGHT_DEFAULT, ...config, expirySeconds, keepAliveMaxSeconds, disconnectOnRefusal },
       { state: this.#cluster, emitter: this.#emitter, permissions: this.#access, events: this.#events() },
@@ -201,7 +203,8 @@ export class Broker {
   }
 
   #events(): ServerEvents {
-    const [metrics, log] = [this.#metrics, this.#clientLog]
+    const metrics = this.#metrics
+    const log = this.#clientLog
     return {
       connectArrived: ({ stream }) => this.#admission.connectArrived(stream),
       connackSent: (client, returnCode) => {

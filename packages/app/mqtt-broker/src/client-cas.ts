@@ -26,7 +26,8 @@ export class ClientCas {
    * @returns whether a CA was removed; handshakes in progress must then be aborted
    */
   update(pem: Buffer): boolean {
-    const [before, cas] = [this.#current, parseCertificates(pem)]
+    const before = this.#current
+    const cas = parseCertificates(pem)
     const identities = cas.map(
       ({ subject, publicKey }) => subject + String(publicKey.export({ type: 'spki', format: 'pem' })),
     )

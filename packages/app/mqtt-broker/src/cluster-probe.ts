@@ -27,7 +27,8 @@ export class ClusterProbe {
    * @throws KvError
    */
   async #read(): Promise<void> {
-    const [state, tenant] = [this.#state, this.#tenant]
+    const state = this.#state
+    const tenant = this.#tenant
     await Promise.all([
       state.inboxes.getSession({ tenant, client: '$probe' }),
       state.routes.list({ tenant, filter: '$probe', limit: 1 }),
@@ -40,7 +41,8 @@ export class ClusterProbe {
    * @throws KvError
    */
   async write(): Promise<void> {
-    const [state, tenant] = [this.#state, this.#tenant]
+    const state = this.#state
+    const tenant = this.#tenant
     const writes = [
       state.inboxes.unsubscribe({ tenant, client: '$probe', filters: [] }),
       state.routes.remove({ tenant, routes: [{ filter: UNUSED_TOPIC, receiver: '$probe' }] }),

@@ -122,7 +122,8 @@ const variablesOf = (specs: readonly SettingSpec[]): string[] =>
 
 /** A broker may share its environment with a node, as in the image. */
 function withoutNodeVariables(env: LoadOptions['env']): LoadOptions['env'] {
-  const [own, ofNode] = [new Set(variablesOf(brokerSchema)), new Set(variablesOf(nodeSchema))]
+  const own = new Set(variablesOf(brokerSchema))
+  const ofNode = new Set(variablesOf(nodeSchema))
   return Object.fromEntries(Object.entries(env).filter(([name]) => own.has(name) || !ofNode.has(name)))
 }
 
@@ -201,7 +202,8 @@ function defaultAdminBind({ origin }: Settings, listenerPort: number): string {
 function requireDistinctAddresses({ listeners, adminBind }: BrokerConfig, { origin }: Settings): void {
   const keys = new Map([[adminBind, 'mqtt.admin.bind']])
   for (const { protocol, bind } of listeners) {
-    const [key, other] = [`mqtt.${protocol}.bind`, keys.get(bind)]
+    const key = `mqtt.${protocol}.bind`
+    const other = keys.get(bind)
     if (other) throw configError(origin(key), `${key} and ${other} are both ${bind}`, 'give one of them another port')
     keys.set(bind, key)
   }

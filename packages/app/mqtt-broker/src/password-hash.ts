@@ -3,7 +3,8 @@ import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto'
 
 /** The binary logarithm of scrypt's N. With r = 8, a hash takes 32 MiB. */
 const COST = 15
-const [SALT_BYTES, KEY_BYTES] = [16, 32]
+const SALT_BYTES = 16
+const KEY_BYTES = 32
 /** Costs from 10 to 17, so that no file makes a login take more than 128 MiB. */
 const FORMAT = /^\$scrypt\$ln=(1[0-7]),r=8,p=1\$([A-Za-z\d+/]{22})\$([A-Za-z\d+/]{43})$/
 

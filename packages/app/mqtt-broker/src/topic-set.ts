@@ -61,7 +61,8 @@ const someCovers = (permissions: readonly Levels[], filter: Levels): boolean =>
 function overlap(a: Levels, b: Levels): boolean {
   if (a[0] !== b[0] && (isHidden(a[0] ?? '') || isHidden(b[0] ?? ''))) return false
   for (let at = 0; at < Math.max(a.length, b.length); at++) {
-    const [one, other] = [a[at], b[at]]
+    const one = a[at]
+    const other = b[at]
     if (one === '#' || other === '#') return true
     if (one === undefined || other === undefined || (one !== other && one !== '+' && other !== '+')) return false
   }

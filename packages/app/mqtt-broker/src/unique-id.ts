@@ -14,7 +14,8 @@ const ANSWER_MS = 300
  * @throws KvError BadConfig
  */
 export async function claimId(id: string, emitter: ClusterEmitter): Promise<void> {
-  const [topic, payload] = [`$SYS/${id}/id`, randomUUID()]
+  const topic = `$SYS/${id}/id`
+  const payload = randomUUID()
   let isTaken = false
   await new Promise((resolve) => {
     emitter.on(

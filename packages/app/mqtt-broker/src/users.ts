@@ -78,7 +78,8 @@ export class Users {
         return { name: kind === 'uri' ? name.slice(name.lastIndexOf('/') + 1) : name, accounts: [owner] }
       }
       case 'token': {
-        const [{ name }, accounts] = [proof.token, this.identities?.ofToken(proof.token) ?? []]
+        const { name } = proof.token
+        const accounts = this.identities?.ofToken(proof.token) ?? []
         return accounts.length > 0
           ? { name, accounts }
           : refusal(`no user matches the claims of the token of "${name}"`)

@@ -144,7 +144,8 @@ class LeaderPlan {
       else if (leaders.get(range.id)?.leader !== store.id) {
         this.#findings.add(range.id, { status: 'waiting', rule: 'leader', reason: 'the leader is changing' })
       } else if (!view.backingOff.has(range.id)) {
-        const [load, pastLoad] = [loadOf(range.id, scale), loadOf(range.id, pastScale)]
+        const load = loadOf(range.id, scale)
+        const pastLoad = loadOf(range.id, pastScale)
         const latestLoad = loadOf(range.id, 'latest')
         const isDormant =
           Math.max(load, loadOf(range.id, scale + 1), pastLoad) > DORMANT_FACTOR * latestLoad + DORMANT_FLOOR
@@ -600,7 +601,8 @@ class LeaderPlan {
       candidate: { store },
       target,
     } = transfer
-    const [measured, fewer] = [this.#count(store.id), this.#count(target)]
+    const measured = this.#count(store.id)
+    const fewer = this.#count(target)
     const reason = `${store.node} leads ${countText(measured, 'range')} and ${this.#findings.name(target)} leads ${fewer}`
     this.#transfer(transfer, { rule: 'leaderCount', measured, limit: fewer + 1, reason })
   }

@@ -61,7 +61,8 @@ export function admitCopies(moves: readonly Move[], view: CopyView, fitness: () 
     const copy = copyOf(move.command, landscape)
     return copy ? { move, copy, urgency: urgencyOf(copy) } : []
   })
-  const [obstacles, admittedMs] = [new Map<Move, Finding>(), new Map<string, number>()]
+  const obstacles = new Map<Move, Finding>()
+  const admittedMs = new Map<string, number>()
   let capacity: Capacity | undefined
   for (const proposal of proposals.toSorted((a, b) => b.urgency - a.urgency)) {
     const { move, copy } = proposal

@@ -36,7 +36,8 @@ export class HistoryExchange {
     const changed = [...texts].filter(([store, text]) => this.#received.get(store)?.text !== text)
     const nowMs = this.#deps.clock.monotonicMs()
     for (const [store, text] of changed) {
-      const [before, report] = [this.#received.get(store)?.report, decodeReport(text, nowMs)]
+      const before = this.#received.get(store)?.report
+      const report = decodeReport(text, nowMs)
       this.#received.set(store, { text, report })
       if (before && before.run !== report?.run) onLost(store, before)
     }

@@ -143,7 +143,8 @@ export class LoadRecorder {
    */
   record(replicas: Iterable<RecordedReplica>, nowMs: number): Map<RangeId, RangeStatistics> {
     const statistics = new Map<RangeId, RangeStatistics>()
-    const [led, handedOver] = [new Map<RangeId, Led>(), new Map<RangeId, Led>()]
+    const led = new Map<RangeId, Led>()
+    const handedOver = new Map<RangeId, Led>()
     const local = [...replicas]
     for (const replica of local) {
       const { id, high, isLeader } = replica

@@ -105,7 +105,8 @@ export function observeStores(history: StoreHistory | null, landscape: Landscape
 
 /** Including the one that has just ended. */
 function longestOutage({ isLive, host, sinceMs, outage }: StoreRecord, nowMs: number): Outage | undefined {
-  const [before, forMs] = [recentOutage(outage, nowMs), Math.round(nowMs - sinceMs)]
+  const before = recentOutage(outage, nowMs)
+  const forMs = Math.round(nowMs - sinceMs)
   const counts = !isLive && host !== null && forMs <= OUTAGE_MAX_MS && forMs >= (before?.forMs ?? 0)
   return counts ? { fromMs: sinceMs, forMs } : before
 }
@@ -113,7 +114,8 @@ function longestOutage({ isLive, host, sinceMs, outage }: StoreRecord, nowMs: nu
 /** Including the outage or the uptime that has just ended. One long outage is no series, so it counts only in part. */
 function downtimeUntil(record: StoreRecord, nowMs: number): Outage | undefined {
   const { isLive, host, sinceMs } = record
-  const [before, lastedMs] = [recentDowntime(record, nowMs), nowMs - sinceMs]
+  const before = recentDowntime(record, nowMs)
+  const lastedMs = nowMs - sinceMs
   if (host === null) return undefined
   const forMs = Math.round(
     (before?.forMs ?? 0) + (isLive ? -UPTIME_CREDIT * lastedMs : Math.min(lastedMs, OUTAGE_MAX_MS / 2)),

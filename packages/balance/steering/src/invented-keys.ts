@@ -8,7 +8,8 @@ export class InventedKeys {
   inside({ start, end }: Boundary, sixths: number): Uint8Array | null {
     const digits = 2 * (Math.max(start?.length ?? 0, end?.length ?? 0) + 1)
     const numberOf = (key: Uint8Array | null) => BigInt(`0x${(key ? hexOf(key) : '').padEnd(digits, '0')}`)
-    const [low, high] = [numberOf(start), end === null ? 16n ** BigInt(digits) : numberOf(end)]
+    const low = numberOf(start)
+    const high = end === null ? 16n ** BigInt(digits) : numberOf(end)
     if (high <= low) return null
     const hex = (low + ((high - low) * BigInt(sixths)) / 6n).toString(16).padStart(digits, '0')
     this.#keys.add(hex)

@@ -29,7 +29,8 @@ export function busiestHints({ stores }: Landscape, usage: ReadonlyMap<RangeId, 
   const hints = new Map([...usage].map(([id, { range }]) => [id, new Map(range.hints.map((one) => [one.type, one]))]))
   for (const replica of stores.flatMap(({ ranges }) => ranges)) {
     const byType = usage.get(replica.id)?.range.ver.high === replica.ver.high ? hints.get(replica.id) : undefined
-    const [reads, known] = [replica.hints.find(({ type }) => type === 'kv_io_query'), byType?.get('kv_io_query')]
+    const reads = replica.hints.find(({ type }) => type === 'kv_io_query')
+    const known = byType?.get('kv_io_query')
     if (reads && (!known || rateOf(reads.load) > rateOf(known.load))) byType?.set(reads.type, reads)
   }
   return new Map([...hints].map(([id, byType]) => [id, [...byType.values()]]))
@@ -141,7 +142,8 @@ const scaledLoad = (load: SplitLoad, share: number): SplitLoad => ({
 function summedHint(a: SplitHint, b: SplitHint): SplitHint {
   const busier = rateOf(a.load) >= rateOf(b.load) ? a : b
   const amounts = amountsOf(busier.load, (name) => (a.load[name] ?? 0) + (b.load[name] ?? 0))
-  const [ioDensity, keys] = [a.load.ioDensity + b.load.ioDensity, Math.min(SAMPLE_KEYS, a.load.keys + b.load.keys)]
+  const ioDensity = a.load.ioDensity + b.load.ioDensity
+  const keys = Math.min(SAMPLE_KEYS, a.load.keys + b.load.keys)
   return { ...busier, load: { ...busier.load, ...amounts, ioDensity, keys } }
 }
 

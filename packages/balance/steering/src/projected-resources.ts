@@ -24,7 +24,8 @@ export class ProjectedResources {
     this.#before = sharesOf(original)
     const isSaturated = original.stores.some(({ statistics }) => statistics['cpu.usage'] >= CPU_SHORT.merge)
     this.#busyCpuMin = isSaturated ? CPU_SHORT.split : 0
-    let [cpu, work] = [0, 0]
+    let cpu = 0
+    let work = 0
     for (const { id, statistics } of original.stores) {
       cpu += statistics['cpu.usage']
       work += this.#before.get(id)?.work ?? 0
@@ -37,7 +38,8 @@ export class ProjectedResources {
     const shares = sharesOf(placed)
     return placed.stores.map((store) => {
       const { id, statistics } = store
-      const [before, after] = [this.#before.get(id) ?? NOTHING, shares.get(id) ?? NOTHING]
+      const before = this.#before.get(id) ?? NOTHING
+      const after = shares.get(id) ?? NOTHING
       const free = upTo(statistics['disk.total'], statistics['disk.free'] + before.bytes - after.bytes)
       const needed = upTo(1, statistics['cpu.usage'] + this.#cpuPerWork * (after.work - before.work))
       const cpu = Math.max(needed, after.work > 0 ? this.#busyCpuMin : 0)

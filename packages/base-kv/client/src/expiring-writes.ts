@@ -25,7 +25,8 @@ export function encodeCompareAndSet(
   limit: ValueLimit,
 ): { request: Request; decode(reply: Uint8Array): CompareAndSetResult } {
   checkChange(change)
-  const [own, ofCall] = [lifetimeIn(change), lifetimeIn(options)]
+  const own = lifetimeIn(change)
+  const ofCall = lifetimeIn(options)
   if (own && ofCall) throw badRequest('both the change and the options have a TTL or lease', 'give one of them')
   const lifetime = own ?? ofCall
   if (!lifetime) return { request: compareAndSetRequest(key, change, limit), decode: decodeCompareAndSet }

@@ -196,7 +196,8 @@ class HeldKey implements Lock {
     this.#grant = grant
     this.#deps = deps
     this.#validity = new Validity(grant.sentMs, grant.ttlMs)
-    const [held, id] = [heldByClient.get(deps.closed) ?? new Map<string, HeldKey>(), heldId(key, revision)]
+    const held = heldByClient.get(deps.closed) ?? new Map<string, HeldKey>()
+    const id = heldId(key, revision)
     heldByClient.set(deps.closed, held.set(id, this))
     onAbort(this.signal, () => held.delete(id))
     this.#setTimers()

@@ -286,7 +286,9 @@ export class Node {
   #tearDown(): UnfinishedOperations {
     this.#dialNumber++
     const left = this.#pipeline?.close() ?? { written: [], unwritten: [] }
-    const [stream, channel, streamChannels] = [this.#stream, this.#channel, this.#streamChannels]
+    const stream = this.#stream
+    const channel = this.#channel
+    const streamChannels = this.#streamChannels
     this.#streamChannels = undefined
     this.#pipeline = undefined
     this.#stream = undefined

@@ -35,7 +35,8 @@ export class PendingRequests {
 
   add(request: PendingRequest): void {
     const { timeoutMs } = this.#deps
-    const [nowMs, nodes] = [this.#deps.nowMs(), this.#deps.nodes()]
+    const nowMs = this.#deps.nowMs()
+    const nodes = this.#deps.nodes()
     // An idle client dials no node, except the leader for this request, so idle time does not count as an outage.
     const wasQuiet = nodes.every(({ state, triedMs }) => state === 'connecting' || nowMs - triedMs >= timeoutMs)
     if (this.#requests.size === 0 && wasQuiet) this.disconnected()

@@ -148,7 +148,8 @@ export async function* streamedPages(
   const { reverse } = flags
   const consistency = toWireConsistency(options.consistency)
   const isStale = options.consistency === 'stale'
-  let [rest, left] = [span, total]
+  let rest = span
+  let left = total
   let pageSinceMs = router.nowMs
   // The leader may have moved to a node of a release without snapshots. Any other node then reads for it.
   const tried = new Set<Node>()

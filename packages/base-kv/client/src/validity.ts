@@ -55,7 +55,8 @@ export class Validity {
     if (!this.#changes.delete(renewal) || !mayBeApplied) return
     const earlier = this.#unanswered ?? renewal
     this.#changes.delete(earlier)
-    const [sentMs, ttlMs] = [Math.min(earlier.sentMs, renewal.sentMs), Math.min(earlier.ttlMs, renewal.ttlMs)]
+    const sentMs = Math.min(earlier.sentMs, renewal.sentMs)
+    const ttlMs = Math.min(earlier.ttlMs, renewal.ttlMs)
     this.#changes.set((this.#unanswered = { ...renewal, sentMs, ttlMs }), Infinity)
   }
 

@@ -87,7 +87,8 @@ export function voterImpairment(
   if (disk?.kind === 'stalled') return disk
   const limitMs = impairmentLimits.lagMs + (disk ? 2 * syncMsOf(store) : 0)
   const lag = leader.lags?.find((one) => one.store === store.id)
-  const [lagMs, lagBytes] = [lag?.ms ?? 0, lag?.bytes ?? 0]
+  const lagMs = lag?.ms ?? 0
+  const lagBytes = lag?.bytes ?? 0
   if (lagMs >= limitMs) {
     const kind = lagMs >= impairmentLimits.stalledMs ? 'stalled' : 'lagging'
     return { kind, symptom: `lags: it has not acknowledged entries that are over ${showTime(lagMs)} old` }

@@ -61,7 +61,8 @@ const HOST_LENGTH_MAX = 64
 
 function readRange(wire: v1.RangeDescriptor.$Properties): RangeDescriptor | undefined {
   const id = wire.id ?? ''
-  const [state, role] = [states.get(wire.state ?? ''), roles.get(wire.role ?? '')]
+  const state = states.get(wire.state ?? '')
+  const role = roles.get(wire.role ?? '')
   if (!parseRangeId(id) || !state || !role) return undefined
   return {
     id: id as RangeId,

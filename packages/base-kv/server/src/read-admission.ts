@@ -91,7 +91,8 @@ export class ReadAdmission {
   charge(read: AdmittedRead, answer: Uint8Array | Promise<Uint8Array>): void {
     if (!(answer instanceof Promise)) return this.#spend(answer.length)
     if (answer instanceof IdleAnswer || idleAnswers.has(answer)) return
-    const [unfinished, kind] = [this.#unfinished, kindOf(read)]
+    const unfinished = this.#unfinished
+    const kind = kindOf(read)
     if (unfinished.size === 0) this.#unfinishedSinceMs = this.#clock.monotonicMs()
     unfinished.set(kind, (unfinished.get(kind) ?? 0) + 1)
     const finish = (bytes: number): void => {

@@ -46,7 +46,8 @@ export function entriesOf(
 
 /** Bytes of keys and values in [start, end). */
 export function sizeBetween(pairs: Pairs, start: Uint8Array, end: Uint8Array): number {
-  const [from, to] = [text(start), text(end)]
+  const from = text(start)
+  const to = text(end)
   let bytes = 0
   for (const [key, value] of pairs) if (key >= from && key < to) bytes += key.length + value.length
   return bytes

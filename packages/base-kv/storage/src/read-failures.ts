@@ -26,7 +26,8 @@ export function stopOnFailedReads(
         poison.trip(database, thrown, 'reading')
       throw thrown
     }
-  const [failLog, failData] = [failing('log'), failing('data')]
+  const failLog = failing('log')
+  const failData = failing('data')
   const openView = guarded((slices?: Parameters<Engine['readView']>[0]) => data.readView(slices), failData)
   return {
     log: {

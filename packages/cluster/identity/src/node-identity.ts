@@ -165,7 +165,8 @@ export class NodeIdentity {
 
   /** Judges a process with the same cluster name, and records it as a member if it is admitted. */
   admit(peer: Hello): Admission {
-    const [host, address] = [peer.hostId ?? '', peer.address ?? '']
+    const host = peer.hostId ?? ''
+    const address = peer.address ?? ''
     if (peer.expectedNode) remember(this.#claims, address, peer)
     this.reviewClaims()
     const admission = this.#judge(peer)
@@ -312,19 +313,23 @@ export class NodeIdentity {
   #foreignServices(peer: Hello): string[] {
     const services = new Set([...this.#deps.stores.keys(), ...(peer.stores ?? []).flatMap(({ name }) => name ?? [])])
     return [...services].filter((service) => {
-      const [own, theirs] = [this.#knownEpoch(service), epochAt(peer, service)]
+      const own = this.#knownEpoch(service)
+      const theirs = epochAt(peer, service)
       return own !== null && theirs !== '' && own !== theirs
     })
   }
 
   #record(peer: Hello): void {
-    const [host, node, address] = [peer.hostId ?? '', peer.node ?? '', peer.address ?? '']
+    const host = peer.hostId ?? ''
+    const node = peer.node ?? ''
+    const address = peer.address ?? ''
     if (!/^\S{1,250}:\d{1,5}$/.test(address)) return
     const lineage = lineageOf(peer)
     const members = new Map(this.members.map((member) => [member.id, member]))
     for (const { id, name: service } of peer.stores ?? []) {
       if (!id || !service || !parseStoreId(id)) continue
-      const [known, holder] = [members.get(id), this.#holders.get(id)?.hostId]
+      const known = members.get(id)
+      const holder = this.#holders.get(id)?.hostId
       // The previous process may only be partitioned or paused.
       if (holder && holder !== host && known?.address !== address) remember(this.#blocked, holder, true)
       remember(this.#holders, id, { hostId: host, address, lineage: peer.lineage ?? null })

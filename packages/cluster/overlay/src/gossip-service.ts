@@ -47,7 +47,8 @@ export function gossipService(deps: GossipServiceDeps): ServiceTable {
   const answers: Readonly<Record<string, Handler>> = {
     [PROBE_PATH]: (_request, call) => {
       // A node that met the caller while both were empty, and then joined another cluster, must not stay its live member.
-      const [own, theirs] = [core.swim.epoch, call.get(PROBE_EPOCH)]
+      const own = core.swim.epoch
+      const theirs = call.get(PROBE_EPOCH)
       const isForeign = own !== 0n && theirs !== undefined && theirs !== String(own)
       return v1.GossipProbeReply.encode({ hostId: isForeign ? '' : host }).finish()
     },

@@ -46,14 +46,16 @@ export interface Publication {
 export function differs(a: unknown, b: unknown): boolean {
   if (typeof a === 'number' && typeof b === 'number') return differsBy(0.1, a, b)
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a !== b
-  const [left, right] = [a as Readonly<Record<string, unknown>>, b as Readonly<Record<string, unknown>>]
+  const left = a as Readonly<Record<string, unknown>>
+  const right = b as Readonly<Record<string, unknown>>
   const names = Object.keys(left)
   return names.length !== Object.keys(right).length || names.some((name) => differs(left[name], right[name]))
 }
 
 export function isReplicaDue(before: ReplicaStatistics, now: ReplicaStatistics, last: Publication): boolean {
   if (last.ageMs < PUBLISH_PAUSE_MS) return false
-  const [a, b] = [(before.statistics ?? {}) as Numbers, (now.statistics ?? {}) as Numbers]
+  const a = (before.statistics ?? {}) as Numbers
+  const b = (now.statistics ?? {}) as Numbers
   // A store receives only a few copies at a time.
   if (a.copiedBytes !== b.copiedBytes) return true
   if (isOld(last)) return differs(before, now)
@@ -86,7 +88,8 @@ const windowShare = ({ members }: Publication): number =>
   Math.min(WINDOW_SHARE.max, Math.max(LOAD_SHARE, WINDOW_SHARE.perMember * members))
 
 function hintDiffers(before: Hint, now: Hint, share: number): boolean {
-  const [a, b] = [(before.load ?? {}) as Numbers, (now.load ?? {}) as Numbers]
+  const a = (before.load ?? {}) as Numbers
+  const b = (now.load ?? {}) as Numbers
   const perSecond = ({ reads = 0, writes = 0 }: Numbers): number => ((reads + writes) * 1_000) / HINT_WINDOW_MS
   if (rateDiffers(a.rate, b.rate, share) || rateDiffers(a.sustainedRate, b.sustainedRate, share)) return true
   if (rateDiffers(perSecond(a), perSecond(b), share)) return true

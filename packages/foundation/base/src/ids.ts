@@ -65,7 +65,10 @@ export function rangeIdFromBytes(bytes: Uint8Array, offset = 0): RangeId {
   return rangeId(view.getBigUint64(0), view.getBigUint64(8))
 }
 
-const [DASH, ZERO, NINE, LETTER_A] = [0x2d, 0x30, 0x39, 0x61]
+const DASH = 0x2d
+const ZERO = 0x30
+const NINE = 0x39
+const LETTER_A = 0x61
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
 /** 16 bytes of a UUID. */

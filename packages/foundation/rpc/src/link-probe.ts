@@ -80,7 +80,8 @@ export class LinkProbe {
 
   async #probeUntilKnown(): Promise<void> {
     while (this.#isEnabled) {
-      const [host, sentMs] = [this.#host, performance.now()]
+      const host = this.#host
+      const sentMs = performance.now()
       this.#nextMs = sentMs + INTERVAL_MS
       this.#setSlowFrom(Math.min(this.#slowFromMs, sentMs + this.#slowAfterMs))
       const reply = await this.#channel

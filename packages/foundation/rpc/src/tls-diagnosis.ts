@@ -37,7 +37,8 @@ export function certificateProblem(pem: Buffer, required: CertificateRequirement
   if (leaf === undefined) return 'is not a PEM certificate'
   for (const link of links) {
     const subject = link === leaf ? '' : 'has a CA that '
-    const [from, to] = [new Date(link.validFrom), new Date(link.validTo)]
+    const from = new Date(link.validFrom)
+    const to = new Date(link.validTo)
     if (required.nowMs > to.getTime()) return `${subject}expired at ${to.toISOString()}`
     if (required.nowMs < from.getTime()) return `${subject}is not valid before ${from.toISOString()}`
   }

@@ -68,7 +68,8 @@ export async function readTlsSection(section: string, files: Partial<TlsFiles>):
     const path = files[name]
     if (path === undefined) continue
     const pem = await read(name, path)
-    const [setting, isKey] = [`${section}.${name} "${path}"`, name === 'key' || name === 'clientKey']
+    const setting = `${section}.${name} "${path}"`
+    const isKey = name === 'key' || name === 'clientKey'
     if (isKey ? pem.length === 0 : parseCertificates(pem).length === 0)
       throw new KvError('BadConfig', `${setting} is empty or is not valid PEM`, { hint })
     tls[name] = isKey ? decrypted(pem, passphrase, { setting, section, name }) : pem

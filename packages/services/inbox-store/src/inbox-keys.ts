@@ -27,7 +27,8 @@ const SUBSCRIPTION = 'f'.charCodeAt(0)
 
 /** Big-endian, so that keys sort numerically. At most 2^53. */
 function numberText(value: number): string {
-  const [high, low] = [Math.floor(value / 0x1_0000_0000), value % 0x1_0000_0000]
+  const high = Math.floor(value / 0x1_0000_0000)
+  const low = value % 0x1_0000_0000
   return wordText(high) + wordText(low)
 }
 

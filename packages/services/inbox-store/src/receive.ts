@@ -30,7 +30,8 @@ export function receive(request: v1.ReceiveRequest, keys: ClientKeys, state: Ran
   let lastToken = Math.max(stored.lastToken, request.nowMs * 1_000)
   const receipts: v1.Receipt.$Properties[] = []
   for (const asked of request.accept) {
-    const [messageId, fingerprint] = [asked.messageId ?? 0, asked.fingerprint ?? 0]
+    const messageId = asked.messageId ?? 0
+    const fingerprint = asked.fingerprint ?? 0
     if (fromLevel1.has(messageId)) {
       receipts.push({})
       continue

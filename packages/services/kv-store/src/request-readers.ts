@@ -69,7 +69,8 @@ export function readPipelineFrame(frame: Uint8Array): v1.RawPipelineRequest {
 export function refuseLongFrame(frame: Uint8Array): KvError | undefined {
   const opsMax = 2 * limits.pipelineInFlightMax
   if (frame.length <= 2 * opsMax) return undefined
-  let [ops, at] = [0, 0]
+  let ops = 0
+  let at = 0
   for (; at < frame.length && ops <= opsMax; ops++) at = fieldEnd(frame, at)
   if (at > frame.length) ops = v1.RawPipelineRequest.decode(frame).ops.length
   return ops > opsMax ? new KvError('BadRequest', `a pipeline frame has more than ${opsMax} operations`) : undefined

@@ -33,7 +33,8 @@ export class Scans {
     const { consistency, reverse } = request
     const whole = request.limit ? null : spanOf(request)
     return (page) => {
-      const [key, body] = [firstOfScan(spanOf(page), reverse), encodeScanPage({ ...page, consistency }, whole)]
+      const key = firstOfScan(spanOf(page), reverse)
+      const body = encodeScanPage({ ...page, consistency }, whole)
       const what = { store: call.storeName(), key, write: false, kind: KvQuery.scan, consistency, body, deadline: call }
       return new Promise((resolve, reject) => {
         this.#gateway.execute(what, (error, reply) => {

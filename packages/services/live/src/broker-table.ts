@@ -122,7 +122,8 @@ export class BrokerTable {
   }
 
   #isNewer(one: Entry, other: Entry): boolean {
-    const [a, b] = [one.heartbeat, other.heartbeat]
+    const a = one.heartbeat
+    const b = other.heartbeat
     if (a.startedMs === b.startedMs) return (a.sequence - b.sequence || one.state - other.state) > 0
     // Whatever the broker's clock said, a run that sends heartbeats has replaced one that does not.
     const areUnstopped = one.state <= BROKER_DOWN && other.state <= BROKER_DOWN

@@ -224,7 +224,9 @@ class Listener {
 
   #send(): void {
     this.#isDue = false
-    const [messages, nodes, programs] = [this.#messages, [...this.#nodes], this.#programs]
+    const messages = this.#messages
+    const nodes = [...this.#nodes]
+    const programs = this.#programs
     this.#messages = []
     this.#nodes = []
     this.#programs = 0

@@ -154,7 +154,8 @@ export class MatchRetained {
   }
 
   #namesBelow(levels: Levels): Promise<readonly string[] | null> {
-    const [state, prefix] = [this.#state, this.#prefix]
+    const state = this.#state
+    const prefix = this.#prefix
     return this.#memory.names.below(this.#search.tenant, levels, async function* () {
       await using view = state.readView()
       for await (const found of skipScan(viewPages(view), { prefix, walk: new OnePerName(levels), first: 2 })) {

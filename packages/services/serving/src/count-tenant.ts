@@ -67,7 +67,8 @@ function boundedCaller(store: string, { gateway, clock }: CountDeps): StateCalle
   const untilMs = clock.monotonicMs() + WITHIN_MS
   const deadline = { remainingMs: () => untilMs - clock.monotonicMs() }
   const caller = gatewayCaller(gateway, { store, clock, deadline, isInternal: true })
-  let [reads, bytes] = [0, 0]
+  let reads = 0
+  let bytes = 0
   return {
     ...caller,
     async call(call) {

@@ -46,7 +46,9 @@ export class FilterTree<T> {
       const isWild = depth > 0 || !isHidden(level)
       const next: Branch<T>[] = []
       for (const { children } of branches) {
-        const [all, any, named] = [isWild && children.get('#'), isWild && children.get('+'), children.get(level)]
+        const all = isWild && children.get('#')
+        const any = isWild && children.get('+')
+        const named = children.get(level)
         if (all) take(all)
         if (any) next.push(any)
         if (named) next.push(named)

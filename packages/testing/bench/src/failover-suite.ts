@@ -177,7 +177,8 @@ export function failoverTable({ outages, serialOutages, libraryOutages }: Failov
   const row = (fault: string, client: string, bySystem: Outages[string] = {}): string[] => [
     `${fault}: ${client}`,
     ...labels.flatMap((label) => {
-      const [all, etcd] = [bySystem[label], bySystem['etcd']]
+      const all = bySystem[label]
+      const etcd = bySystem['etcd']
       if (!all) return hasRatio(label) ? ['', ''] : ['']
       const spread = hasSpread ? ` (${count(Math.min(...all))} to ${count(Math.max(...all))})` : ''
       const cell = `${count(median(all))}${spread}`

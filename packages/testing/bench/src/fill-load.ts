@@ -51,7 +51,9 @@ export async function fillPairs(system: System, from: number, to: number): Promi
       }
     }
   }
-  let [next, slowestPutMs, slowestSmallPutMs] = [from, 0, 0]
+  let next = from
+  let slowestPutMs = 0
+  let slowestSmallPutMs = 0
   const putLarge = async (): Promise<void> => {
     while (next < to) {
       const key = keyOf(next++)

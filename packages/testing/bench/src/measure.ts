@@ -166,6 +166,7 @@ const cpuTimes = ({ nodes }: System): { nodes: number[]; mainThreads: number; ow
 function foreignCpu({ subjects, cores }: MeasureDeps): () => number {
   const nodes = subjects.flatMap(({ system }) => system.nodes)
   const foreignSeconds = (): number => busySeconds() - ownCpuSeconds() - sum(nodes.map(({ pid }) => cpuSeconds(pid)))
-  const [before, startMs] = [foreignSeconds(), performance.now()]
+  const before = foreignSeconds()
+  const startMs = performance.now()
   return () => Math.max(0, (foreignSeconds() - before) / (cores * ((performance.now() - startMs) / 1_000)))
 }

@@ -104,7 +104,8 @@ async function backUp(children: Children, { endpoints, nodes }: OurSystem) {
 async function writeDuring(client: KvClient, task: Promise<unknown>): Promise<number> {
   const value = randomBytes(256)
   const startedMs = performance.now()
-  let [isRunning, puts] = [true, 0]
+  let isRunning = true
+  let puts = 0
   const write = async (writer: number): Promise<void> => {
     for (; isRunning; puts++) await client.put(`${PREFIXES[writer % PREFIXES.length]}/w${puts % 10_000}`, value, CALL)
   }

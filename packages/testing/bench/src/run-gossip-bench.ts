@@ -47,7 +47,8 @@ export async function runGossipBench({ rounds }: BenchOptions, { say, signal }: 
   const news = typical(await measurePropagation(children, CLONE, { count: nodes, rounds: PROPAGATION_ROUNDS }))
   say(`news on ${nodes} nodes: ${ms(news.median)} ms`)
   const departures = await measureDepartures(children, CLONE, rounds)
-  const [death, leave] = [typical(departures.deathMs), typical(departures.leaveMs)]
+  const death = typical(departures.deathMs)
+  const leave = typical(departures.leaveMs)
   say(`a death is noticed after ${ms(death.median)} ms, a goodbye after ${ms(leave.median)} ms`)
   const simulated = gossipTarget.simulated.map((members) => {
     const one = { members, bytesPerSecond: idleGossipCost(members) }

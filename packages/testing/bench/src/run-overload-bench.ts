@@ -67,7 +67,8 @@ export async function runOverloadBench(
   // As long as the overload, because a short burst exceeds the rate that compaction can sustain for a minute.
   const best = { connections: CONNECTIONS, putsPerSecond: null, seconds }
   await runLoad(children, { address, inFlight: IN_FLIGHT, mark: 'warm', ...best, seconds: warmUpSeconds })
-  const [calm, wild] = [`${CONNECTIONS} connections`, `${10 * CONNECTIONS} connections, which pause when refused`]
+  const calm = `${CONNECTIONS} connections`
+  const wild = `${10 * CONNECTIONS} connections, which pause when refused`
   // Each overload runs between two baselines, because compaction work grows with the data.
   const first = await load(calm, best)
   const closed = await load(wild, { ...best, connections: 10 * CONNECTIONS })

@@ -102,7 +102,8 @@ class SnapshotSuite {
     this.#say(`snapshot: ${FIRST_FILL_BYTES / 1e6} MB of pairs are written`)
     await this.#fill(FIRST_FILL_BYTES)
     const all = await this.#replicas()
-    const [leader, away] = [all.find(({ leads }) => leads), all.find(({ leads }) => !leads)]
+    const leader = all.find(({ leads }) => leads)
+    const away = all.find(({ leads }) => !leads)
     if (!leader || !away) throw new KvError('TryLater', 'base-kv has no leader or no follower')
     const others = all.filter(({ store }) => store !== away.store)
     await this.#setVoters(others)
@@ -221,7 +222,8 @@ class SnapshotSuite {
     writers.catch(() => {})
     return {
       during: async (work: () => Promise<unknown>) => {
-        const [from, startMs] = [acknowledged, performance.now()]
+        const from = acknowledged
+        const startMs = performance.now()
         await Promise.race([work(), writers])
         const seconds = (performance.now() - startMs) / 1_000
         return { seconds, perSecond: (acknowledged - from) / seconds }

@@ -25,7 +25,8 @@ export class FaultTally {
     const faults = `node faults: ${total(this.done, false)} done, ${total(this.failed, false)} failed`
     const planned = schedule.filter(({ kind }) => isRangeChange(kind)).length
     if (planned === 0) return [faults]
-    const [done, failed] = [total(this.done, true), total(this.failed, true)]
+    const done = total(this.done, true)
+    const failed = total(this.failed, true)
     const skipped = planned - done - failed
     const reason = skipped === 0 ? '' : ' because an earlier change was still running or no range was suitable'
     const expected = failed === 0 ? '' : ' (expected while nodes are down or a range is changing)'

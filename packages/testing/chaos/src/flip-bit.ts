@@ -22,7 +22,8 @@ export async function flipBit(database: string, dice: number): Promise<FlippedBi
   for (const [number] of tables) {
     const table = tableName(number)
     const path = join(database, table)
-    const [bytes, { atime, mtimeMs }] = [await readFile(path), await stat(path)]
+    const bytes = await readFile(path)
+    const { atime, mtimeMs } = await stat(path)
     const puts = [...bytes.toString('latin1').matchAll(PUT)]
     const put = puts[dice % puts.length]
     if (put?.[1] === undefined) continue

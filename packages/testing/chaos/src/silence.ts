@@ -91,7 +91,9 @@ function* outagesOf(requests: readonly ClientRequest[]): Generator<Period> {
           ],
     )
     .sort((a, b) => a.atMs - b.atMs)
-  let [waiting, fromMs, failedMs] = [0, 0, Number.NEGATIVE_INFINITY]
+  let waiting = 0
+  let fromMs = 0
+  let failedMs = Number.NEGATIVE_INFINITY
   for (const { atMs, kind } of events) {
     if (kind === 'began') {
       if (waiting++ === 0 && atMs - failedMs > FAILURE_LASTS_MS) fromMs = atMs

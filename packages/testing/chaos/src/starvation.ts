@@ -36,12 +36,15 @@ export class StarvationWatch {
 
   /** @returns a function that gives the deadline on `performance.now()`, postponed by the starvation since this call */
   deadlineIn(ms: number): () => number {
-    const [beganMs, starvedMs] = [performance.now(), this.totalMs]
+    const beganMs = performance.now()
+    const starvedMs = this.totalMs
     return () => beganMs + Math.min(ms + this.totalMs - starvedMs, EXTENSION_FACTOR_MAX * ms)
   }
 
   sample(): void {
-    const [fromMs, toMs, before] = [this.#sampledMs, this.#deps.nowMs(), this.#waitedMs]
+    const fromMs = this.#sampledMs
+    const toMs = this.#deps.nowMs()
+    const before = this.#waitedMs
     this.#sampledMs = toMs
     this.#waitedMs = new Map()
     const lateMs = toMs - fromMs - SAMPLE_MS

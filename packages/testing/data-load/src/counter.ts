@@ -7,7 +7,8 @@ import type { Workload } from './workload.ts'
 export function sharedCounter({ client, key, check }: Workload): () => Promise<void> {
   const name = key('counter')
   const seen = new Set<number>()
-  let [started, highest] = [0, 0]
+  let started = 0
+  let highest = 0
   return async () => {
     const earlier = highest
     started++

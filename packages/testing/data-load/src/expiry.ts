@@ -42,7 +42,8 @@ export async function abandonLease({
   check,
 }: Workload): Promise<void> {
   const id = `${EXPIRING}-${random.below(2 ** 32)}`
-  const [leaseKey, bound] = [key(`${id}-lease`), key(`${id}-bound`)]
+  const leaseKey = key(`${id}-lease`)
+  const bound = key(`${id}-bound`)
   let sentMs = clock.monotonicMs()
   const { revision } = await client.txn({ writes: [{ put: { key: leaseKey, value: '', ttlMs: TTL_MS } }] })
   const lease = { key: leaseKey, revision }

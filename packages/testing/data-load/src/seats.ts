@@ -36,7 +36,8 @@ export async function incrementPair({ client, random, letters, key, check }: Wor
 
 /** Reads the counters of `incrementPair` slowly enough to conflict, so that `transact` has to pin them. */
 export async function readPair({ client, random, letters, key, check, sleep, pauseMs }: Workload): Promise<void> {
-  const [first, second] = [key('pair', letters.charAt(0)), key('pair', letters.slice(-1))]
+  const first = key('pair', letters.charAt(0))
+  const second = key('pair', letters.slice(-1))
   const isScan = random.below(2) === 0
   const sum = await (client as CurrentClient).transact(
     async (tx) => {

@@ -21,7 +21,8 @@ export const isJsonDocument = (text: string): boolean => /^\s*[{[]/.test(text) &
  */
 export function formatJson(text: string, charsMax: number): string | undefined {
   if (!isJsonDocument(text)) return undefined
-  let [formatted, depth] = ['', 0]
+  let formatted = ''
+  let depth = 0
   const newLine = () => `\n${'  '.repeat(depth)}`
   for (const [token] of text.matchAll(TOKEN)) {
     if (formatted.length > charsMax) break

@@ -37,14 +37,13 @@ export function lineEndsName({ ends }: Lines): string | undefined {
 export function editLines(before: Lines, text: string, original: Lines): Lines {
   if (text === original.text) return original
   const shorter = Math.min(before.text.length, text.length)
-  let [head, tail] = [0, 0]
+  let head = 0
+  let tail = 0
   while (head < shorter && before.text[head] === text[head]) head++
   while (head + tail < shorter && before.text.at(-1 - tail) === text.at(-1 - tail)) tail++
-  const [first, added, last] = [
-    countLines(text.slice(0, head)),
-    countLines(text.slice(head, text.length - tail)),
-    countLines(text.slice(text.length - tail)),
-  ]
+  const first = countLines(text.slice(0, head))
+  const added = countLines(text.slice(head, text.length - tail))
+  const last = countLines(text.slice(text.length - tail))
   const { ends } = before
   if (first + added + last === ends.length) return { text, ends }
   const fresh = Array<string>(added).fill(usualEnd(original))

@@ -17,7 +17,8 @@ export function viewOf(
   { measure, minutes, from, to }: HeatView,
 ): HeatMap & { readonly endKey: string | undefined } {
   const bounds = keys.map((key) => keyBytes(key) ?? '')
-  const [low, high] = [keyBytes(from ?? '') ?? '', to ? keyBytes(to) : undefined]
+  const low = keyBytes(from ?? '') ?? ''
+  const high = to ? keyBytes(to) : undefined
   const first = Math.max(
     0,
     bounds.findLastIndex((bound) => bound <= low),

@@ -25,7 +25,8 @@ export class DeltaEncoder {
     const steps: number[] = []
     const literals: Buffer[] = []
     // The ends of the last copy, in the target and in the base.
-    let [done, baseDone] = [0, 0]
+    let done = 0
+    let baseDone = 0
     let bytes = 0
     const add = (at: number, from: number, length: number): void => {
       steps.push(at - done, from - baseDone, length)
@@ -61,7 +62,9 @@ export class DeltaEncoder {
 /** @returns null if the delta does not fit the base, or gives more than `bytesMax` bytes */
 export function applyDelta(base: Uint8Array, { steps, literals }: Delta, bytesMax: number): Buffer | null {
   const parts: Uint8Array[] = []
-  let [used, from, bytes] = [0, 0, 0]
+  let used = 0
+  let from = 0
+  let bytes = 0
   for (let at = 0; at < steps.length; at += 3) {
     const [count = -1, move = 0, length = -1] = steps.slice(at, at + 3)
     from += move

@@ -90,7 +90,8 @@ export const commandRoutes = [
     ),
     async handle({ body, authorize, idempotent }) {
       const checks = (body.checks ?? []).map(toCheck)
-      const [then, otherwise] = [(body.writes ?? []).map(toWrite), (body.otherwise ?? []).map(toWrite)]
+      const then = (body.writes ?? []).map(toWrite)
+      const otherwise = (body.otherwise ?? []).map(toWrite)
       const gets = (body.gets ?? []).map(fromText)
       const keys = {
         checks: checks.map(({ keys }) => keys),

@@ -14,7 +14,8 @@ export async function deletePrefix({
   reply,
   authorize,
 }: KeyRequest<unknown>): Promise<{ deleted: number }> {
-  const [prefix, all] = [parameters.keyOrEmpty, parameters.flag('all')]
+  const prefix = parameters.keyOrEmpty
+  const all = parameters.flag('all')
   if (headers['if-match'] !== undefined || headers['if-none-match'] !== undefined)
     throw badRequest('a prefix has no revision to check', 'remove if-match and if-none-match')
   // An empty prefix is usually an unset shell variable.

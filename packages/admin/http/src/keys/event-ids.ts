@@ -67,7 +67,8 @@ export class EventIds {
 
   async #referTo(cursor: Buffer): Promise<v1.CursorReference.$Properties | null> {
     const { bases, clock } = this.#deps
-    const [base, nowMs] = [this.#base, clock.monotonicMs()]
+    const base = this.#base
+    const nowMs = clock.monotonicMs()
     const delta = base?.encoder.encode(cursor, DELTA_BYTES_MAX)
     if (base && delta) {
       if (nowMs - base.keptMs >= REFRESH_MS) {

@@ -72,7 +72,8 @@ export const listRoute = keyRoute({
     // A cursor only narrows the span that was authorized.
     if (last && reverse && (!end || compareKeys(last, end) < 0)) end = last
     if (last && !reverse && (!start || compareKeys(last, start) >= 0)) start = keyAfter(last)
-    const [request, snapshot] = [{ span: { start, end }, limit, keysOnly, reverse }, snapshotOf(parameters)]
+    const request = { span: { start, end }, limit, keysOnly, reverse }
+    const snapshot = snapshotOf(parameters)
     const page = await (snapshot
       ? pageOfSnapshot(client, snapshot, request)
       : readPage(client, request, parameters.consistency))
@@ -81,9 +82,11 @@ export const listRoute = keyRoute({
 })
 
 async function listFolders(client: CurrentClient, parameters: Parameters, request: PageRequest, after?: Uint8Array) {
-  const [delimiter, hasSizes] = [parameters.bytes('delimiter'), parameters.flag('sizes')]
+  const delimiter = parameters.bytes('delimiter')
+  const hasSizes = parameters.flag('sizes')
   if (!delimiter?.length) throw badRequest('the delimiter is missing or empty', 'use delimiter=/')
-  const [snapshot, { consistency }] = [snapshotOf(parameters), parameters]
+  const snapshot = snapshotOf(parameters)
+  const { consistency } = parameters
   const scan: Scanner = (range) =>
     snapshot ? snapshotCalls(client).pages(snapshot, checkScan(range)) : client.scanPages(range, { consistency })
   const limit = hasSizes ? Math.min(request.limit, MEASURED_ROWS_MAX) : request.limit

@@ -70,7 +70,9 @@ async function tally(
   span: Boundary | null,
   { keysMax, bytesMax, keysOnly }: { keysMax: number; bytesMax: number; keysOnly: boolean },
 ): Promise<{ keys: number; bytes: number; rest: Boundary | null }> {
-  let [keys, bytes, keyBytes] = [0, 0, 0]
+  let keys = 0
+  let bytes = 0
+  let keyBytes = 0
   if (!span || bytesMax <= 0) return { keys, bytes, rest: span }
   for await (const page of scan({ ...boundsOf(span), limit: keysMax + 1, keysOnly })) {
     for (const { key, value } of page) {

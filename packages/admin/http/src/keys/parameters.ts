@@ -81,13 +81,16 @@ export class Parameters {
   get keyOrEmpty(): Uint8Array {
     // The router also accepts an absolute URL, and escapes in the prefix.
     if (!this.#path.startsWith(KEY_PREFIX)) throw badRequest('the path is not in its usual form', 'use /kv/KEY')
-    const [inPath, inQuery] = [percentDecode(this.#path.slice(KEY_PREFIX.length)), this.bytes('key')]
+    const inPath = percentDecode(this.#path.slice(KEY_PREFIX.length))
+    const inQuery = this.bytes('key')
     if (inPath.length > 0 && inQuery) throw badRequest('the key is given twice', 'use /kv/KEY or /kv/?key=KEY')
     return inQuery ?? inPath
   }
 
   get span(): KeySpan {
-    const [prefix, start, end] = [this.bytes('prefix'), this.bytes('start'), this.bytes('end')]
+    const prefix = this.bytes('prefix')
+    const start = this.bytes('start')
+    const end = this.bytes('end')
     if (end?.length === 0) throw badRequest('end is empty, so no key can match', 'omit it for no upper bound')
     return { ...(prefix && { prefix }), ...(start && { start }), ...(end && { end }) }
   }

@@ -41,7 +41,8 @@ export const valueRoutes = [
     answers: bytesSchema,
     type: BYTES_TYPE,
     async handle({ parameters, headers, reply, authorize, valueSizes }) {
-      const [{ key, consistency }, snapshot] = [parameters, snapshotOf(parameters)]
+      const { key, consistency } = parameters
+      const snapshot = snapshotOf(parameters)
       const entry = await valueSizes.read(key, (traffic) => {
         const client = authorize((user) => user.hasKey('read', DEFAULT_STORE, key), traffic)
         return snapshot ? snapshotCalls(client).get(snapshot, key, true) : read(client, key, consistency)
@@ -76,7 +77,8 @@ export const valueRoutes = [
     answers: named('PutResult', record({}, { revision: integer('Also in the ETag; absent at feature level 1') })),
     async handle(request) {
       const { parameters, body: value, reply, idempotent } = request
-      const [{ key }, leaseKey] = [parameters, parameters.bytes('lease')]
+      const { key } = parameters
+      const leaseKey = parameters.bytes('lease')
       const [ttlMs, other] = [parameters.durationMs('ttl'), parameters.integer('ttl_ms')].filter(
         (ms) => ms !== undefined,
       )

@@ -28,7 +28,8 @@ export const watchRoute = keyRoute({
   answers: Type.String(),
   type: EVENTS_TYPE,
   async handle({ parameters, headers, reply, authorize, onInterrupt, eventIds }) {
-    const [key, { span }] = [parameters.bytes('key'), parameters]
+    const key = parameters.bytes('key')
+    const { span } = parameters
     if (key && Object.keys(span).length > 0) throw badRequest('both a key and a span are given', 'watch one of them')
     const isAllowed = (user: User): boolean =>
       key ? user.hasKey('read', DEFAULT_STORE, key) : user.hasSpan('read', DEFAULT_STORE, intervalOf(span))

@@ -31,7 +31,8 @@ export async function brokerProblem({ admin }: ClusterBroker): Promise<string | 
 
 export async function localBroker(folder: string, broker: ClusterBroker): Promise<LocalBroker> {
   const { name, mqtt, admin } = broker
-  const [alive, paused] = [isAlive(broker), isPaused(broker)]
+  const alive = isAlive(broker)
+  const paused = isPaused(broker)
   const problem = alive && !paused ? await brokerProblem(broker) : null
   return {
     name,

@@ -146,7 +146,8 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
   let certainMs = performance.now()
   let why = ''
   let shown = ''
-  let [leastHeld, hasProgressed] = [Infinity, true]
+  let leastHeld = Infinity
+  let hasProgressed = true
   const moveSome = async (): Promise<boolean> => {
     const observation = await observe(client)
     const node = findNode(needCluster(folder), name)

@@ -41,7 +41,8 @@ export async function superviseMachine(
   const keepRunning = async (config: NodeConfig, number: number): Promise<void> => {
     const node = config.node.name
     for (let pauseMs = 0; !stopping.signal.aborted;) {
-      const [spawned, startMs] = [spawnOne(config, number, file), performance.now()]
+      const spawned = spawnOne(config, number, file)
+      const startMs = performance.now()
       running.set(node, spawned)
       spawned.child.ref()
       log.info('started a node', { node, pid: spawned.pid, rpc: config.rpc.bind, admin: config.admin.bind })

@@ -280,7 +280,8 @@ const hasData = (folder: string, cluster: ClusterFile): boolean =>
   cluster.nodes.some((node) => existsSync(dataPath(folder, node.name)))
 
 function nextSteps(folder: string, cluster: Omit<ClusterFile, 'boot' | 'place'>, { view }: LocalCluster): string {
-  const [endpoints, data] = [endpointsFlag(cluster), dataFlag(folder)]
+  const endpoints = endpointsFlag(cluster)
+  const data = dataFlag(folder)
   const ports = (cluster.brokers ?? []).map(({ mqtt }) => portOf(mqtt))
   const hasSpareVoter = view?.ranges.every(({ voters, votersUp }) => 2 * (votersUp - 1) > voters.length)
   const kill = hasSpareVoter ? `  ${programName()} cluster kill leader${data}\n` : ''

@@ -101,7 +101,8 @@ export async function restore(directory: string, flags: RestoreFlags): Promise<v
     restoreMachine(sourceOf(directory, signal), local, { verify: progress('read', signal), load }, cluster),
   )
   const names = local.map(({ node }) => node.name)
-  const [listed, unlisted] = [names.filter((name) => places.has(name)), names.filter((name) => !places.has(name))]
+  const listed = names.filter((name) => places.has(name))
+  const unlisted = names.filter((name) => !places.has(name))
   const outcome = cluster
     ? `restored the share of ${listed.join(', ')} (${showBytesCount(loadedBytes)}) into ${config.dataDir}; start the nodes when all are restored`
     : `restored into ${config.dataDir}; start ${config.node.name}, and the other nodes with empty data directories and bootstrap.expect 0`

@@ -63,7 +63,8 @@ async function follow(api: UpgradeApi, first: UpgradeStatus, deadlineMs: number)
       services.every(({ name, unavailable, ranges, upgradedRanges }) =>
         unavailable ? skipped.includes(name) : upgradedRanges === ranges,
       ))
-  let [status, shown] = [first, '']
+  let status = first
+  let shown = ''
   while (!isFinished(status)) {
     const progress = summary(status)
     if (performance.now() >= deadlineMs) {

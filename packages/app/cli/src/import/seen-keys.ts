@@ -43,7 +43,8 @@ export class SeenKeys {
   }
 
   #grow(): void {
-    const [keys, contents] = [this.#keys, this.#contents]
+    const keys = this.#keys
+    const contents = this.#contents
     this.#keys = new BigUint64Array(GROWTH * keys.length)
     this.#contents = new BigUint64Array(GROWTH * keys.length)
     for (const [from, id] of keys.entries()) {

@@ -54,7 +54,8 @@ export async function spreadPrefix(client: KvClient, prefix: string): Promise<Ui
   const recorded = new Set(await recordedStarts(client, prefix))
   const prefixes: Uint8Array[] = [own]
   const claim = async ({ start, end }: Span): Promise<void> => {
-    const [copy, hex] = [join(start, prefix), Buffer.from(start).toString('hex')]
+    const copy = join(start, prefix)
+    const hex = Buffer.from(start).toString('hex')
     const afterCopy = prefixEnd(copy)
     if (!afterCopy || !isWithin(afterCopy, start, end)) return
     const others = recorded.has(hex)

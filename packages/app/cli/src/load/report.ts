@@ -63,7 +63,8 @@ export async function runAndReport(workload: Workload, report: Report, signal: A
 
 function errorSummary({ errorsByCode, firstErrorMs, lastErrorMs }: Workload, startMs: number): string {
   const codes = [...errorsByCode].sort(([, a], [, b]) => b - a).map(([code, count]) => `${count} ${codeWord(code)}`)
-  const [from, to] = [Math.floor((firstErrorMs - startMs) / 1_000), Math.ceil((lastErrorMs - startMs) / 1_000)]
+  const from = Math.floor((firstErrorMs - startMs) / 1_000)
+  const to = Math.ceil((lastErrorMs - startMs) / 1_000)
   return `the errors (${codes.join(', ')}) occurred between ${from} s and ${to} s into the run`
 }
 

@@ -70,7 +70,8 @@ export async function issueCertificate(request: CertificateRequest, issuer?: Key
 
 async function openIssuer(issuer: KeyPair, nowMs: number) {
   try {
-    const [certificate, key] = [new X509Certificate(issuer.cert), createPrivateKey(issuer.key)]
+    const certificate = new X509Certificate(issuer.cert)
+    const key = createPrivateKey(issuer.key)
     if (!certificate.ca) throw new Error('the certificate is not a CA')
     if (!certificate.checkPrivateKey(key)) throw new Error('the key does not match the certificate')
     if (Date.parse(certificate.validTo) <= nowMs) throw new Error('it has expired')

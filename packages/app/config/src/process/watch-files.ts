@@ -17,8 +17,11 @@ export interface FollowedFiles {
  * or on the time. Calls never overlap.
  */
 export function followFiles(paths: readonly string[], timers: Timers, load: () => Promise<boolean>): FollowedFiles {
-  let [loaded, previous] = ['', '']
-  let [isStopped, isPolling, isRequested] = [false, false, false]
+  let loaded = ''
+  let previous = ''
+  let isStopped = false
+  let isPolling = false
+  let isRequested = false
   const poll = async (): Promise<void> => {
     isPolling = true
     const hash = createHash('sha256')

@@ -71,7 +71,8 @@ export class MqttClients {
       this.#deps.monitor.list().flatMap((one) => (one.tenant === tenant && one.state !== 'up' ? one.id : [])),
     )
     const sessions: v1.ListedSession.$Properties[] = []
-    let [from, last] = [after ? prefixEnd(entityKey(tenant, nameText(after))) : null, after]
+    let from = after ? prefixEnd(entityKey(tenant, nameText(after))) : null
+    let last = after
     for (let left = SESSION_PAGES_MAX; left > 0; left--) {
       const page = await this.#deps.inboxes().listSessions({ tenant, from })
       for (const one of page.sessions ?? []) {

@@ -83,7 +83,8 @@ export function settingsOfNode(machine: Settings, number: number): Settings {
   const { get, origin } = machine
   if (get('node.processes') === null) return machine
   const name = get<string | null>('node.name') ?? (hostname().split('.')[0] as string)
-  const [bind, seeds] = [get<string>('rpc.bind'), get<readonly string[]>('cluster.seeds')]
+  const bind = get<string>('rpc.bind')
+  const seeds = get<readonly string[]>('cluster.seeds')
   const advertise = get<string | null>('rpc.advertise') ?? (isUnspecified(bind) ? ownAddress(name, bind, seeds) : null)
   const shifted = (address: string | null): string | null => address && derivedAddress(address, number)
   const dataDir = join(get('dataDir'), OTHER_NODES, String(number))

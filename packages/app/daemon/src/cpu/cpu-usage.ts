@@ -39,7 +39,9 @@ export class CpuUsage {
 
   #scheduleSample(): () => void {
     const deps = this.#deps
-    const [startMs, busyMs, cpuMs] = [deps.clock.monotonicMs(), deps.loopBusyMs(), deps.processCpuMs()]
+    const startMs = deps.clock.monotonicMs()
+    const busyMs = deps.loopBusyMs()
+    const cpuMs = deps.processCpuMs()
     return deps.timers.after(SAMPLE_MS, () => {
       this.limitCores = deps.limitCores()
       const usedMs = Math.max(deps.loopBusyMs() - busyMs, (deps.processCpuMs() - cpuMs) / this.limitCores)

@@ -102,7 +102,8 @@ export function lifecycleWrites(
   const known = new Set(members.map(({ id }) => id))
   const free = slots.filter(({ node, request }) => !requests.has(node) && !request?.stores.some((id) => known.has(id)))
   // A completed decommission still keeps its node out if that returns, so cancelled requests go first.
-  const [cancelled, completed] = [free.filter(({ request }) => !request), free.filter(({ request }) => request)]
+  const cancelled = free.filter(({ request }) => !request)
+  const completed = free.filter(({ request }) => request)
   const writes = new Map<string, Uint8Array>()
   for (const [node, request] of requests) {
     const keys = slots.flatMap((slot) => (slot.node === node ? slot.key : []))

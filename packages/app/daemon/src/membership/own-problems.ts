@@ -22,7 +22,8 @@ export function expiryProblems(
   chain: readonly X509Certificate[],
   nowMs: number,
 ): HealthProblem[] {
-  const [[leaf], first] = [chain, firstToExpire(chain)]
+  const [leaf] = chain
+  const first = firstToExpire(chain)
   if (!leaf || !first) return []
   const expiryMs = expiryMsOf(first)
   if (expiryMs - nowMs >= EXPIRY_NEAR_MS) return []

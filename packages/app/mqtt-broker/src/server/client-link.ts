@@ -257,7 +257,8 @@ export class ClientLink implements Link, ServerClient {
   }
 
   #changeExpiry(packet: mqtt.IDisconnectPacket): Error | null {
-    const [{ sessionExpirySeconds }, before] = [propertiesOf(packet), this.requestedSession]
+    const { sessionExpirySeconds } = propertiesOf(packet)
+    const before = this.requestedSession
     if (sessionExpirySeconds === undefined || !before) return null
     if (before.expirySeconds === 0 && sessionExpirySeconds > 0) {
       return violation('disconnect sets a session expiry interval, but connect had none')

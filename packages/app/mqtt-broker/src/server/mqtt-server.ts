@@ -63,7 +63,8 @@ export class MqttServer {
   #isClosed = false
 
   constructor(options: ServerOptions, deps: ServerDeps) {
-    const [{ tenant, queueMax, dropOldest, expirySeconds }, { state, emitter, permissions, events }] = [options, deps]
+    const { tenant, queueMax, dropOldest, expirySeconds } = options
+    const { state, emitter, permissions, events } = deps
     this.#options = options
     this.#deps = deps
     const sessions = new Sessions({ tenant, queueMax, dropOldest, expirySeconds }, state)
@@ -159,7 +160,8 @@ export class MqttServer {
   }
 
   #host(): Host {
-    const [{ id, heartbeatMs }, { emitter, permissions, events }] = [this.#options, this.#deps]
+    const { id, heartbeatMs } = this.#options
+    const { emitter, permissions, events } = this.#deps
     const linkOf = (client: Client): ClientLink => client as ClientLink
     return {
       id,
@@ -197,7 +199,8 @@ export class MqttServer {
   }
 
   #groups(sessions: Sessions): GroupMembers {
-    const [{ id, tenant }, { state, events }] = [this.#options, this.#deps]
+    const { id, tenant } = this.#options
+    const { state, events } = this.#deps
     return new GroupMembers(id, {
       tenant,
       state,

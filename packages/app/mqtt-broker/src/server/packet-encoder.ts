@@ -9,7 +9,9 @@ export const MQTT_5 = 5
 /** In each direction. */
 export const TOPIC_ALIASES_MAX = 64
 
-const [MESSAGE_EXPIRY, SUBSCRIPTION_IDENTIFIER, TOPIC_ALIAS] = [0x02, 0x0b, 0x23]
+const MESSAGE_EXPIRY = 0x02
+const SUBSCRIPTION_IDENTIFIER = 0x0b
+const TOPIC_ALIAS = 0x23
 const ACK_HEADERS: Readonly<Record<string, number>> = { puback: 0x40, pubrec: 0x50, pubrel: 0x62, pubcomp: 0x70 }
 const REASON_STRING_MAX = 256
 /** What an MQTT string should not contain. */
@@ -124,7 +126,8 @@ const varintBytes = (value: number): number => (value < 0x80 ? 1 : value < 0x400
 
 /** @returns the offset after it */
 export function writeVarint(bytes: Buffer, value: number, from: number): number {
-  let [at, rest] = [from, value]
+  let at = from
+  let rest = value
   for (; rest >= 0x80; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80
   bytes[at] = rest
   return at + 1

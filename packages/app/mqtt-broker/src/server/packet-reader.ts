@@ -99,7 +99,8 @@ export class PacketReader {
   }
 
   #endPacket(): void {
-    const [head, length] = [this.#head, this.#length]
+    const head = this.#head
+    const length = this.#length
     this.#header = []
     this.#length = 0
     this.#left = this.#head = null

@@ -38,7 +38,8 @@ import {
 } from './server-types.ts'
 
 const SUBSCRIPTION_REFUSED = 0x80
-const [RETAINED_ALWAYS, RETAINED_IF_NEW] = [0, 1]
+const RETAINED_ALWAYS = 0
+const RETAINED_IF_NEW = 1
 
 export interface SubscriptionsDeps {
   readonly options: ServerOptions
@@ -132,7 +133,8 @@ export class Subscriptions {
   }
 
   async unsubscribe({ messageId = 0, unsubscriptions }: mqtt.IUnsubscribePacket): Promise<void> {
-    const [link, { groups, sessions }] = [this.#link, this.#deps]
+    const link = this.#link
+    const { groups, sessions } = this.#deps
     const seen = new Set<string>()
     const granted = unsubscriptions.map((filter) => {
       const member = memberOf(filter, link)
@@ -221,7 +223,8 @@ export class Subscriptions {
    * @throws if the cluster has failed
    */
   async #establish(requests: readonly Request[]): Promise<void> {
-    const [link, { groups, events }] = [this.#link, this.#deps]
+    const link = this.#link
+    const { groups, events } = this.#deps
     const started = requests.filter(({ error }) => !error)
     const joined = new Map<string, Route>()
     const start = async (one: Request): Promise<void> => {

@@ -114,7 +114,8 @@ export class BoundaryRelief {
   meanWork(leaders: readonly StoreId[], voters: readonly StoreId[], measure: LoadMeasure): number {
     const loads = this.#at(measure)
     const most = Math.max(...leaders.map((id) => loads.of(id, 0)))
-    let [work, speed] = [0, 0]
+    let work = 0
+    let speed = 0
     const tiers = leaders.map((id) => this.#zones.tierOf(id))
     for (const id of new Set([...this.#mayLead, ...voters])) {
       if (!tiers.includes(this.#zones.tierOf(id))) continue

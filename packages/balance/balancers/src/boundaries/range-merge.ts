@@ -119,7 +119,8 @@ function pinned(
 
 /** What prevents a merge whatever the load is. */
 function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
-  const [{ end }, { start }] = [left.boundary, right.boundary]
+  const { end } = left.boundary
+  const { start } = right.boundary
   if (end === null || start === null || compareKeys(end, start) !== 0) {
     return { status: 'waiting', rule: 'leader', reason: 'an adjacent range has no leader' }
   }
@@ -132,7 +133,8 @@ function fixedObstacle({ left, right }: Pair, view: View): Finding | null {
   if (fanOut) return fanOut
   const leaderPin = view.pins?.leaders.get(right.range.id)
   if (leaderPin) return pinned(leaderPin, 'leader', right)
-  const [a, b] = [levelOf(left.range), levelOf(right.range)]
+  const a = levelOf(left.range)
+  const b = levelOf(right.range)
   if (a === b && !(view.isDefaulted && a < featureLevels.defaultMerges)) return null
   return {
     status: 'blocked',

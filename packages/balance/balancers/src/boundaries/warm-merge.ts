@@ -49,7 +49,8 @@ export class WarmMerges {
   private constructor(view: View, pairs: readonly Pair[]) {
     this.#lastedMaxMs = view.rules.coldForMs as number
     if (pairs.length === 0) return
-    const [boundaries, defaults] = [new BoundaryRelief(view), new SplitDefaults(view)]
+    const boundaries = new BoundaryRelief(view)
+    const defaults = new SplitDefaults(view)
     for (const { left, right } of pairs) {
       const [a, b] = [left, right].map(({ range }) => rangeUsage(view.landscape).get(range.id)) as [
         RangeUsage,

@@ -137,7 +137,8 @@ export class Imbalances {
 function withReport(observed: Imbalance, reported: Timestamps): Imbalance {
   if (![KEYS.over, KEYS.under, KEYS.even].some((key) => reported.has(key))) return observed
   const sinceMs = reported.get(observed.side > 0 ? KEYS.over : observed.side < 0 ? KEYS.under : KEYS.even)
-  const [renewedMs, endMs] = [reported.get(KEYS.renewed), reported.get(KEYS.end)]
+  const renewedMs = reported.get(KEYS.renewed)
+  const endMs = reported.get(KEYS.end)
   const backOff =
     renewedMs === undefined || endMs === undefined ? null : { forMs: wholeSeconds(endMs - renewedMs), renewedMs }
   // The store raises its back-off at the moment when a move becomes due, so others cannot wait for its report.

@@ -21,7 +21,8 @@ export interface LoadPolicy extends BackOffPolicy {
   readonly kind: ChangeKind
 }
 
-const [SECOND, HOUR] = [1_000, 3_600_000]
+const SECOND = 1_000
+const HOUR = 3_600_000
 
 /** A transfer is cheap, so leaders follow any load that lasts a minute. The first back-off still allows that. */
 export const TRANSFER_POLICY: LoadPolicy = {
@@ -166,7 +167,8 @@ export class LoadGate {
 
   /** Stores near the edge of the band join a correction that is due anyway. */
   #lastedMs(from: StoreId, to: StoreId): number {
-    const [over, under] = [this.#imbalances.lastedMs(from, 1), this.#imbalances.lastedMs(to, -1)]
+    const over = this.#imbalances.lastedMs(from, 1)
+    const under = this.#imbalances.lastedMs(to, -1)
     return over === null && under === null ? (this.#correctingMs ?? 0) : Math.max(over ?? 0, under ?? 0)
   }
 

@@ -53,7 +53,8 @@ export function payoff(change: Change): Payoff {
   const lastedMs = change.lastedMs / waitFactor
   const fullCost = (load * pauseMs) / SECOND + (bytes / MIB) * COPY_COST_PER_MIB
   const cost = Math.min(fullCost, dueMaxMs === Infinity ? Infinity : (relief * (dueMaxMs - delayMs)) / SECOND)
-  const [measured, limit] = [Math.round((relief * Math.max(0, lastedMs - delayMs)) / SECOND), Math.round(cost)]
+  const measured = Math.round((relief * Math.max(0, lastedMs - delayMs)) / SECOND)
+  const limit = Math.round(cost)
   const dueMs = delayMs + (SECOND * cost) / relief
   const waitMs = dueMs > lastedMaxMs ? Infinity : waitFactor * Math.max(0, Math.ceil(dueMs - lastedMs))
   const figures = { benefit: measured, cost: limit, copiedBytes: bytes }

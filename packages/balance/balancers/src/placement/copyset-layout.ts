@@ -163,7 +163,8 @@ export class CopysetLayout {
  * ABCDE gives ABC, ADE, BDE and CDE.
  */
 function evenCover(stores: readonly StoreId[], size: number): Copyset[] {
-  const [first, rest] = [stores.slice(0, size), stores.slice(size)]
+  const first = stores.slice(0, size)
+  const rest = stores.slice(size)
   if (rest.length === 0) return [first]
   if (rest.length >= size) return [first, ...evenCover(rest, size)]
   return [first, ...evenCover(first, size - rest.length).map((part) => [...part, ...rest])]

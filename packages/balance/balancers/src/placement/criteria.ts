@@ -51,7 +51,8 @@ const criteria: readonly Criterion[] = [
     name: 'diskSpace',
     isStrict: true,
     rank(placement, store, { range }) {
-      const [{ headroom }, { bytes }] = [placement, placement.weightsOf(range)]
+      const { headroom } = placement
+      const { bytes } = placement.weightsOf(range)
       return headroom.isCrowded(store, bytes) ? headroom.fill(store, bytes) : 0
     },
     veto(placement, { range }, { from, to }) {
@@ -81,7 +82,8 @@ const criteria: readonly Criterion[] = [
   {
     name: 'fluctuation',
     veto(placement, { range }, { from, to }) {
-      const [more, fewer] = [placement.votersOn(from) / from.length, placement.votersOn(to) / to.length]
+      const more = placement.votersOn(from) / from.length
+      const fewer = placement.votersOn(to) / to.length
       return isNearlyEven(more, fewer) && placement.isFluctuating(range) ? FLUCTUATING : null
     },
   },
@@ -133,7 +135,8 @@ export function firstImbalance(
 }
 
 function sharedDomain(placement: PlacementFacts, giver: Giver, free: readonly StoreId[]): Swap | undefined {
-  const [{ domains }, { voters }] = [placement, giver]
+  const { domains } = placement
+  const { voters } = giver
   for (const from of domains.isShared ? voters : []) {
     const better = free.filter((id) => domains.change(voters, from, id) < 0)
     const to = better.find((id) => placement.veto(giver, from, id, 'domains') === null) ?? better[0]

@@ -104,7 +104,8 @@ export class Placement implements PlacementFacts {
     this.#roomyInNeed = where((store) => !capacityProblem(store, view))
     const bytes = new Map<StoreId, number>()
     for (const store of landscape.stores) {
-      const [problem, evacuation] = [rebalanceProblem(store, view), evacuationProblem(store, view)]
+      const problem = rebalanceProblem(store, view)
+      const evacuation = evacuationProblem(store, view)
       if (problem) this.problems.set(store.id, problem)
       if (evacuation) this.evacuating.set(store.id, evacuation)
       if (!this.#steady.has(store.id)) continue
@@ -127,7 +128,8 @@ export class Placement implements PlacementFacts {
       if (weights.bytes > 0) for (const store of [...voters, ...learners]) add(bytes, store, weights.bytes)
     }
     const { stores } = landscape
-    const [hasOldNode, knowsHeadroom] = [!supportsCosts(stores), supportsHeadroom(stores)]
+    const hasOldNode = !supportsCosts(stores)
+    const knowsHeadroom = supportsHeadroom(stores)
     const bytesPerStore = [...bytes.values()].reduce((a, b) => a + b, 0) / Math.max(1, bytes.size)
     const headroom = (this.headroom = this.#headroomOf(knowsHeadroom ? bytesPerStore : 0))
     this.bytes = new Distribution(BYTES, bytes, replicas, hasOldNode ? undefined : diskWeights(stores, bytes))
@@ -352,7 +354,8 @@ export class Placement implements PlacementFacts {
 
   /** 1 if a store has more voters than its share, -1 if fewer, otherwise 0. */
   countSide(store: StoreId): number {
-    const [count, share] = [this.votersOf(store), this.#currentShare()]
+    const count = this.votersOf(store)
+    const share = this.#currentShare()
     return hasMore(count, share) ? 1 : hasLess(count, share) ? -1 : 0
   }
 
@@ -386,7 +389,8 @@ export class Placement implements PlacementFacts {
     const from = this.learnerToDrop(learners)
     const to = this.forLearner(id, [...voters, ...learners])
     if (from === undefined || to === undefined) return undefined
-    const [a, b] = [this.learnersOf(from), this.learnersOf(to)]
+    const a = this.learnersOf(from)
+    const b = this.learnersOf(to)
     const weights = this.weightsOf(id)
     if (a - b <= 1 || !weighings.every((by) => this[by].allows(from, to, weights[by]))) return undefined
     return {
@@ -433,7 +437,8 @@ export class Placement implements PlacementFacts {
   }
 
   countEvidence(from: StoreId, to: StoreId): Evidence {
-    const [measured, fewer] = [this.votersOf(from), this.votersOf(to)]
+    const measured = this.votersOf(from)
+    const fewer = this.votersOf(to)
     return {
       rule: 'voterCount',
       measured,

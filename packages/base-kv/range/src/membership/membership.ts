@@ -268,7 +268,8 @@ export class Membership {
 function targetOf(step: RepairStep, { config }: RaftStatus): ReplicaTarget {
   const { store, voter } = step.repair
   const others = (members: readonly Member[]) => members.map((one) => one.store).filter((one) => one !== store)
-  const [voters, learners] = [others(config.voters), others(config.learners)]
+  const voters = others(config.voters)
+  const learners = others(config.learners)
   if (step.kind === 'remove') return { voters, learners }
   return voter ? { voters: [...voters, store], learners } : { voters, learners: [...learners, store] }
 }

@@ -245,7 +245,8 @@ export class SnapshotsOut {
  * @returns whether it has keys that were not sent before
  */
 function advances({ sent }: Open, { space, pairs }: SnapshotPairs): boolean {
-  const [last, before] = [pairs.at(-1)?.[0], sent.get(space)]
+  const last = pairs.at(-1)?.[0]
+  const before = sent.get(space)
   if (!last || (before && compareKeys(last, before) <= 0)) return false
   sent.set(space, last)
   return true

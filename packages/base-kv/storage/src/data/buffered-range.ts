@@ -269,7 +269,8 @@ export class BufferedRange implements RangeData {
   }
 
   #mayChange(memtable: Memtable, { start, end }: Boundary): boolean {
-    const [from, to] = [start ? keyText(start) : '', end && keyText(end)]
+    const from = start ? keyText(start) : ''
+    const to = end && keyText(end)
     return this.#stored.segments.some(({ slot }) => memtable.slots.get(slot)?.mayChange(from, to))
   }
 

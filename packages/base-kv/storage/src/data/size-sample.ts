@@ -88,7 +88,8 @@ export class SizeSample {
 
   /** The samples of the keys before `splitKey`, and of the others. */
   split(splitKey: string): [SizeSample, SizeSample] {
-    const [left, right] = [new SizeSample(), new SizeSample()]
+    const left = new SizeSample()
+    const right = new SizeSample()
     left.isComplete = right.isComplete = this.isComplete
     left.#thresholdBytes = right.#thresholdBytes = this.#thresholdBytes
     for (const [key, size] of this.#sizes) (key < splitKey ? left : right).set(key, size)

@@ -76,7 +76,9 @@ export interface FileName {
 /** Visits a file's frames in order, continuing past corruption. */
 export function readFrames(bytes: Uint8Array, { first, salt }: FileName, visit: (frame: Frame) => void): FileEnd {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  let [last, at, next] = [0, 0, first]
+  let last = 0
+  let at = 0
+  let next = first
   let [corruption, hidesRecords]: [string | null, boolean] = [null, false]
   const found = (what: string, records: boolean): void => {
     corruption ??= `frame at ${at}: ${what}`
@@ -116,7 +118,8 @@ function frameAt(file: Buffer, at: number, salt: number): Frame | typeof CUT_OFF
   const recordsAt = entriesAt + file.readUInt32BE(at + 4)
   const end = recordsAt + file.readUInt32BE(at + 8)
   if (end > file.length) return CUT_OFF
-  const [entries, records] = [file.subarray(entriesAt, recordsAt), file.subarray(recordsAt, end)]
+  const entries = file.subarray(entriesAt, recordsAt)
+  const records = file.subarray(recordsAt, end)
   const areEntriesIntact = crc32(entries) === file.readUInt32BE(at + 24)
   const areRecordsIntact = crc32(records) === file.readUInt32BE(at + 28)
   return {

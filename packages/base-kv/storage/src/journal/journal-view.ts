@@ -75,7 +75,8 @@ export class JournalView implements LogView {
     const records = this.#records({ start, end })
     const entries = (): Generator<Item> => this.#entries(numbersOf(start), numbersOf(end), reverse)
     const isBefore = ({ key }: Item): boolean => Buffer.compare(key, logKeys.entries.start) < 0
-    const [before, after] = [records.filter(isBefore), records.filter((item) => !isBefore(item))]
+    const before = records.filter(isBefore)
+    const after = records.filter((item) => !isBefore(item))
     if (reverse) yield* after.reverse()
     else yield* before
     yield* entries()

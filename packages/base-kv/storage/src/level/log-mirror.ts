@@ -82,7 +82,8 @@ function replicaVersion(key: Uint8Array, value: Uint8Array): string {
 }
 
 async function copyRecords(from: Engine, to: Engine): Promise<Pair[]> {
-  const [records, stale] = [await readRecords(from), await readRecords(to)]
+  const records = await readRecords(from)
+  const stale = await readRecords(to)
   const batch = to.batch()
   for (const [key] of stale) batch.del(key)
   for (const [key, value] of records) batch.put(key, value)

@@ -122,7 +122,8 @@ export class UndoLog {
     const { start, end, limit, reverse } = request
     if (!this.#isSorted) this.#keys.sort()
     this.#isSorted = true
-    const [from, to] = [firstFrom(this.#keys, keyText(start)), firstFrom(this.#keys, keyText(end))]
+    const from = firstFrom(this.#keys, keyText(start))
+    const to = firstFrom(this.#keys, keyText(end))
     const keys = reverse
       ? this.#keys.slice(Math.max(from, to - limit), to).reverse()
       : this.#keys.slice(from, Math.min(to, from + limit))

@@ -166,7 +166,9 @@ export function encodeInstalling(range: RangeId, record: InstallingRecord): Uint
 
 export function decodeInstalling(range: RangeId, bytes: Uint8Array): InstallingRecord {
   const reader = decodeRecord(`the installation of range ${range}`, VERSION, logKeys.installing(range), bytes)
-  const [replica, slot, snapshot] = [replicaId(reader.u64()), reader.u64(), readSnapshot(reader)]
+  const replica = replicaId(reader.u64())
+  const slot = reader.u64()
+  const snapshot = readSnapshot(reader)
   return { replica, slot, snapshot, newHardState: reader.u8() === 0 ? null : readHardState(reader) }
 }
 
@@ -179,7 +181,8 @@ function writeHardState(writer: ByteWriter, { term, commit, vote }: HardState): 
 }
 
 function readHardState(reader: ByteReader): HardState {
-  const [at, commit] = [term(reader.u64()), logIndex(reader.u64())]
+  const at = term(reader.u64())
+  const commit = logIndex(reader.u64())
   return { term: at, commit, vote: reader.u8() === 0 ? null : readMember(reader) }
 }
 
@@ -205,7 +208,9 @@ function snapshotBytes(snapshot: SnapshotMeta): Uint8Array {
 }
 
 function readSnapshot(reader: ByteReader): SnapshotMeta {
-  const [index, at, config] = [logIndex(reader.u64()), term(reader.u64()), decodeConfig(reader.bytes())]
+  const index = logIndex(reader.u64())
+  const at = term(reader.u64())
+  const config = decodeConfig(reader.bytes())
   if (config === undefined) throw new KvError('Corrupt', 'a stored configuration is malformed')
   return { index, term: at, config }
 }

@@ -104,8 +104,11 @@ export class ManifestEdits implements Manifest {
   }
 
   #addTable(reader: VarintReader): void {
-    const [level, number] = [reader.number(), reader.number()]
-    const [size, first, last] = [reader.number(), reader.bytes(), reader.bytes()]
+    const level = reader.number()
+    const number = reader.number()
+    const size = reader.number()
+    const first = reader.bytes()
+    const last = reader.bytes()
     if (first.length < KEY_SUFFIX) return void (this.corruption = 'a key is too short')
     // Copies, because a view would keep the whole file in memory.
     const keys = {

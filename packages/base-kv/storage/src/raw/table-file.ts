@@ -68,7 +68,9 @@ export function readEntries(stored: Buffer): Pair[] | undefined {
   let key: Uint8Array = new Uint8Array(0)
   while (!reader.atEnd) {
     // A key is stored as the length of the prefix that it shares with the previous key, and the rest.
-    const [shared, restLength, valueLength] = [reader.number(), reader.number(), reader.number()]
+    const shared = reader.number()
+    const restLength = reader.number()
+    const valueLength = reader.number()
     const rest = reader.raw(restLength)
     key = shared === 0 ? rest : Buffer.concat([key.subarray(0, shared), rest])
     entries.push([key, reader.raw(valueLength)])

@@ -75,7 +75,8 @@ export class TableReader implements AsyncDisposable {
   async #firstFault(blocks: readonly BlockHandle[], pace?: Pace): Promise<string | null> {
     let buffer = Buffer.alloc(0)
     // The part of the file that is in the buffer.
-    let [start, end] = [0, 0]
+    let start = 0
+    let end = 0
     for (const { offset, size } of blocks) {
       const blockEnd = offset + size + TRAILER
       if (blockEnd > this.#size - FOOTER) return `block at ${offset} reaches over the end`

@@ -84,7 +84,8 @@ export class ProposalRounds {
   }
 
   #sum(): { readonly waiting: number; readonly ready: number } {
-    let [waiting, ready] = [0, 0]
+    let waiting = 0
+    let ready = 0
     for (const { driver } of this.#writing) {
       waiting += driver.writes.waiting
       ready += driver.writes.ready

@@ -38,7 +38,9 @@ export class SnapshotHolder {
   locate({ key, open: request }: v1.SnapshotLocate, reader: RangeReader, replica: KvReplica | null): Uint8Array {
     const { store, open, node } = this.#deps
     const { boundary } = reader
-    const [own, span, maxAgeMs] = [toSpan(boundary), toSpan(request?.span), request?.maxAgeMs ?? 0]
+    const own = toSpan(boundary)
+    const span = toSpan(request?.span)
+    const maxAgeMs = request?.maxAgeMs ?? 0
     if (!holds(own, toKey(key))) throw outside()
     const refusal = open.refusal(maxAgeMs)
     const location = { store: store.id, boundary, refusal }
@@ -58,7 +60,8 @@ export class SnapshotHolder {
   /** @throws KvError TryLater */
   async hold({ id, open: request, holdMs }: v1.SnapshotHold): Promise<Uint8Array> {
     const { store, open, node } = this.#deps
-    const [span, maxAgeMs] = [toSpan(request?.span), request?.maxAgeMs ?? 0]
+    const span = toSpan(request?.span)
+    const maxAgeMs = request?.maxAgeMs ?? 0
     const ranges = [...store.ranges].filter(
       (one) => one.isLeader && one.boundary && overlaps(toSpan(one.boundary), span),
     )

@@ -54,7 +54,8 @@ export async function takeSnapshot(
     if (waitMs > 0) await sleep(timers, waitMs)
 
     const stores = [...new Set(locations.map(({ store }) => storeId(store)))]
-    const [id, sinceMs] = [randomUUID(), clock.monotonicMs()]
+    const id = randomUUID()
+    const sinceMs = clock.monotonicMs()
     try {
       return await holdAndConfirm({ id, open, holdMs, stores }, caller, deps)
     } catch (thrown) {

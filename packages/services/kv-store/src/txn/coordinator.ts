@@ -124,7 +124,8 @@ export class TxnCoordinator {
   async #prepare({ store, deadline, sinceMs }: GatewayRequest, routed: RoutedTxn): Promise<Prepared> {
     const { gateway, clock } = this.#deps
     const unavailable = this.#unavailable
-    let [failures, startedMs] = [0, 0]
+    let failures = 0
+    let startedMs = 0
     const deps: AttemptDeps = {
       // Every prepare of every attempt queues with the age of the transaction.
       caller: new Caller(gateway, store, deadline, sinceMs ?? clock.monotonicMs()),

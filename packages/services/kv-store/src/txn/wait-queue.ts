@@ -145,10 +145,8 @@ export class WaitQueue {
   proposing({ writes, reads, spans = [], bytes = 0 }: CommandClaim): void {
     const atMs = this.#deps.clock.monotonicMs()
     if (atMs - this.#reviewedMs >= REVIEW_MS) this.#dropLostPrepares(atMs)
-    const [shared, exclusive] = [
-      { isWrite: false, atMs },
-      { isWrite: true, atMs },
-    ]
+    const shared = { isWrite: false, atMs }
+    const exclusive = { isWrite: true, atMs }
     this.#proposedBytes = bytes + (this.hasProposed ? this.#proposedBytes : 0)
     for (const key of reads) this.#proposed.set(key, shared)
     for (const key of writes) this.#proposed.set(key, exclusive)

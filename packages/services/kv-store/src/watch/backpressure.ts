@@ -131,7 +131,8 @@ export class Backpressure {
 
   /** The events of one applied entry. */
   recorded(events: readonly HistoryEvent[]): void {
-    const [first, last] = [events[0], events.at(-1)]
+    const first = events[0]
+    const last = events.at(-1)
     if (!first || !last || this.#readers.size === 0) return
     const keys = events.map(({ key }) => key).sort()
     for (const reader of this.#readers.values()) {

@@ -69,7 +69,8 @@ export class StoredQueue {
 
   async #advance(round: Round): Promise<v1.DeliverReply.$Properties> {
     if (performance.now() >= this.#level1UntilMs) {
-      const [remove, release] = [round.remove.map((one) => one.sequence), round.release.map((one) => one.sequence)]
+      const remove = round.remove.map((one) => one.sequence)
+      const release = round.release.map((one) => one.sequence)
       try {
         const request = { ...this.#owned, ...round, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
         return this.#check(await this.#inboxes.deliver(request))
@@ -114,7 +115,8 @@ export class StoredQueue {
   }
 
   async #advanceAtLevel1({ remove, release, from, limit }: Round): Promise<v1.DeliverReply.$Properties> {
-    const [owned, inboxes] = [this.#owned, this.#inboxes]
+    const owned = this.#owned
+    const inboxes = this.#inboxes
     const replies = await Promise.all([
       ...remove.map(({ messageId, origin }) => inboxes.acknowledge({ ...owned, ...(origin ?? { messageId }) })),
       ...release.map(({ messageId }) => inboxes.update({ ...owned, messageId, packet: PUBREL })),
@@ -123,7 +125,8 @@ export class StoredQueue {
     if (limit === 0) return { next: from }
     const { messages, isEnd } = this.#check(await inboxes.fetch({ ...owned, limit, after: from > 0 ? from - 1 : null }))
     const identify = async (message: v1.QueuedMessage.$Properties) => {
-      const [sequence, packet] = [message.sequence ?? 0, message.packet ?? null]
+      const sequence = message.sequence ?? 0
+      const packet = message.packet ?? null
       if (message.messageId != null) return { sequence, packet, messageId: message.messageId, dup: true }
       const origin = { broker: message.broker ?? '', brokerCounter: message.brokerCounter ?? 0 }
       const reply = await inboxes.update({

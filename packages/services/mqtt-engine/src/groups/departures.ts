@@ -74,8 +74,11 @@ export class Departures implements GroupUpkeep {
   beginScan(): DeparturesScan | null {
     const { broker, detector } = this.#deps
     if (!detector.isCoordinator) return null
-    const [rulesVersion, permitted] = [broker.access?.rulesVersion(), new Set<string>()]
-    const [before, cleared, ofDeadBrokers] = [this.#cleared, new Set<string>(), new Set<string>()]
+    const rulesVersion = broker.access?.rulesVersion()
+    const permitted = new Set<string>()
+    const before = this.#cleared
+    const cleared = new Set<string>()
+    const ofDeadBrokers = new Set<string>()
     return {
       visit: async ({ client, session }) => {
         if (!client || !session) return
@@ -148,7 +151,9 @@ export class Departures implements GroupUpkeep {
 
   async #removeIfGone(route: Route): Promise<void> {
     const { state, sessions, detector, members, notices } = this.#deps
-    const [{ tenant }, client, broker] = [sessions.options, route.receiver ?? '', brokerOf(route)]
+    const { tenant } = sessions.options
+    const client = route.receiver ?? ''
+    const broker = brokerOf(route)
     if (!broker) return members.removeIfGone(route)
     if (!detector.isDead(broker)) return
     const { session } = await sessions.read(client)

@@ -109,7 +109,9 @@ export class MemberStates {
 
   /** Never rejects. */
   async of(route: Route): Promise<MemberState> {
-    const [broker, client, incarnation] = [brokerOf(route), route.receiver ?? '', route.incarnation ?? 0]
+    const broker = brokerOf(route)
+    const client = route.receiver ?? ''
+    const incarnation = route.incarnation ?? 0
     const isLeaving = this.#deps.isLeaving(client)
     // A clean member lives only as long as its broker.
     if (broker) return withoutQueue(isLeaving ? 'uncertain' : this.#presenceAt(broker))
@@ -168,7 +170,8 @@ export class MemberStates {
       return withoutQueue('absent')
     }
     const { detachedMs, queueMax, dropOldest, qos12 } = found.session
-    const [broker, capacity] = [found.session.broker ?? '', queueMax ?? 0]
+    const broker = found.session.broker ?? ''
+    const capacity = queueMax ?? 0
     const isAttached = !detachedMs || detector.hidesConnections(broker)
     return {
       presence: isAttached ? this.#presenceAt(broker) : 'offline',

@@ -46,7 +46,8 @@ export function takeBatch<Item extends { readonly bytes: number }>(
   items: Item[],
   fits: (item: Item) => boolean = () => true,
 ): Item[] {
-  let [count, bytes] = [0, 0]
+  let count = 0
+  let bytes = 0
   for (const item of items) {
     bytes += item.bytes
     if ((!fits(item) || bytes > BATCH_BYTES || count === BATCH_MESSAGES) && count > 0) break

@@ -71,7 +71,8 @@ export function readProperties(bytes: Buffer, kind: string): readonly [ReadPrope
   const forwarded: Buffer[] = []
   while (cursor.at < cursor.bytes.length) {
     // A longer encoding is invalid [MQTT-1.5.5-1], and must not be forwarded to subscribers.
-    const [start, id] = [cursor.at, cursor.take(1).readUInt8()]
+    const start = cursor.at
+    const id = cursor.take(1).readUInt8()
     const spec = SPECS[id]
     if (!spec || spec.in?.includes(kind) === false) throw malformed(`${kind} cannot have property ${id}`)
     if (spec.type !== 'pair' && seen.has(id)) throw violation(`${kind} has property ${id} twice`)

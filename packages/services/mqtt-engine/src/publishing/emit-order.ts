@@ -35,7 +35,8 @@ export class EmitOrder {
    * @returns resolves once they may be emitted, which must follow at once
    */
   async after(stored: Promise<void>): Promise<void> {
-    const [earlier, { promise, resolve }] = [this.#emitted, withResolvers()]
+    const earlier = this.#emitted
+    const { promise, resolve } = withResolvers()
     this.#emitted = promise
     if (performance.now() >= this.#strictUntilMs) await within(WAIT_MAX_MS, stored)
     else await stored

@@ -124,7 +124,8 @@ export class Inbound {
 
   /** Completes the requests before the first that fails, then throws its error. */
   async #publish(batch: readonly Request[], session: InboundSession): Promise<void> {
-    const [broker, { client }] = [this.#broker, this.#link]
+    const broker = this.#broker
+    const { client } = this.#link
     const valid = (): readonly Request[] => {
       const failed = batch.findIndex(({ error }) => error)
       return failed < 0 ? batch : batch.slice(0, failed)

@@ -56,7 +56,8 @@ export class Publisher {
     // The application may republish a message that it has received.
     if (properties?.retainedVersion) packet.properties = { ...properties, retainedVersion: undefined }
     if (properties?.expirySeconds) packet.messageExpiry = Date.now() + properties.expirySeconds * 1_000
-    const [id, bytes] = [publishIds.get(given), sizeOf(given)]
+    const id = publishIds.get(given)
+    const bytes = sizeOf(given)
     const one: Publication = { given, packet, id, bytes, client, done, routes: [], stale: [], overflowed: [] }
     const isHeartbeat = topic === `$SYS/${broker.id}/heartbeat`
     if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) {

@@ -58,7 +58,8 @@ export class StoredReceipts implements Receipts {
   }
 
   async begin(release: number[], accept: Incoming[]): Promise<Receipt[]> {
-    const [owned, inboxes] = [this.#owned, this.#inboxes]
+    const owned = this.#owned
+    const inboxes = this.#inboxes
     // Always try level 2 first: another broker may already have stored receipts there.
     const reply = await inboxes.receive({ ...owned, release, accept }).catch(async (thrown: unknown) => {
       if (!isUnsupported(thrown)) throw thrown

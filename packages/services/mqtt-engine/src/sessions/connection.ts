@@ -86,7 +86,8 @@ export class Connection {
 
   attach(session: AttachedSession): void {
     this.#session = session
-    const [{ owned, isClean, exchanges, queue }, { inboxes, throttle }] = [session, this.#deps]
+    const { owned, isClean, exchanges, queue } = session
+    const { inboxes, throttle } = this.#deps
     const stored = isClean
       ? null
       : {
@@ -123,7 +124,9 @@ export class Connection {
 
   /** Called after CONNACK. Resolves when the first page of the backlog is sent. */
   async start(): Promise<void> {
-    const [session, outbound, early] = [this.#session, this.#outbound, this.#early]
+    const session = this.#session
+    const outbound = this.#outbound
+    const early = this.#early
     if (!session || !outbound || !early) return
     this.#early = null
     this.#hasLeftEarly = session.isClean && (this.#hasDisconnected || Boolean(this.link.isLingering))

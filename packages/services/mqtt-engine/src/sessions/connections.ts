@@ -131,11 +131,9 @@ export class Connections {
   }
 
   async #takeOver(connection: Connection, will: Packet | null): Promise<void> {
-    const [broker, { sessions, life, wills, notices, throttle }, { client, requestedSession }] = [
-      this.#broker,
-      this.#deps,
-      connection.link,
-    ]
+    const broker = this.#broker
+    const { sessions, life, wills, notices, throttle } = this.#deps
+    const { client, requestedSession } = connection.link
     if (client.closed) return
     const asked = requestedSession ?? life.requestOf(client)
     const read = () => throttle.run(() => Promise.all([sessions.read(client.id), wills.find(client.id)]))
@@ -176,7 +174,8 @@ export class Connections {
     found: v1.GetSessionReply.$Properties,
     untilMs: number,
   ): Promise<void> {
-    const [broker, { sessions, wills }] = [this.#broker, this.#deps]
+    const broker = this.#broker
+    const { sessions, wills } = this.#deps
     let owner: string | undefined = firstOwner
     for (let ms = POLL_MS; owner !== undefined && owner !== broker.id && performance.now() < untilMs; ms *= 1.5) {
       await sleep(Math.min(ms, Math.max(0, untilMs - performance.now())))
@@ -191,7 +190,8 @@ export class Connections {
 
   async #cleanUp(connection: Connection, requestedWill: Packet | null): Promise<void> {
     const ended = await connection.ended()
-    const [{ life, wills, inboxes, requestScan, throttle }, { session, link }] = [this.#deps, connection]
+    const { life, wills, inboxes, requestScan, throttle } = this.#deps
+    const { session, link } = connection
     if (!session) return
     const reassigned = this.#deps.jobs.reassign(link.client.id, connection.unfinishedJobs)
     // A failed attempt to resume must not leave an absent client without any will.

@@ -95,7 +95,8 @@ export class SessionLife {
    */
   async attach(to: Client, asked: SessionRequest, found: Found): Promise<AttachedSession> {
     const { state, sessions } = this.#deps
-    const [{ options }, client] = [sessions, to.id]
+    const { options } = sessions
+    const client = to.id
     const principal = this.#broker.access?.principalOf(to)
     const resumes = this.resumes(asked, found)
     const isClean = !resumes && asked.expirySeconds === 0

@@ -58,7 +58,8 @@ export class TakeoverNotices {
    * @returns whether it has waited for an answer, so that the session may have changed
    */
   async send(client: string, session: v1.Session.$Properties, endsSession: boolean): Promise<boolean> {
-    const [{ broker, detector }, owner] = [this.#deps, session.broker ?? '']
+    const { broker, detector } = this.#deps
+    const owner = session.broker ?? ''
     const notice = { payload: Buffer.from(client), replaces: versionText(session.version), endsSession }
     // A clean session counts as detached for as long as it exists.
     if (!detector.handsOver(owner) || (session.detachedMs && !isCleanSession(session))) {

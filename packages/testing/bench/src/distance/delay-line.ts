@@ -8,7 +8,9 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 
 const DEVICE = 'far'
 const PACKET_BYTES_MAX = 2_048
-const [SOURCE_AT, DESTINATION_AT, ADDRESS_BYTES] = [12, 16, 4]
+const SOURCE_AT = 12
+const DESTINATION_AT = 16
+const ADDRESS_BYTES = 4
 /** Node.js has no ioctl. This is TUNSETIFF with IFF_TUN and IFF_NO_PI, on the standard input. */
 const ATTACH = `ioctl(STDIN, 0x400454ca, my $request = pack("a16 S x22", "${DEVICE}", 0x1001)) or die $!`
 

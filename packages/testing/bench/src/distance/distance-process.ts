@@ -52,7 +52,8 @@ async function measure(system: System): Promise<DistanceRun['latenciesMs']> {
   const leaderAt = system.nodes.indexOf(node)
   const [leader, follower] = [leaderAt, (leaderAt + 1) % 3].map((at) => new Connection(system.endpoints[at] ?? ''))
   const on = (connection: Connection | undefined, request: Request) => async () => connection?.call(request)
-  const [write, read] = [put(system.side, 0), workload(system.side, 'get', 1)()]
+  const write = put(system.side, 0)
+  const read = workload(system.side, 'get', 1)()
   const key = Buffer.from('large')
   const putLarge = (): Promise<unknown> =>
     system.side === 'etcd' ? putToEtcd(url, key, randomBytes(LARGE.bytes)) : system.put(key, randomBytes(LARGE.bytes))

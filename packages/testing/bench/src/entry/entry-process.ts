@@ -130,9 +130,11 @@ async function startProfiler(profiler: Step['profiler']): Promise<() => Promise<
 async function runStep(step: Step): Promise<StepResult> {
   const workBefore = cluster.work()
   const stopProfiler = await startProfiler(step.profiler)
-  const [threadBefore, processBefore] = [process.threadCpuUsage(), process.cpuUsage()]
+  const threadBefore = process.threadCpuUsage()
+  const processBefore = process.cpuUsage()
   const requests = await runLoad(step)
-  const [thread, all] = [process.threadCpuUsage(threadBefore), process.cpuUsage(processBefore)]
+  const thread = process.threadCpuUsage(threadBefore)
+  const all = process.cpuUsage(processBefore)
   const profile = await stopProfiler()
   return {
     requests,

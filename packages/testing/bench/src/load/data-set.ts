@@ -51,7 +51,8 @@ export function zipfian(count: number): () => number {
   const cumulative = Float64Array.from({ length: count }, (_, rank) => (total += (rank + 1) ** -ZIPF_EXPONENT))
   return () => {
     const target = Math.random() * total
-    let [low, high] = [0, count - 1]
+    let low = 0
+    let high = count - 1
     while (low < high) {
       const middle = (low + high) >>> 1
       if ((cumulative[middle] as number) < target) low = middle + 1

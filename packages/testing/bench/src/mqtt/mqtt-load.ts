@@ -48,7 +48,9 @@ export async function runTraffic(
   seconds: number,
   cpuSeconds: () => number,
 ) {
-  let [sent, delivered, isRunning] = [0, 0, true]
+  let sent = 0
+  let delivered = 0
+  let isRunning = true
   const openPair = async () => {
     const topic = randomUUID()
     const publisher = await connect(ports[0], `p-${topic}`, undefined, version)
@@ -66,7 +68,8 @@ export async function runTraffic(
   }
   const all = await Promise.all(Array.from({ length: pairs }, openPair))
   await sleep(SETTLE_MS)
-  const [cpuBefore, startMs] = [cpuSeconds(), performance.now()]
+  const cpuBefore = cpuSeconds()
+  const startMs = performance.now()
   for (const { send } of all) for (let i = 0; i < inFlight; i++) send()
   await sleep(seconds * 1_000)
   isRunning = false
@@ -91,7 +94,8 @@ export async function drainBacklog(ports: BrokerPorts): Promise<number> {
   await publisher.subscribeAsync(topic)
   for (let i = 0; i < BACKLOG; i++) publisher.publish(topic, PAYLOAD, { qos: 1 })
   await until('queueing the backlog', WITHIN_MS, async () => forwarded >= BACKLOG || undefined)
-  let [delivered, tookMs] = [0, 0]
+  let delivered = 0
+  let tookMs = 0
   const startMs = performance.now()
   const second = await connect(ports[1], topic, () => {
     if (++delivered === BACKLOG) tookMs = performance.now() - startMs

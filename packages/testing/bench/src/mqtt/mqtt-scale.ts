@@ -30,14 +30,16 @@ export interface ScaleSample {
 /** One publisher sends to all subscribers, each message when the last is acknowledged. */
 export async function runFanOut({ ports, cpu }: Brokers, subscribers: number): Promise<ScaleSample> {
   const topic = randomUUID()
-  let [delivered, endMs] = [0, 0]
+  let delivered = 0
+  let endMs = 0
   const total = subscribers * FAN_OUT_MESSAGES
   const onMessage = (): void => {
     if (++delivered === total) endMs = performance.now()
   }
   const clients = await subscribeAll(ports, { name: topic, count: subscribers, filterOf: () => topic, onMessage })
   const publisher = await connect(ports[0], `p-${topic}`)
-  const [cpuBefore, startMs] = [cpu(), performance.now()]
+  const cpuBefore = cpu()
+  const startMs = performance.now()
   const closed = new Promise<never>((_, reject) =>
     publisher.once('close', () => reject(new Error('the publisher was disconnected'))),
   )
@@ -61,7 +63,8 @@ export async function runReconnect({ ports, cpu }: Brokers, sessions: number): P
   const onMessage = (): void => {}
   await endAll(await subscribeAll(ports, { name, count: sessions, filterOf: (at) => `${name}/${at}`, onMessage }))
   let refused = 0
-  const [cpuBefore, startMs] = [cpu(), performance.now()]
+  const cpuBefore = cpu()
+  const startMs = performance.now()
   const reconnect = async (at: number): Promise<MqttClient> => {
     for (; performance.now() - startMs < WITHIN_MS; refused++, await sleep(RECONNECT_MS)) {
       const client = await connect(portOf(ports, at + 1), `${name}-${at}`, onMessage).catch(() => null)

@@ -32,7 +32,8 @@ export function keysWorkload(client: CurrentClient): Workload {
     assert(isKept, `an acknowledged write of ${key} was lost`)
   }
   async function overwrite(): Promise<void> {
-    const [key, value] = [keyOf('key', next++ % KEYS), randomBytes(VALUE_BYTES)]
+    const key = keyOf('key', next++ % KEYS)
+    const value = randomBytes(VALUE_BYTES)
     await check(key)
     const { revision } = await client.txn({ writes: [{ put: { key, value } }] })
     acknowledged.set(key, { value, revision })
@@ -56,7 +57,8 @@ function ttlWorkload(client: CurrentClient): Workload {
     name: 'TTLs',
     intervalMs: 200,
     async step() {
-      const [key, sentMs] = [keyOf('ttl', next++), performance.now()]
+      const key = keyOf('ttl', next++)
+      const sentMs = performance.now()
       await client.put(key, 'x', { ttlMs: TTL_MS })
       written.push({ key, goneMs: performance.now() + TTL_MS + STALL_MS })
       assert((await client.get(key)) || performance.now() - sentMs >= TTL_MS, `${key} expired early`)

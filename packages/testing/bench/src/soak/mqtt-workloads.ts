@@ -43,19 +43,22 @@ export function mqttWorkloads(ports: BrokerPorts, signal: AbortSignal): Workload
   const other = open(ports[1], { clientId: 'resident-2', clean: false })
   signal.addEventListener('abort', () => [one, other].forEach((client) => client.end(true)))
   const subscribed = new Set<MqttClient>()
-  let [messages, visitors] = [0, 0]
+  let messages = 0
+  let visitors = 0
 
   /** Sends a message to the persistent session on the other broker. */
   async function send(from: MqttClient, to: MqttClient): Promise<void> {
     if (!subscribed.has(to)) await to.subscribeAsync(`to/${to.options.clientId}/+`, { qos: 1 })
     subscribed.add(to)
-    const [topic, payload] = [`to/${to.options.clientId}/${messages++ % TOPICS}`, randomBytes(PAYLOAD_BYTES)]
+    const topic = `to/${to.options.clientId}/${messages++ % TOPICS}`
+    const payload = randomBytes(PAYLOAD_BYTES)
     await expectDelivery(to, payload, () => from.publishAsync(topic, payload, { qos: 1 }))
   }
 
   /** A new client receives a retained message, and leaves its session to expire. */
   async function visit(): Promise<void> {
-    const [topic, payload] = [`retained/${visitors % RETAINED_TOPICS}`, randomBytes(PAYLOAD_BYTES)]
+    const topic = `retained/${visitors % RETAINED_TOPICS}`
+    const payload = randomBytes(PAYLOAD_BYTES)
     await one.publishAsync(topic, payload, { qos: 1, retain: true })
     const properties = { sessionExpiryInterval: DELIVERY_MS / 1_000 }
     const visitor = open(ports[0], { clientId: `visitor-${visitors++}`, clean: false, protocolVersion: 5, properties })

@@ -48,7 +48,8 @@ export class WorkloadRunner {
 
   /** Returns the progress since the previous call. */
   takeProgress(): Progress {
-    const [latenciesMs, errors] = [this.#latenciesMs, this.#errors]
+    const latenciesMs = this.#latenciesMs
+    const errors = this.#errors
     this.#latenciesMs = []
     this.#errors = 0
     const at = (share: number): number | null =>

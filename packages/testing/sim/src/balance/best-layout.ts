@@ -31,7 +31,8 @@ const SAME_SHARE = 0.999
 export function bestFixedLayout(workload: Workload): Score {
   const { events = [], seconds, phaseS } = workload
   const totals: Totals = { keys: 0, waitedMs: 0 }
-  let [fromS, nodes] = [0, workload.nodes]
+  let fromS = 0
+  let nodes = workload.nodes
   for (const event of [...events, null]) {
     const untilS = event?.atS ?? seconds
     const phases: Phase[] = []

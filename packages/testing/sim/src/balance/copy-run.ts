@@ -22,7 +22,8 @@ const FILL_MAX = 0.900_001
  * @returns the first violation, or null
  */
 export function runCopySeed(seed: number, say: (line: string) => void = () => {}): string | null {
-  const [random, time] = [seededRandom(seed), new VirtualTime()]
+  const random = seededRandom(seed)
+  const time = new VirtualTime()
   const one = <T>(from: readonly T[]): T => from[random.below(from.length)] as T
   const note = (line: string): void => say(`${(time.monotonicMs() / 1_000).toFixed(1).padStart(8)} s  ${line}`)
   const setting = {

@@ -81,7 +81,8 @@ export function serviceOf(all: readonly ServedRange[], resources: Resources): Se
   // By Little's law, the requests in flight are the rate times the latency.
   let share = 1
   if (offered * latencyAt(1) > inFlightMax) {
-    let [low, high] = [0, 1]
+    let low = 0
+    let high = 1
     for (let step = 0; step < STEPS; step++) {
       const middle = (low + high) / 2
       if (middle * offered * latencyAt(middle) > inFlightMax) high = middle
@@ -117,8 +118,10 @@ function costsOf(
   const inRound = (keysPerSecond: number): number => 1 - Math.exp((-inFlight * keysPerSecond) / offered)
   const links = new Map<NodeCost, Map<NodeCost, number>>()
   for (const { leader, followers, reads, writes } of ranges) {
-    const [own, others] = [costs.get(leader) as NodeCost, followers.flatMap((n) => costs.get(n) ?? [])]
-    const [keys, entry] = [reads.keysPerSecond + writes.keysPerSecond, ENTRY_COST * inRound(writes.keysPerSecond)]
+    const own = costs.get(leader) as NodeCost
+    const others = followers.flatMap((n) => costs.get(n) ?? [])
+    const keys = reads.keysPerSecond + writes.keysPerSecond
+    const entry = ENTRY_COST * inRound(writes.keysPerSecond)
     const flows = links.get(own) ?? new Map<NodeCost, number>()
     links.set(own, flows)
     own.work += reads.work + writes.work

@@ -28,7 +28,8 @@ export function demandsOf(streams: readonly Stream[], from: number, to: number):
     const work = before(to, (stream) => shareOf(stream) * stream.costPerKey)
     return { keysPerSecond, work, shareBefore: (position) => before(position, shareOf) / keysPerSecond }
   }
-  const [reads, writes] = [demandOf(({ writeShare }) => 1 - writeShare), demandOf(({ writeShare }) => writeShare)]
+  const reads = demandOf(({ writeShare }) => 1 - writeShare)
+  const writes = demandOf(({ writeShare }) => writeShare)
   const costBefore = (position: number): number =>
     before(position, ({ costPerKey }) => costPerKey) / (reads.work + writes.work)
   return { kv_io_query: reads, kv_io_mutation: writes, costBefore }

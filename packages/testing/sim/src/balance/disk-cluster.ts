@@ -75,7 +75,8 @@ export class DiskCluster extends ModelCluster {
 
   #measureRanges(): void {
     for (const range of this.ranges) {
-      const [from, to] = [positionOf(range.start, 0), positionOf(range.end, 1)]
+      const from = positionOf(range.start, 0)
+      const to = positionOf(range.end, 1)
       Object.assign(range, { size: this.#bytes * (to - from), middleKey: keyAt((from + to) / 2) })
     }
   }

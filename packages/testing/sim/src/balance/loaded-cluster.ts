@@ -229,7 +229,8 @@ export class LoadedCluster extends ModelCluster {
 
   /** Also updates the range's size. */
   #demandsOf(range: ModelRange): Demands {
-    const [from, to] = [positionOf(range.start, 0), positionOf(range.end, 1)]
+    const from = positionOf(range.start, 0)
+    const to = positionOf(range.end, 1)
     range.size = Math.round(this.#workload.bytes(this.#phase) * (to - from))
     range.middleKey = keyAt((from + to) / 2)
     return demandsOf(this.#streams, from, to)

@@ -61,7 +61,8 @@ export class Meter {
   }
 
   #endWindow(window: number): void {
-    const [demand, previous] = [this.#demand, this.#median]
+    const demand = this.#demand
+    const previous = this.#median
     if (demand === null) {
       if (this.hint !== null) this.#trend.reset()
       this.hint = null

@@ -11,7 +11,8 @@ export const positionOf = (key: string, open: number): number => (key === '' ? o
 
 /** The first position that has at least `share` of something before it. */
 export function quantile(shareBefore: (position: number) => number, share: number): number {
-  let [low, high] = [0, KEYS]
+  let low = 0
+  let high = KEYS
   while (low < high) {
     const middle = (low + high) >> 1
     if (shareBefore(middle / KEYS) < share) low = middle + 1

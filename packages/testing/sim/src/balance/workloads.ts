@@ -53,7 +53,9 @@ export interface Workload {
 
 const MIB = 1_048_576
 const ZIPF_KEYS = 100_000
-const [MINUTE, HOUR, DAY] = [60, 3_600, 86_400]
+const MINUTE = 60
+const HOUR = 3_600
+const DAY = 86_400
 
 type Mix = Partial<Pick<Stream, 'writeShare' | 'costPerKey'>>
 

@@ -60,7 +60,8 @@ function chaosRun(seed: number): GossipResult {
         break
       case 'cut':
         for (let way = prng.integer(1, 4); way > 0; way--) {
-          const [from, to] = [prng.pick(world.members), prng.pick(world.members)]
+          const from = prng.pick(world.members)
+          const to = prng.pick(world.members)
           if (from !== to) cuts.add(`${from.address} ${to.address}`)
         }
         break

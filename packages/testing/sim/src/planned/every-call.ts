@@ -123,7 +123,8 @@ export class EveryCall {
   async #watch(): Promise<void> {
     const key = `${this.#cluster.random.pick(Array.from(LETTERS))}/watched`
     const watch = this.client.watch({}, { onStatus() {} })
-    let [written, seen] = [0, 0]
+    let written = 0
+    let seen = 0
     const follow = async (): Promise<void> => {
       for await (const event of watch) {
         if (text(event.key) !== key) continue

@@ -23,7 +23,8 @@ export function chargeForRequestTables(coreShare: number): Disposable {
   RequestTable.prototype.prepareAbsorb = function (...args) {
     added = 0
     const isDone = prepareAbsorb.value?.apply(this, args) === true
-    const [process, scale] = [currentActor(), productLimits.requestTableMax / limits.requestTableMax]
+    const process = currentActor()
+    const scale = productLimits.requestTableMax / limits.requestTableMax
     if (!(process instanceof Process)) return isDone
     process.machine.block((added * scale * REQUEST_CPU_MS) / (coreShare * process.random.between(0.5, 1.5)))
     return isDone

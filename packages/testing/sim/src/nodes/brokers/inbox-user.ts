@@ -234,7 +234,8 @@ class InboxUser implements User {
   /** Stores a will, which replaces even a claimed one. Its broker may die, and two others then compete for it. */
   async #leavesWill(): Promise<void> {
     const { random, state } = this.#deps
-    const [broker, text] = ['first', String(++this.#count)]
+    const broker = 'first'
+    const text = String(++this.#count)
     await state.inboxes.putWill({ ...this.#of, broker, packet: Buffer.from(text) })
     this.#will = { broker, text, claimed: false }
     if (random.below(2) === 0) return
@@ -251,7 +252,8 @@ class InboxUser implements User {
     const { random, state } = this.#deps
     const will = this.#will
     const broker = one(random, ['', 'first', ...HEIRS])
-    const [heir, claimedOnly] = [one(random, ['', ...HEIRS]), random.below(2) === 0]
+    const heir = one(random, ['', ...HEIRS])
+    const claimedOnly = random.below(2) === 0
     const { result } = await state.inboxes.takeWill({ ...this.#of, broker, heir, claimedOnly })
     if (!will) return mustBe('the result of taking no will', [result], [ABSENT])
     const isTaken = (!broker || broker === will.broker) && (will.claimed || !claimedOnly)

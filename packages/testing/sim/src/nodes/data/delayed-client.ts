@@ -48,7 +48,9 @@ export async function openDelayedClient(
   cluster: NodeCluster,
   options: Partial<ClientOptions> = {},
 ): Promise<DelayedClient> {
-  const [requests, replies, deps] = [new Gate(), new Gate(), cluster.clientDeps]
+  const requests = new Gate()
+  const replies = new Gate()
+  const deps = cluster.clientDeps
   const gated = (channel: RpcChannel): RpcChannel => ({
     address: channel.address,
     unary: (...call) => channel.unary(...call),

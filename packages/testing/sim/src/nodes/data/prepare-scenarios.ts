@@ -89,7 +89,8 @@ export const prepareScenarios: Record<string, Scenario> = {
 
   async 'a failed attempt releases its locks without waiting for a slow range'(cluster, [n1]) {
     await splitAndLead(cluster, n1, 'f', 'm', 't')
-    const [failing, slow] = [hold(n1, KvCommand.prepare, 'g'), hold(n1, KvCommand.prepare, 'p')]
+    const failing = hold(n1, KvCommand.prepare, 'g')
+    const slow = hold(n1, KvCommand.prepare, 'p')
     const outcome = batchOnce(cluster, ['a', 'g', 'p', 'x'])
     await failing
     await sleep(50)

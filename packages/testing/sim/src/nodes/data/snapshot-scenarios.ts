@@ -31,7 +31,8 @@ export function delayRequests(
   let isReleased = false
   for (const node of nodes) {
     const { gateway } = node
-    const [execute, queryAt] = [gateway.execute.bind(gateway), gateway.queryAt.bind(gateway)]
+    const execute = gateway.execute.bind(gateway)
+    const queryAt = gateway.queryAt.bind(gateway)
     const send = (request: GatewayRequest, to: ClusterNode | undefined, run: () => void): void => {
       if (isReleased || !matches(request, to)) run()
       else delayed.push(() => void node.run(run))
@@ -62,7 +63,8 @@ export const snapshotScenarios: Record<string, Scenario> = {
     const { decide } = await prepare(cluster, ['a'], ['x'])
     expectEqual('decide', await decide(), 'OK')
     const { client } = cluster
-    const [withHome, withoutHome] = [await client.snapshot(), await client.snapshot({ start: 'm' })]
+    const withHome = await client.snapshot()
+    const withoutHome = await client.snapshot({ start: 'm' })
     finishes.release()
     expectEqual('the span with the decision', await contents(withHome), ['a=new', 'x=new'])
     expectEqual('the span without it', await contents(withoutHome), ['x=new'])
@@ -80,7 +82,8 @@ export const snapshotScenarios: Record<string, Scenario> = {
 
   async 'a snapshot reads decisions outside its span as of one instant'(cluster) {
     await split(cluster, 'c', 'm')
-    const [earlier, later] = [await prepare(cluster, ['a'], ['x']), await prepare(cluster, ['d'], ['y'])]
+    const earlier = await prepare(cluster, ['a'], ['x'])
+    const later = await prepare(cluster, ['d'], ['y'])
     const query = delayRequests(
       cluster,
       ({ write, kind, key }) => !write && kind === KvQuery.decision && text(key) === 'd',

@@ -12,7 +12,9 @@ const numbered = (prefix: string, count: number): string[] =>
 
 /** Repeats `step` in several loops. `stop` resolves to the number of steps that succeeded before it was called. */
 function repeat(loops: number, step: (loop: number, serial: number) => Promise<unknown>): { stop(): Promise<number> } {
-  let [serial, succeeded, isStopped] = [0, 0, false]
+  let serial = 0
+  let succeeded = 0
+  let isStopped = false
   const running = Array.from({ length: loops }, async (_, loop) => {
     while (!isStopped) if ((await outcomeOf(step(loop, serial++))) === 'OK' && !isStopped) succeeded++
   })
@@ -108,7 +110,8 @@ export const waitScenarios: Record<string, Scenario> = {
     ] as const)
       await lead(cluster, `account/${at}`, node)
     const transfers = repeat(16, () => {
-      const [from, to] = [`account/${1000 + random.below(100)}`, `account/${1100 + random.below(100)}`]
+      const from = `account/${1000 + random.below(100)}`
+      const to = `account/${1100 + random.below(100)}`
       return client.transact(async (tx) => {
         const [debit, credit] = await Promise.all([tx.get(from), tx.get(to)])
         tx.put(from, String(Number(text(debit)) - 1))
@@ -191,7 +194,8 @@ export const waitScenarios: Record<string, Scenario> = {
 
   async 'a prepare passes a waiter that waits for its own attempt'(cluster, [n1]) {
     await splitAndLead(cluster, n1, 'm', 't')
-    const [first, second] = [hold(n1, KvCommand.prepare, 'p', 'b'), hold(n1, KvCommand.prepare, 'x', 'a')]
+    const first = hold(n1, KvCommand.prepare, 'p', 'b')
+    const second = hold(n1, KvCommand.prepare, 'x', 'a')
     // The older transaction prepares both keys in one part, and the younger one in two.
     const older = hold(n1, KvCommand.txn, 'b')
     const outcome = batchOnce(cluster, ['a', 'p', 'x'])

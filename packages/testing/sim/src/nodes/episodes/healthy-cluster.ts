@@ -24,7 +24,8 @@ async function refusalOf({ rig, tools }: EpisodeDeps): Promise<string | null> {
   const problem = health.problems.find(({ code, severity }) => severity !== 'info' && !REMAINING.has(code))
   if (problem) return `status: ${problem.message}`
   if (rig.machines.length < 3) return null
-  const [node, coordinator] = [rig.prng.pick(rig.machines), rig.anyUp()]
+  const node = rig.prng.pick(rig.machines)
+  const coordinator = rig.anyUp()
   const refusal = await tools.request('drain', [node], coordinator)
   const [reason = null] = refusal ? [refusal.message] : (await tools.canStop([node], coordinator)).reasons
   await tools.request('undrain', [node], coordinator)

@@ -77,7 +77,8 @@ function chooseFaulty(rig: Rig): Machine[] {
 
 function countSituations({ world }: Rig, healthy: readonly Machine[]): void {
   const replicasOf = (machines: readonly Machine[]) => machines.flatMap(({ up }) => up?.store?.describe().ranges ?? [])
-  const [all, own] = [replicasOf(world.machines), replicasOf(healthy)]
+  const all = replicasOf(world.machines)
+  const own = replicasOf(healthy)
   const lacks = (index: 'commit' | 'snapshotIndex'): boolean =>
     own.some(({ id, lastIndex }) => all.some((other) => other.id === id && other[index] > lastIndex))
   const ranges = world.machines.flatMap(({ up }) => [...(up?.store?.ranges ?? [])])
