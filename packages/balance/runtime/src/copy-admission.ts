@@ -24,7 +24,7 @@ const COPY_SLOTS = 3
  * stayed admitted for this long, so that the other leaders count it.
  */
 const AGREEMENT_MS = 5_000
-/** That applies to a disk without room for this many copies of the largest range. */
+/** Racing leaders could overfill a disk that lacks room for this many copies of the largest range. */
 const RACING_COPIES = 4 * COPY_SLOTS
 /** How long a store leaves free slots to other leaders that start nothing, as they do if their plans differ. */
 const YIELD_MAX_MS = 3 * AGREEMENT_MS

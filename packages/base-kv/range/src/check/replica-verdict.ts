@@ -59,7 +59,7 @@ function independentMin(provenances: readonly Provenance[]): number {
   return chosen.length
 }
 
-/** At most this many do, because those that end with the same store have it in common. */
+/** At most this many provenances have no store in common, because those that end with the same store share it. */
 const independentMax = (provenances: readonly Provenance[]): number =>
   new Set(provenances.map((one) => one.at(-1))).size
 
