@@ -1,12 +1,12 @@
 /** The public client interface, which open-client.ts implements. */
 import type { Boundary } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import type { DeleteRangeOptions, DeleteSpan } from './delete-range.ts'
-import type { Election, ElectionOptions } from './election.ts'
-import type { Entry, KeyAt } from './entry.ts'
-import type { IncrementOptions } from './increment.ts'
-import type { Lease, LeaseOptions, Lock, LockOptions } from './lease.ts'
-import type { WaitOptions } from './lock-queue.ts'
+import type { DeleteRangeOptions, DeleteSpan } from './keys/delete-range.ts'
+import type { Election, ElectionOptions } from './locks/election.ts'
+import type { Entry, KeyAt } from './keys/entry.ts'
+import type { IncrementOptions } from './keys/increment.ts'
+import type { Lease, LeaseOptions, Lock, LockOptions } from './locks/lease.ts'
+import type { WaitOptions } from './locks/lock-queue.ts'
 import type {
   ChangeReplicasOptions,
   MergeOptions,
@@ -17,15 +17,15 @@ import type {
 import type { Omissible } from './omissible.ts'
 import type { Bytes, CallOptions, ReadOptions } from './options.ts'
 import type { ClusterDescription, DescribeOptions } from './admin/describe-cluster.ts'
-import type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './request.ts'
+import type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './keys/request.ts'
 import type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 import type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
-import type { KeySpan, KeyValue, ScanOptions, ScanRange } from './scan.ts'
-import type { Snapshot, SnapshotOptions } from './snapshot.ts'
-import type { TransactOptions } from './transact.ts'
-import type { SpanTx, Tx } from './tx.ts'
-import type { AnyTransaction, PutOptions, RenewOptions, Transaction, TxnResult } from './txn.ts'
-import type { Watch, WatchOptions, WatchSpan } from './watch.ts'
+import type { KeySpan, KeyValue, ScanOptions, ScanRange } from './keys/scan.ts'
+import type { Snapshot, SnapshotOptions } from './keys/snapshot.ts'
+import type { TransactOptions } from './transactions/transact.ts'
+import type { SpanTx, Tx } from './transactions/tx.ts'
+import type { AnyTransaction, PutOptions, RenewOptions, Transaction, TxnResult } from './transactions/txn.ts'
+import type { Watch, WatchOptions, WatchSpan } from './watch/watch.ts'
 
 /** The calls of release 0.1.1. */
 interface FirstCalls {

@@ -9,17 +9,25 @@ import {
   INCREMENT_OPTIONS,
   PUT_OPTIONS,
   SCAN_OPTIONS,
-} from './call-options.ts'
-import { checkObject } from './check-arguments.ts'
+} from './arguments/call-options.ts'
+import { checkObject } from './arguments/check-arguments.ts'
 import type { Client, SnapshotClient } from './client-calls.ts'
-import { coerceFlag, coerceTimeout, type FieldRules } from './coerce-arguments.ts'
-import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './delete-range.ts'
-import { type Election, type ElectionOptions, openElection } from './election.ts'
-import { decodeEntry, type Entry, type KeyAt } from './entry.ts'
-import { encodeBatch, encodeCompareAndSet } from './expiring-writes.ts'
-import { decodeIncrement, explainOldNode, type IncrementOptions, incrementRequest } from './increment.ts'
-import { grantLease, type Lease, type LeaseOptions, type Lock, type LockOptions, renew, tryLock } from './lease.ts'
-import { lock, type LockQueueDeps, type WaitOptions } from './lock-queue.ts'
+import { coerceFlag, coerceTimeout, type FieldRules } from './arguments/coerce-arguments.ts'
+import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './keys/delete-range.ts'
+import { type Election, type ElectionOptions, openElection } from './locks/election.ts'
+import { decodeEntry, type Entry, type KeyAt } from './keys/entry.ts'
+import { encodeBatch, encodeCompareAndSet } from './keys/expiring-writes.ts'
+import { decodeIncrement, explainOldNode, type IncrementOptions, incrementRequest } from './keys/increment.ts'
+import {
+  grantLease,
+  type Lease,
+  type LeaseOptions,
+  type Lock,
+  type LockOptions,
+  renew,
+  tryLock,
+} from './locks/lease.ts'
+import { lock, type LockQueueDeps, type WaitOptions } from './locks/lock-queue.ts'
 import {
   type ChangeReplicasOptions,
   changeReplicas,
@@ -57,7 +65,7 @@ import {
   putRequest,
   type Request,
   type ServiceCall,
-} from './request.ts'
+} from './keys/request.ts'
 import { type CompactOptions, compactStores, type NodeCompaction } from './admin/compact.ts'
 import {
   type DiscardOptions,
@@ -67,12 +75,12 @@ import {
   recreateKeys,
   type RecreateOptions,
 } from './admin/recover.ts'
-import { Router } from './router.ts'
-import { checkScan, type KeySpan, type KeyValue, type ScanOptions, scanPages, type ScanRange } from './scan.ts'
-import { SnapshotCalls } from './snapshot-calls.ts'
-import { openSnapshot, scanSnapshot, type Snapshot, type SnapshotOptions } from './snapshot.ts'
-import { transact, type TransactOptions } from './transact.ts'
-import type { SpanTx } from './tx.ts'
+import { Router } from './routing/router.ts'
+import { checkScan, type KeySpan, type KeyValue, type ScanOptions, scanPages, type ScanRange } from './keys/scan.ts'
+import { SnapshotCalls } from './keys/snapshot-calls.ts'
+import { openSnapshot, scanSnapshot, type Snapshot, type SnapshotOptions } from './keys/snapshot.ts'
+import { transact, type TransactOptions } from './transactions/transact.ts'
+import type { SpanTx } from './transactions/tx.ts'
 import {
   type AnyTransaction,
   encodeTxn,
@@ -82,9 +90,9 @@ import {
   type RenewOptions,
   type TxnEncoding,
   type TxnResult,
-} from './txn.ts'
+} from './transactions/txn.ts'
 import { encodeJson, jsonOf, textOf } from './values.ts'
-import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch.ts'
+import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watch/watch.ts'
 
 /**
  * Creates a client, which connects on first use.

@@ -8,8 +8,8 @@ import {
   parseAddress,
   type TokenFunction,
 } from '@base-kv/rpc/internal'
-import { coerceNumber, reportUnknownFields, type UnknownField } from './coerce-arguments.ts'
-import { warnOnce } from './warn-once.ts'
+import { coerceNumber, reportUnknownFields, type UnknownField } from './arguments/coerce-arguments.ts'
+import { warnOnce } from './arguments/warn-once.ts'
 
 /**
  * Read consistency. `linearizable` sees every write acknowledged before the read began. `lease` does too, without a

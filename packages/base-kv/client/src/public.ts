@@ -15,18 +15,18 @@ export type { Bytes, CallOptions, ClientDeps, ClientOptions, Consistency, Lifeti
 export type { ClusterDescription, NodeDescription, RangeSelection } from './admin/describe-cluster.ts'
 export type { CompactOptions, NodeCompaction } from './admin/compact.ts'
 export type { DiscardOptions, RecoverOptions, RecreateOptions } from './admin/recover.ts'
-export type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './request.ts'
-export type { KeySpan, KeyValue, ScanOptions, ScanRange } from './scan.ts'
-export type { Snapshot, SnapshotOptions } from './snapshot.ts'
-export type { DeleteRangeOptions, DeleteSpan } from './delete-range.ts'
-export type { Entry, KeyAt, KeyMetadata } from './entry.ts'
-export type { Lease, LeaseOptions, Lock, LockOptions } from './lease.ts'
-export type { WaitOptions } from './lock-queue.ts'
-export type { Election, ElectionOptions, Leader } from './election.ts'
-export type { IncrementOptions } from './increment.ts'
-export { type Mirror, mirror, type MirrorChange, type MirrorOptions } from './mirror.ts'
-export type { TransactOptions } from './transact.ts'
-export type { SpanTx, Tx } from './tx.ts'
+export type { BatchOp, Change, CompareAndSetResult, IncrementOp, ServiceCall } from './keys/request.ts'
+export type { KeySpan, KeyValue, ScanOptions, ScanRange } from './keys/scan.ts'
+export type { Snapshot, SnapshotOptions } from './keys/snapshot.ts'
+export type { DeleteRangeOptions, DeleteSpan } from './keys/delete-range.ts'
+export type { Entry, KeyAt, KeyMetadata } from './keys/entry.ts'
+export type { Lease, LeaseOptions, Lock, LockOptions } from './locks/lease.ts'
+export type { WaitOptions } from './locks/lock-queue.ts'
+export type { Election, ElectionOptions, Leader } from './locks/election.ts'
+export type { IncrementOptions } from './keys/increment.ts'
+export { type Mirror, mirror, type MirrorChange, type MirrorOptions } from './watch/mirror.ts'
+export type { TransactOptions } from './transactions/transact.ts'
+export type { SpanTx, Tx } from './transactions/tx.ts'
 export type {
   AnyTransaction,
   PutOptions,
@@ -36,9 +36,9 @@ export type {
   TxnCheck,
   TxnResult,
   TxnWrite,
-} from './txn.ts'
+} from './transactions/txn.ts'
 export { decodeJson, decodeText, encodeJson } from './values.ts'
-export type { Watch, WatchBoundary, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch.ts'
-export type { WatchStatus } from './watch-status.ts'
+export type { Watch, WatchBoundary, WatchEvent, WatchOptions, WatchPage, WatchSpan } from './watch/watch.ts'
+export type { WatchStatus } from './watch/watch-status.ts'
 export type { ClusterPicture, NodePicture, RangesChoice } from './released.ts'
 export type { TokenFunction } from '@base-kv/rpc/internal'

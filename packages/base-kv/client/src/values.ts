@@ -1,6 +1,6 @@
 /** Text and JSON in keys and values. The store holds only bytes, so a value does not record its format. */
 import { KvError, showBytes } from '@base-kv/base/internal'
-import { wrongType } from './check-arguments.ts'
+import { wrongType } from './arguments/check-arguments.ts'
 import type { Bytes } from './options.ts'
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })

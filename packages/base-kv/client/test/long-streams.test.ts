@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals'
 import { limits, silentLog } from '@base-kv/base/internal'
 import { openChannel, type RpcChannel, startRpcServer } from '@base-kv/rpc/internal'
-import { reserveStream, StreamChannels } from '../src/long-streams.ts'
+import { reserveStream, StreamChannels } from '../src/connections/long-streams.ts'
 import { closing } from './opened.ts'
 
 const EMPTY = new Uint8Array()

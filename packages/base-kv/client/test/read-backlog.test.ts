@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { ReadBacklog } from '../src/read-backlog.ts'
+import { ReadBacklog } from '../src/connections/read-backlog.ts'
 
 const attempt = (attemptStartMs: number, isWrite = false) => ({ attemptStartMs, request: { isWrite } })
 

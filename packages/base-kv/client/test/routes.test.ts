@@ -2,9 +2,9 @@ import { compareEnds, compareStarts, contains } from '@base-kv/base/internal'
 import { describe, expect, test } from '@jest/globals'
 import * as fc from 'fast-check'
 import type { RangeReport } from '@base-kv/landscape/internal'
-import { AddressBook, isAddress } from '../src/address-book.ts'
+import { AddressBook, isAddress } from '../src/connections/address-book.ts'
 import { backOffMs } from '../src/back-off.ts'
-import { compareReports, RouteTable } from '../src/route-table.ts'
+import { compareReports, RouteTable } from '../src/routing/route-table.ts'
 
 const key = (text: string | null): Uint8Array | null => (text === null ? null : Buffer.from(text))
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { v1 } from '@base-kv/protocol/internal'
 import type { KvClient } from '../src/internal.ts'
 import { readSettings } from '../src/options.ts'
-import { callRequest } from '../src/request.ts'
+import { callRequest } from '../src/keys/request.ts'
 import { collect, open, startCluster, textOf } from './opened.ts'
 
 const endpoints = ['127.0.0.1:1']

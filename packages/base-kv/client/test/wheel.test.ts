@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { CallAlarm, Wheel } from '../src/wheel.ts'
+import { CallAlarm, Wheel } from '../src/routing/wheel.ts'
 
 /** A manually advanced clock, with timers. */
 function handDriven(): {

@@ -2,7 +2,7 @@
 import { compareEnds, compareStarts, findRangeId, isShortRangeId, KvError, shortRangeId } from '@base-kv/base/internal'
 import { parseBytes } from '../bytes-text.ts'
 import type { KvClient } from '../client-calls.ts'
-import { routeAt, unserved } from '../route-at.ts'
+import { routeAt, unserved } from '../routing/route-at.ts'
 
 /** Only `describe` is required, so that a stand-in for the client of an earlier release fits. */
 export type DescribingClient = Pick<KvClient, 'describe'> & Partial<KvClient>

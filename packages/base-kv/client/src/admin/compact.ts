@@ -4,7 +4,7 @@ import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { describeCluster } from './describe-cluster.ts'
 import { ProgressDeadline } from './progress-deadline.ts'
-import type { Router } from '../router.ts'
+import type { Router } from '../routing/router.ts'
 
 const TIMEOUT_MS = 600_000
 const DESCRIBE_MS = 5_000

@@ -2,10 +2,10 @@
 import { KvError, toKvError } from '@base-kv/base/internal'
 import type { Route } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { checkRangeId } from '../check-arguments.ts'
-import { noNodeError } from '../no-node-error.ts'
+import { checkRangeId } from '../arguments/check-arguments.ts'
+import { noNodeError } from '../connections/no-node-error.ts'
 import type { CallOptions } from '../options.ts'
-import type { Router } from '../router.ts'
+import type { Router } from '../routing/router.ts'
 
 export interface NodeDescription {
   /** The host:port that was contacted. */

@@ -1,8 +1,8 @@
 /** The deadline of a management call. If the call copies, verifies or compacts data, the timeout can count from its last progress. */
 import { KvError } from '@base-kv/base/internal'
 import { type ClusterDescription, describeCluster } from './describe-cluster.ts'
-import type { Router } from '../router.ts'
-import { CallAlarm } from '../wheel.ts'
+import type { Router } from '../routing/router.ts'
+import { CallAlarm } from '../routing/wheel.ts'
 
 /** The longest timeout that the library accepts. */
 const TIMEOUT_MAX_MS = 24 * 3_600_000

@@ -6,7 +6,7 @@ import { managementBackoff } from '../back-off.ts'
 import { checkReply, type ExpectedVersion, inNodeNames, STORE, type Timed, wireVersion } from './management.ts'
 import { describeCluster } from './describe-cluster.ts'
 import { ProgressDeadline } from './progress-deadline.ts'
-import type { Router } from '../router.ts'
+import type { Router } from '../routing/router.ts'
 
 export interface RecoverOptions {
   readonly rangeId: string

@@ -70,7 +70,12 @@ export const coordinationMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'leases survive an outage longer than their TTL, and a lock reports it on time',
     edits: [
-      { package: 'client', file: 'lease.ts', find: 'outlivesTtl: keepAlive && !isLock', replace: 'outlivesTtl: false' },
+      {
+        package: 'client',
+        file: 'locks/lease.ts',
+        find: 'outlivesTtl: keepAlive && !isLock',
+        replace: 'outlivesTtl: false',
+      },
     ],
     seed: 50,
   },
@@ -82,7 +87,7 @@ export const coordinationMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'lease.ts',
+        file: 'locks/lease.ts',
         find: 'outlivesTtl: keepAlive && !isLock',
         replace: 'outlivesTtl: keepAlive',
       },
@@ -140,7 +145,12 @@ export const coordinationMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'lock waiters are served in order, also by a new leader',
     edits: [
-      { package: 'client', file: 'lock-queue.ts', find: 'yieldToWaiters: true', replace: 'yieldToWaiters: false' },
+      {
+        package: 'client',
+        file: 'locks/lock-queue.ts',
+        find: 'yieldToWaiters: true',
+        replace: 'yieldToWaiters: false',
+      },
     ],
     seed: 53,
   },
@@ -227,7 +237,7 @@ export const coordinationMutants: readonly Mutant[] = [
     bug: 'a claim in doubt is resolved under a new request ID',
     among: 'data-scenarios',
     scenario: 'a claim that is answered late is valid only from when it was sent or renewed',
-    edits: [{ package: 'client', file: 'claim.ts', find: 'signal, earlier)', replace: 'signal)' }],
+    edits: [{ package: 'client', file: 'locks/claim.ts', find: 'signal, earlier)', replace: 'signal)' }],
     seed: 70,
   },
   {
@@ -238,7 +248,7 @@ export const coordinationMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'claim.ts',
+        file: 'locks/claim.ts',
         find: 'if (succeeded) this.#revision = revision',
         replace:
           'this.#revision = succeeded ? revision : transaction.checks?.[0]?.relation ? ((await this.#deps.client.getEntry(request.key))?.revision ?? 0) : 0',
@@ -251,7 +261,7 @@ export const coordinationMutants: readonly Mutant[] = [
     bug: 'the TTL of a late claim is counted from its answer',
     among: 'data-scenarios',
     scenario: 'a claim that is answered late is valid only from when it was sent or renewed',
-    edits: [{ package: 'client', file: 'claim.ts', find: 'sentMs: this.#firstSentMs', replace: 'sentMs: nowMs' }],
+    edits: [{ package: 'client', file: 'locks/claim.ts', find: 'sentMs: this.#firstSentMs', replace: 'sentMs: nowMs' }],
     seed: 70,
   },
   {
@@ -262,7 +272,7 @@ export const coordinationMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'claim.ts',
+        file: 'locks/claim.ts',
         find: 'await this.#deps.client.renew({ key, revision }, { signal })',
         replace: 'true',
       },
@@ -275,7 +285,12 @@ export const coordinationMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'a claim or release that fails with an unknown outcome leaves no key',
     edits: [
-      { package: 'client', file: 'lease.ts', find: 'if (!attempt.mayOwnKey) throw thrown', replace: 'throw thrown' },
+      {
+        package: 'client',
+        file: 'locks/lease.ts',
+        find: 'if (!attempt.mayOwnKey) throw thrown',
+        replace: 'throw thrown',
+      },
     ],
     seed: 71,
   },
@@ -287,7 +302,7 @@ export const coordinationMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'lease.ts',
+        file: 'locks/lease.ts',
         find: 'void removeLater(this.key, this.#validity.ttlMs, remove, this.#deps)',
         replace: '',
       },
@@ -299,7 +314,7 @@ export const coordinationMutants: readonly Mutant[] = [
     bug: 'tryLock reports the abandoned key of its own client as held',
     among: 'data-scenarios',
     scenario: 'a claim or release that fails with an unknown outcome leaves no key',
-    edits: [{ package: 'client', file: 'lease.ts', find: 'pendingRemoval(key, deps)', replace: 'undefined' }],
+    edits: [{ package: 'client', file: 'locks/lease.ts', find: 'pendingRemoval(key, deps)', replace: 'undefined' }],
     seed: 71,
   },
   {
@@ -307,7 +322,7 @@ export const coordinationMutants: readonly Mutant[] = [
     bug: 'an aborted claim that is still in flight is not cancelled',
     among: 'data-scenarios',
     scenario: 'a withdrawn claim neither takes effect later nor deletes the key of another',
-    edits: [{ package: 'client', file: 'operation.ts', find: " || error.code === 'Cancelled'", replace: '' }],
+    edits: [{ package: 'client', file: 'routing/operation.ts', find: " || error.code === 'Cancelled'", replace: '' }],
     seed: 72,
   },
   {
@@ -318,7 +333,7 @@ export const coordinationMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'transact.ts',
+        file: 'transactions/transact.ts',
         find: 'const reply = await this.#send({ checks })',
         replace: 'const reply = await this.#send({ checks }).catch(() => ({ succeeded: true }))',
       },

@@ -380,7 +380,7 @@ export const dataMutants: readonly Mutant[] = [
     bug: 'a former holder releases the lock of its successor',
     among: 'data-scenarios',
     scenario: 'a paused lock holder is fenced',
-    edits: [{ package: 'client', file: 'claim.ts', find: 'checks: [{ key, revision }],', replace: '' }],
+    edits: [{ package: 'client', file: 'locks/claim.ts', find: 'checks: [{ key, revision }],', replace: '' }],
     seed: 17,
   },
   {

@@ -9,7 +9,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'client',
-        file: 'operation.ts',
+        file: 'routing/operation.ts',
         find: 'this.wire.retry = true',
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },

@@ -236,7 +236,7 @@ export const watchMutants: readonly Mutant[] = [
     bug: 'the mirror applies pending events',
     among: 'data-scenarios',
     scenario: 'mirrors that load under load are balanced, although one range is delivered late',
-    edits: [{ package: 'client', file: 'mirror.ts', find: 'pending.length === 0', replace: 'true' }],
+    edits: [{ package: 'client', file: 'watch/mirror.ts', find: 'pending.length === 0', replace: 'true' }],
     seed: 58,
   },
   {

@@ -1,7 +1,7 @@
 /**
  * A client with one operation in flight. It sends to the presumed leader of the key's range, and retries until it gets a
  * response or times out. It classifies outcomes as applied, not applied or unknown by the rules of the client library
- * (base-kv/client/src/operation.ts).
+ * (base-kv/client/src/routing/operation.ts).
  */
 import { KvError } from '@base-kv/base/internal'
 import { KvCommand, KvQuery } from '@base-kv/kv-store/internal'

@@ -1,0 +1,39 @@
+import { needsUpgrade } from '@base-kv/base/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { Bytes } from '../options.ts'
+import { ownBytes } from './request.ts'
+
+/** A key at one revision. Every `Entry`, `Lease` and `Lock` is one. */
+export interface KeyAt {
+  readonly key: Bytes
+  readonly revision: number
+}
+
+export interface KeyMetadata {
+  /** Rises with each write of the key, also across deletes. Revisions of different keys are not comparable. */
+  readonly revision: number
+  /** Approximate time left. */
+  readonly ttlMs?: number
+  readonly lease?: { readonly key: Uint8Array; readonly revision: number }
+}
+
+export interface Entry extends KeyMetadata {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+}
+
+export function metadataOf({ revision, ttlMs, lease }: v1.GetReply.$Properties): KeyMetadata | undefined {
+  if (revision == null) return undefined
+  if (lease?.key) return { revision, lease: { key: ownBytes(lease.key), revision: lease.revision ?? 0 } }
+  return ttlMs == null ? { revision } : { revision, ttlMs }
+}
+
+export function entryOf(key: Uint8Array, reply: v1.GetReply.$Properties): Entry | undefined {
+  if (!reply.value) return undefined
+  const metadata = metadataOf(reply)
+  if (!metadata) throw needsUpgrade('revisions')
+  return { key: ownBytes(key), value: ownBytes(reply.value), ...metadata }
+}
+
+export const decodeEntry = (key: Uint8Array, reply: Uint8Array): Entry | undefined =>
+  entryOf(key, v1.GetReply.decode(reply))
