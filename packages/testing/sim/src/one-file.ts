@@ -14,6 +14,7 @@ void endWith(async () => {
   const options = readOptions()
   if (options.planned) return runStoreSeeds(plannedRunner(), options)
   if (options.data) return runStoreSeeds(options.data === 'data' ? dataRunner() : scenarioRunner(), options)
-  if (options.nodes || options.brokers) return runStoreSeeds(options.brokers ? brokersRunner() : nodesRunner(), options)
+  if (options.nodes || options.brokers)
+    return runStoreSeeds(options.brokers ? brokersRunner() : nodesRunner(options.episode), options)
   return options.stores ? runStoreSeeds(storesRunner(options.liveness), options) : runCores(options)
 })

@@ -26,6 +26,13 @@ test('the entry point of the bundle runs the data scenarios, not bare Raft cores
   expect(stdout).toMatch(/^1 seeds in .* states compared/m)
 })
 
+test('the entry point of the bundle runs the requested episode', async () => {
+  const entry = fileURLToPath(new URL('../src/one-file.ts', import.meta.url))
+  const args = ['--conditions=source', '--no-warnings', entry, '--nodes', '--seeds', '1', '--episode', 'checkStatus']
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(stdout).toMatch(/status(Not)?Healthy \d/)
+}, 120_000)
+
 test.each([
   [['--seeds', 'many'], "error: --seeds must be an integer from 1 to 4294967295, not 'many'; see --help"],
   [['--from', '-1'], /^error: .*--from.*; see --help$/],

@@ -10,6 +10,8 @@ const SITUATIONS: Partial<Record<EpisodeName, readonly Counted[]>> = {
   sickNodes: ['statusInOutage', 'readWithoutCommits', 'refusedByPacer'],
   closeConnections: ['electedAtOnce', 'leaderKeptLeading'],
   stopNodes: ['drained', 'askedDuringMove', 'stopApproved', 'stopRefused'],
+  checkStatus: ['statusHealthy', 'statusNotHealthy'],
+  decommissionNodes: ['decommissioned', 'decommissionRefused'],
   lostMajority: ['majorityLost', 'rangeRecovered', 'recoveredLargeTables', 'keysRecreated'],
 }
 const SEEDS_PER_BATCH = 4

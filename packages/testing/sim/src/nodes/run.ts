@@ -44,7 +44,15 @@ const LAST_EPISODES: readonly Episode[] = [
   decommissionNodes,
 ]
 
-const NAMED_EPISODES = { lastingFaults, sickNodes, slowerNode, closeConnections, stopNodes } as const
+const NAMED_EPISODES = {
+  lastingFaults,
+  sickNodes,
+  slowerNode,
+  closeConnections,
+  stopNodes,
+  checkStatus,
+  decommissionNodes,
+} as const
 export type EpisodeName = keyof typeof NAMED_EPISODES | 'lostMajority'
 export const episodeNames = [...Object.keys(NAMED_EPISODES), 'lostMajority'] as readonly EpisodeName[]
 
