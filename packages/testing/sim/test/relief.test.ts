@@ -126,3 +126,10 @@ test.each([
   run(400)
   expect(cluster.service().share).toBeGreaterThan(1.5 * before)
 })
+
+test.each([3, 4, 6])('%i nodes spread a large range within a burst of reads that lasts 45 s', (nodes) => {
+  const streams = (phase: number) => (phase === 1 ? [stream(300_000, 0, 0, 1)] : [])
+  const { cluster, run } = start(1, { nodes, ranges: 1, phaseS: 45, bytes: () => 1.8 * 2 ** 30, streams })
+  run(90)
+  expect(new Set(cluster.ranges.map(({ leader }) => leader)).size).toBeGreaterThan(1)
+})

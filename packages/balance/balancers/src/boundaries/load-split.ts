@@ -223,13 +223,15 @@ export class LoadSplits {
         return Math.min(1, share) * (LOAD_SCALES_MS[scale] as number)
       }),
     )
+    // If transfers of leaders bring half of the relief, the split pays for itself before any copy.
+    const needsCopies = copies && 2 * reliefOf(this.#plan(usage, false)) < reliefOf(plan)
     const { waitMs, ...sum } = payoff({
       kind: 'split',
       relief,
       lastedMs,
       lastedMaxMs: Math.max(...LASTING_SCALES.map((scale) => LOAD_SCALES_MS[scale] as number)),
       load: leaderWorkOf(usage, 'sustained'),
-      bytes: plan.bytes,
+      bytes: needsCopies ? plan.bytes : 0,
       ...(!copyModes.includes(false) && { dueMaxMs: FILLING_DUE_MS }),
     })
     const evidence = { ...sum, figures: { ...figures, ...sum.figures }, reason: `${effect}; ${sum.reason}` }
