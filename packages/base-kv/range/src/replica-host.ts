@@ -123,4 +123,6 @@ export interface BackgroundReading {
   end(): void
   /** Resolves when `bytes` more bytes may be read. An urgent copy may read faster. */
   pace(bytes: number, isUrgent?: boolean): Promise<void>
+  /** The factor by which a CPU limit can slow the reads that are not urgent. The default is 1. */
+  readonly slowdown?: number
 }

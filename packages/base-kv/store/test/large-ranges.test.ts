@@ -10,8 +10,8 @@ import type { StoreContext } from '../src/store-context.ts'
 const [MINUTE_MS, MIB, GIB] = [60_000, 2 ** 20, 2 ** 30]
 const SLOW_TICKS = { raft: { heartbeatIntervalMs: 2_000, electionTimeoutMs: 10_000 } }
 
-function claimEightGib(cluster: StoreCluster): void {
-  const sizes = Array.from({ length: 512 }, (_, i) => [`large${i}`, 16 * MIB] as const)
+function claimSize(cluster: StoreCluster, mib: number): void {
+  const sizes = Array.from({ length: mib / 16 }, (_, i) => [`large${i}`, 16 * MIB] as const)
   for (const node of cluster.nodes)
     if (node.hasRange) node.storage.data.range(node.range.id).sample = SizeSample.restore(16 * MIB, sizes)
 }
@@ -20,7 +20,7 @@ test('a large range gets a new voter although its snapshot takes a quarter of an
   const cluster = await startStores(1, SLOW_TICKS)
   const leader = await cluster.leader()
   for (let i = 0; i < 40; i++) await put(cluster, `k${i}`, Buffer.alloc(256 * 1024, i))
-  claimEightGib(cluster)
+  claimSize(cluster, 8_192)
   const added = cluster.add()
   await added.start()
   cluster.onChunk = () => sleep(22_000)
@@ -30,12 +30,22 @@ test('a large range gets a new voter although its snapshot takes a quarter of an
   expect(added.store.counters).toMatchObject({ snapshotsInstalled: 1, snapshotsFailed: 0 })
 })
 
-test('the consistency check of a large range ends although it takes a quarter of an hour', async () => {
+test.each([
+  [8_192, Infinity],
+  [640, 0.2],
+])('the consistency check of %i MiB on %d cores ends although it takes a quarter of an hour', async (mib, cores) => {
   const pace = jest.spyOn(ReplicaChecks.prototype, 'pace').mockImplementation(() => sleep(15 * MINUTE_MS))
   try {
-    const cluster = await startStores(1, { ...SLOW_TICKS, replicaCheckMs: 2 * MINUTE_MS })
+    const cluster = await startStores(1, {
+      ...SLOW_TICKS,
+      replicaCheckMs: 2 * MINUTE_MS,
+    })
     const leader = await cluster.leader()
-    claimEightGib(cluster)
+    await leader.stop()
+    leader.options = { copyRates: { limitCores: () => cores } }
+    await leader.start()
+    await cluster.leader()
+    claimSize(cluster, mib)
     await fill(cluster, 1, 'a')
     await sleep(35 * MINUTE_MS)
     await until('the check has ended', () => leader.logged('all replicas are consistent'))

@@ -155,7 +155,7 @@ export class ReplicaCheck {
     })
     const isReading = reports.some(({ digest }) => digest === '')
     if (reports.length < members.length && waitedMs < BEGINS_WITHIN_MS) return
-    if (isReading && waitedMs < rangeReadTimeMaxMs(this.#context.dataBytes)) return
+    if (isReading && waitedMs < this.#readTimeMaxMs) return
     this.#pending = null
     const finished = reports.filter(({ digest }) => digest !== '')
     this.#conclude(config, finished, finished.length === members.length)
@@ -166,6 +166,11 @@ export class ReplicaCheck {
     this.#closed = true
     this.#pending = null
     await this.#reading
+  }
+
+  get #readTimeMaxMs(): number {
+    const { dataBytes, host } = this.#context
+    return rangeReadTimeMaxMs(dataBytes * (host.reading.slowdown ?? 1))
   }
 
   #conclude(config: Config, reports: readonly ReplicaReport[], isComplete: boolean): void {
@@ -192,7 +197,7 @@ export class ReplicaCheck {
 
   async #read(view: RangeView, report: Omit<ReplicaReport, 'digest'>): Promise<void> {
     const { id, storage, host, logger } = this.#context
-    const untilMs = this.#context.nowMs() + rangeReadTimeMaxMs(this.#context.dataBytes)
+    const untilMs = this.#context.nowMs() + this.#readTimeMaxMs
     const pace = async (bytes: number): Promise<void> => {
       await host.reading.pace(bytes)
       if (this.#closed || this.#context.nowMs() >= untilMs) throw new KvError('TryLater', 'timed out')

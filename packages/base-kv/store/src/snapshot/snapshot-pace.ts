@@ -94,6 +94,11 @@ export class SnapshotPace {
     this.#deps = deps
   }
 
+  /** The factor by which the CPU limit of a busy node slows the chunks that are not urgent. */
+  get slowdown(): number {
+    return Math.max(1, 1 / this.#limitCores())
+  }
+
   /** Resolves when a chunk of this size may proceed. */
   async take(bytes: number, isUrgent = false): Promise<void> {
     const { clock } = this.#deps
@@ -105,7 +110,7 @@ export class SnapshotPace {
     const budget = isUrgent ? 'urgent' : 'usual'
     const waitMs = this.#freeAtMs[budget] - nowMs
     const { bytesPerSecondMax, costMsPerMib } = this.#options
-    const share = Math.max(this.#share, this.#floors[budget]) * (isUrgent ? 1 : Math.min(1, this.#limitCores()))
+    const share = Math.max(this.#share, this.#floors[budget]) / (isUrgent ? 1 : this.slowdown)
     // Without foreground load, only the byte rate applies.
     const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / share : 0
     this.#freeAtMs[budget] =
