@@ -40,12 +40,18 @@ test('split prints both halves at their new version, and scan crosses the bounda
   expect(await ok(c, 'scan --prefix k/ --keys-only -o raw')).toBe('k/a\nk/z\n')
 })
 
-test('a repeated transfer succeeds with the same output, and says that nothing changed', async () => {
+test('a repeated transfer succeeds with the same output, and updates the pin', async () => {
   const c = await startSplitAt('m')
   const line = `range transfer --key a --to ${c.others(await c.leader())[0]!.name} -o table`
   const stdout = await ok(c, line)
-  const stderr = expect.stringMatching(/^warning: node n\d is already the leader: nothing was changed/)
-  expect(await run(c, line)).toEqual({ code: 0, stdout, stderr })
+  const stderr = expect.stringMatching(/^warning: node n\d is already the leader: only its pin was updated/)
+  const pins = async () =>
+    (JSON.parse(await ok(c, 'balancer pins')) as { kind: string }[]).filter(({ kind }) => kind === 'leader')
+  const [first] = await pins()
+  expect(await run(c, `${line} --pin-for forever`)).toEqual({ code: 0, stdout, stderr })
+  expect(await pins()).toEqual([{ ...first, expiresAt: null }])
+  await run(c, `${line} --pin-for 0`)
+  expect(await pins()).toEqual([])
 })
 
 test('invalid changes are refused with their reason and exit code, and change nothing', async () => {

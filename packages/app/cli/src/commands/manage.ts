@@ -1,17 +1,10 @@
 /** range transfer, replicas, split, merge. */
-import {
-  compareKeys,
-  forService,
-  KvError,
-  receivedReason,
-  shortRangeId,
-  showBytes,
-  toKvError,
-} from '@base-kv/base/internal'
+import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@base-kv/base/internal'
 import { chosenPair, chosenRange, type KvClient, parseBytes, type RangeSelector } from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import { callAdmin } from '../call-admin.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -38,8 +31,9 @@ export async function transfer(flags: ClientFlags & RangeSelector & { to: string
       if (receivedReason(reason, message) !== 'alreadyLeader') throw thrown
       const now = clusterView(await client.describe({ rangeIds: [rangeId] })).ranges.find(({ id }) => id === rangeId)
       if (!now) throw thrown
-      const pin = forService(`\`base-kv balancer pin --range ${shortRangeId(rangeId)} --kind leader\``, flags.store)
-      printWarning(`${message}: nothing was changed; to set or renew its pin, run ${pin}`)
+      const body = { range: rangeId, kind: 'leader', durationMs: request.pinMs }
+      await callAdmin(flags, { method: 'PUT', path: '/store/balancer/pins', body })
+      printWarning(`${message}: only its pin was updated`)
       return { id: rangeId, startKey: now.startKey, endKey: now.endKey, verHigh: now.ver.high, verLow: now.ver.low }
     })
     await printRange(client, format, range)
