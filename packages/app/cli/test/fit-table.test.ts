@@ -82,3 +82,9 @@ test('the health report shows each copy, with its size and time left if they are
   const text = showHealth({ summary: 'healthy', problems: [], nodes: [], copies } as unknown as ClusterHealth, null)
   expect(text).toMatch(/range r7 to n4: 256 MiB of 1.0 GiB at 16 MiB\/s, about 48s left\n.*: 256 MiB at 16 MiB\/s\n$/)
 })
+
+test.each([70, 80, 90])('a suggested command stays on one line of a table of %i columns', (columns) => {
+  const command = '`base-kv balancer unpin --range r1 --kind split`'
+  const row = ['r1', 'range-merge', `the split of this range is pinned; ${command} removes the pin`]
+  expect(table(header, [row], { screen: { columns } })).toContain(command)
+})

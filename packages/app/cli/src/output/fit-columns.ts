@@ -9,10 +9,16 @@ export function fitWidths(natural: readonly number[], narrowest: readonly number
   }
 }
 
-/** Breaks text into lines at spaces. A longer word overflows. */
-export const wrap = (text: string, width: number): string[] => fillLines(text.split(' '), width)
+/** Breaks text into lines at spaces, and inside a command in backticks only if no line can hold it. A longer word overflows. */
+export function wrap(text: string, width: number): string[] {
+  const words = text.match(/(?<=^| )(?:`[^`]*`)?[^ ]*/g) ?? []
+  return fillLines(
+    words.flatMap((word) => (word.length > width ? word.split(' ') : word)),
+    width,
+  )
+}
 
-/** As `wrap`, but a command in backticks or a key in double quotes stays on one line, so that it can be copied. */
+/** As `wrap`, but a command in backticks or a key in double quotes always stays on one line, so that it can be copied. */
 export const wrapSentence = (text: string, width: number): string[] =>
   fillLines(text.match(/(?<=^| )(?:`[^`]*`|"[^"]*"|[^ ])*/g) ?? [], width)
 
