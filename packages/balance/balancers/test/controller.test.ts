@@ -371,7 +371,7 @@ describe('operators', () => {
     expect(bench.controller.decided().at(-1)?.what).toBe('done')
   })
 
-  test('see each decision logged once, with its reason and result, and only the latest of an idle spell', () => {
+  test('see each decision logged once, with its reason and result, and only the latest hundred idle ones', () => {
     let reason = 'nothing'
     const bench = new Bench([
       stubBalancer('talking', () => ({ reason })),
@@ -395,7 +395,8 @@ describe('operators', () => {
       bench.time.advance(1_000)
     }
     const idle = bench.controller.decided().filter(({ what }) => what === 'idle')
-    expect(idle.map((one) => one.reason)).toEqual(['nothing for the 1999th time'])
+    expect(idle).toHaveLength(100)
+    expect(idle.at(-1)?.reason).toBe('nothing for the 1999th time')
     expect(bench.controller.decided()[0]?.what).toBe('issue')
   })
 

@@ -15,6 +15,11 @@ export interface Decided extends Pick<Decision, 'figures'> {
   readonly reason: string
 }
 
+/** Under load, the reasons for doing nothing change so often that they would push the moves out of the log. */
+const IDLE_ENTRIES_MAX = 100
+
+const isIdle = ({ what }: Decided): boolean => what === 'idle'
+
 export class DecisionLog {
   readonly #decided: Decided[] = []
   /** The decisions of the previous evaluation. */
@@ -25,13 +30,10 @@ export class DecisionLog {
     return this.#decided
   }
 
-  /** Of a balancer's consecutive idle entries only the latest is kept, so that they do not push the moves out of the log. */
   add(decided: Decided): void {
-    if (decided.what === 'idle') {
-      const last = this.#decided.findLastIndex(({ balancer }) => balancer === decided.balancer)
-      if (this.#decided[last]?.what === 'idle') this.#decided.splice(last, 1)
-    }
     this.#decided.push(decided)
+    if (isIdle(decided) && this.#decided.filter(isIdle).length > IDLE_ENTRIES_MAX)
+      this.#decided.splice(this.#decided.findIndex(isIdle), 1)
     if (this.#decided.length > limits.balancingDecisionsMax) this.#decided.shift()
   }
 
