@@ -36,7 +36,7 @@ export function App() {
   const { data, error } = placement
   const isStale = error !== undefined
   const cluster = useMemo(() => data && { ...data, isStale }, [data, isStale])
-  const health = useHealth(cluster)
+  const health = useHealth(cluster, route.view === 'overview')
   const verdict = health.verdict && verdicts[health.verdict]
   const view = views.find(({ name }) => name === route.view)
   const title = `${view?.title ?? 'Not found'} · ${service} · base-kv`

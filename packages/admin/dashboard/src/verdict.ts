@@ -15,10 +15,11 @@ export interface PolledHealth extends Polled<ClusterHealth> {
   readonly verdict: keyof typeof verdicts | undefined
 }
 
-export function useHealth(cluster: Cluster | undefined): PolledHealth {
+/** A health check reads every range, so it is frequent only while the page shows its details. */
+export function useHealth(cluster: Cluster | undefined, showsDetails: boolean): PolledHealth {
   // Keeps the verdict in step with the nodes and ranges that the page shows.
   const refreshOn = `${cluster?.nodes.filter(({ up }) => up).length} ${cluster?.ranges.every(({ available }) => available)}`
-  const health = usePoll<ClusterHealth>('cluster/health', 1_000, { refreshOn })
+  const health = usePoll<ClusterHealth>('cluster/health', showsDetails ? 1_000 : 5_000, { refreshOn })
   if (health.error?.status === 403) return { ...health, verdict: undefined }
   // The last verdict says nothing about a cluster whose serving node has failed since.
   return { ...health, verdict: cluster?.isStale || health.error ? 'unknown' : health.data?.status }

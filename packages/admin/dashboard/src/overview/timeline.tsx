@@ -125,7 +125,7 @@ function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf 
             {duration(failover.ms)}
           </b>{' '}
           until the election
-          {failover.wasIdle && ', plus the time for an idle range to notice the failure (seconds, if its leader froze)'}
+          {failover.wasIdle && '. The range was idle, so add about 3 s if its leader froze or was partitioned.'}
         </small>
       )}
       {reason && (
