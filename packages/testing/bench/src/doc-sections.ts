@@ -58,12 +58,14 @@ const schedule = ({ rounds, seconds, warmUpSeconds }: Pick<Results, 'rounds' | '
   `${rounds} rounds of ${seconds} s${warmUpSeconds ? `, after a warm-up of ${warmUpSeconds} s` : ''}`
 
 function memoryTable({ rest, memoryUnderLoad }: Results): Table {
-  const idle = rest?.rows.filter(({ node }) => !node.startsWith('etcd')) ?? []
+  const idle = [false, true].map((isEtcd) => rest?.rows.filter(({ node }) => node.startsWith('etcd') === isEtcd) ?? [])
+  const largest = (field: 'cpuShare' | 'rssBytes', show: (value: number) => string): string[] =>
+    idle.map((rows) => (rows.length > 0 ? show(Math.max(...rows.map((row) => row[field]))) : '-'))
   return [
-    ['Largest base-kv node', 'Measured'],
-    ['Idle: share of a core', percent(Math.max(...idle.map(({ cpuShare }) => cpuShare)))],
-    ['Idle: memory', mb(Math.max(...idle.map(({ rssBytes }) => rssBytes)))],
-    ['Peak memory under the workloads above', mb(memoryUnderLoad?.peakRssBytes ?? Number.NaN)],
+    ['Largest node', 'base-kv', 'etcd'],
+    ['Idle: share of a core', ...largest('cpuShare', percent)],
+    ['Idle: memory', ...largest('rssBytes', mb)],
+    ['Peak memory under the workloads above', mb(memoryUnderLoad?.peakRssBytes ?? Number.NaN), 'Not measured'],
   ]
 }
 
