@@ -1,5 +1,6 @@
 /** A separate process that writes or reads through a system's Node client library, and prints the result as one line of JSON. */
 import { keyAt } from './call-body.ts'
+import { openLibrary } from './library.ts'
 import { isValueFor, keyOf, uniform, valueFor } from './load/data-set.ts'
 import { summarizeLatency, type LoadResult } from './load/generator.ts'
 import type { Side } from './options.ts'
@@ -27,29 +28,12 @@ export interface ClientLoadResult extends LoadResult {
   readonly puts: number
 }
 
-interface Library {
-  put(key: Buffer, value: Buffer): Promise<unknown>
-  get(key: Buffer): Promise<Uint8Array | null | undefined>
-  close(): void
-}
-
 const READ_BACK_INTERVAL = 1_024
 const FAILURES_MAX = 100
 
-async function openLibrary({ side, endpoints }: ClientLoadOptions): Promise<Library> {
-  if (side !== 'etcd') return (await import('@base-kv/client/internal')).openClient({ endpoints, timeoutMs: 5_000 })
-  const { Etcd3 } = await import('etcd3')
-  const etcd = new Etcd3({ hosts: [...endpoints] })
-  return {
-    put: (key, value) => etcd.put(key).value(value).exec(),
-    get: (key) => etcd.get(key).buffer(),
-    close: () => etcd.close(),
-  }
-}
-
 async function run(options: ClientLoadOptions): Promise<ClientLoadResult> {
   const { keys, mark = '' } = options
-  const client = await openLibrary(options)
+  const client = await openLibrary(options.side, options.endpoints)
   const latenciesMs: number[] = []
   const failures: string[] = []
   const toReadBack: Buffer[] = []

@@ -121,7 +121,7 @@ class EtcdCluster implements System {
   }
 }
 
-export async function putToEtcd(url: string, key: Buffer, value: Buffer): Promise<void> {
+async function putToEtcd(url: string, key: Buffer, value: Buffer): Promise<void> {
   await post(`${url}/v3/kv/put`, { key: key.toString('base64'), value: value.toString('base64') })
 }
 

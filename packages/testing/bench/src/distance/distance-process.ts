@@ -8,7 +8,8 @@ import { extname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { KvError } from '@base-kv/base/internal'
-import { putToEtcd, startEtcd } from '../etcd-cluster.ts'
+import { startEtcd } from '../etcd-cluster.ts'
+import { openLibrary } from '../library.ts'
 import { Connection } from '../load/connection.ts'
 import { put, type Request, workload } from '../load/requests.ts'
 import { startOurs } from '../our-cluster.ts'
@@ -48,15 +49,16 @@ async function steady(call: () => Promise<unknown>): Promise<number> {
 }
 
 async function measure(system: System): Promise<DistanceRun['latenciesMs']> {
-  const { node, url } = await system.leader()
+  const { node } = await system.leader()
   const leaderAt = system.nodes.indexOf(node)
   const [leader, follower] = [leaderAt, (leaderAt + 1) % 3].map((at) => new Connection(system.endpoints[at] ?? ''))
   const on = (connection: Connection | undefined, request: Request) => async () => connection?.call(request)
   const write = put(system.side, 0)
   const read = workload(system.side, 'get', 1)()
   const key = Buffer.from('large')
-  const putLarge = (): Promise<unknown> =>
-    system.side === 'etcd' ? putToEtcd(url, key, randomBytes(LARGE.bytes)) : system.put(key, randomBytes(LARGE.bytes))
+  const library = await openLibrary(system.side, system.endpoints.slice(leaderAt, leaderAt + 1))
+  await library.get(key)
+  const putLarge = (): Promise<unknown> => library.put(key, randomBytes(LARGE.bytes))
   // The first pass only warms the nodes up.
   await steady(on(leader, write))
   return {
