@@ -36,6 +36,32 @@ test.each(['an offline', 'a stalled'])('each overflow of the queue of %s client 
   expect(reports).toEqual(Array(10).fill('c queue'))
 })
 
+test.each([1, 2])('the QoS %i jobs that wait in memory for a worker go to another when it disconnects', async (qos) => {
+  const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
+  const slow = await (await two.connect('slow', {}, ['publish'])).subscribe('$share/g/a/b', qos)
+  await sendBurst(one, { count: 400, bytes: 10, qos })
+  const other = await (await one.connect('other')).subscribe('$share/g/a/b', qos)
+  await sleep(2_000)
+  await slow.disconnect()
+  const resumed = await two.connect('slow')
+  await sleep(5_000)
+  const received = [...other.payloads, ...resumed.payloads]
+  expect([received.length, new Set(received).size]).toEqual([400, 400])
+})
+
+test.each(['a/b', '$share/g/a/b'])('each message that the only subscriber of %s loses is reported', async (filter) => {
+  const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
+  let lost = 0
+  two.events.overflowed = (_, limit) => void (lost += Number(limit === 'memory'))
+  const slow = await (await two.connect('slow', {}, ['publish'])).subscribe(filter, 1)
+  await sendBurst(one, { count: 400, bytes: 10, qos: 1 })
+  await sleep(2_000)
+  await slow.disconnect()
+  const received = await countInOrder(await two.connect('slow'))
+  expect(received).toBeLessThan(400)
+  expect(lost).toBe(400 - received)
+})
+
 test('the metric of overflows names at most 1,000 clients', async () => {
   const metrics = createMetrics()
   for (let at = 0; at < 1_005; at++) metrics.countOverflow(`c${at}`, 'queue')

@@ -45,7 +45,7 @@ export interface StoredDeliveries {
 }
 
 export class Outbound {
-  /** After the close: the messages of shared subscriptions that a clean session has not finished. */
+  /** After the close: the messages of shared subscriptions that are unfinished, and that no session has stored. */
   unfinishedJobs: LivePacket[] = []
   readonly subscriptions: SubscriptionIndex
   /** Null for a clean session. */
@@ -150,9 +150,21 @@ export class Outbound {
 
   close(): void {
     this.#budget.use(0)
-    const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet).filter((one) => this.#isJob(one))
+    const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet)
     this.#deferred = null
-    this.unfinishedJobs = [...this.#buffer.close(), ...deferred, ...this.unfinishedJobs]
+    const { jobs, unrecorded } = this.#buffer.close()
+    this.unfinishedJobs = [...jobs, ...deferred.filter((one) => this.#isJob(one)), ...this.unfinishedJobs]
+    if (this.sender) this.#abandon([...unrecorded, ...this.sender.overflow.takeArrived(Infinity), ...deferred])
+  }
+
+  /** Of the messages that found no room in the queue, jobs go to another member, and the others are reported as lost. */
+  #abandon(waiting: readonly LinkPacket[]): void {
+    const { id } = this.#link.client
+    for (const packet of waiting.filter((one) => hasOverflowed(one, id))) {
+      const topic = packet.memberTopic ?? packet.topic ?? ''
+      if (isMembersTopic(topic)) this.unfinishedJobs.push({ ...packet, topic })
+      else this.#deps.broker.overflowed?.(id, 'memory')
+    }
   }
 
   /** Takes a message from the emitter, and leaves it unchanged for other clients. */

@@ -124,7 +124,7 @@ export class QueueSender {
   }
 
   /** The messages that wait in memory because they are not in the queue. */
-  get overflow(): Pick<Overflow, 'count' | 'bytes'> {
+  get overflow(): Pick<Overflow, 'count' | 'bytes' | 'takeArrived'> {
     return this.#overflow
   }
 

@@ -166,15 +166,15 @@ export class SendBuffer {
 
   /**
    * Call it when the connection has closed.
-   * @returns the jobs that another member can take, oldest first
+   * @returns the jobs that another member can take, and the waiting messages that no later connection will send, oldest first
    */
-  close(): LivePacket[] {
+  close(): { readonly jobs: LivePacket[]; readonly unrecorded: LinkPacket[] } {
     const waiting = this.#waiting.clear()
     for (const packet of waiting) if (this.#isRecordedAhead(packet)) this.#deps.record?.set(packet, true)
     const jobs = [...this.#exchanges.values(), ...waiting].flatMap(({ job }) => job ?? [])
     this.#bytes = this.#waitingCount = 0
     this.#drained()
-    return jobs
+    return { jobs, unrecorded: waiting.filter(({ messageId }) => !messageId) }
   }
 
   #drained(): void {

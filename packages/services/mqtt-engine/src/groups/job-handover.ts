@@ -22,7 +22,7 @@ import type { Client, LivePacket } from '../packets/packet.ts'
 import { isPermanent, retryUnlessRejected } from '../retry.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
 
-/** How long the jobs of a clean member, which are only in memory, are kept during an outage. */
+/** How long the jobs that are only in memory are kept during an outage. */
 const RETRY_MS = 60_000
 const PAGE_JOBS = 256
 
@@ -59,7 +59,7 @@ export class JobHandover {
   }
 
   /**
-   * For a clean member. Never rejects.
+   * For jobs that are only in memory. Never rejects.
    * @param jobs on the member's private topics
    */
   async reassign(client: string, jobs: readonly LivePacket[]): Promise<void> {
@@ -70,7 +70,11 @@ export class JobHandover {
     }
     for (let at = 0; at < jobs.length; at += PAGE_JOBS) {
       const left = new Set(jobs.slice(at, at + PAGE_JOBS))
-      const pass = (): Promise<void> => this.#passOn(client, [...left], (job) => left.delete(job))
+      const passed = (job: LivePacket, isAssigned: boolean): void => {
+        left.delete(job)
+        if (!isAssigned && job.properties?.overflowed?.length) this.#deps.broker.overflowed?.(client, 'memory')
+      }
+      const pass = (): Promise<void> => this.#passOn(client, [...left], passed)
       await retryUnlessRejected(pass, shouldRetry).catch(() => {})
     }
   }

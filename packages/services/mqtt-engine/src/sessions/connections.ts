@@ -204,9 +204,10 @@ export class Connections {
     if (requestedWill)
       await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
     const release = (): Promise<void> => throttle.run(() => life.release(session.owned, expirySeconds))
-    if (session.isClean) await Promise.all([throttle.run(() => inboxes.delete(session.owned)), reassigned])
+    if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
     else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
+    await reassigned
   }
 
   /** @returns a function that visits all connections; calls during a pass cause one more pass */
