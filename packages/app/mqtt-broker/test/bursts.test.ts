@@ -1,6 +1,7 @@
 /** A subscriber that falls behind costs only itself. bursts.long.test.ts has the real sizes. */
-import { expect } from '@jest/globals'
+import { expect, jest } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
+import { JobHandover } from '../../../services/mqtt-engine/src/groups/job-handover.ts'
 import { createMetrics } from '../src/metrics.ts'
 import { countInOrder, sendBurst } from './bursts.ts'
 import { startCluster } from './failing-brokers.ts'
@@ -60,6 +61,18 @@ test.each(['a/b', '$share/g/a/b'])('each message that the only subscriber of %s 
   const received = await countInOrder(await two.connect('slow'))
   expect(received).toBeLessThan(400)
   expect(lost).toBe(400 - received)
+})
+
+test('a persistent client reconnects while its jobs are still being passed on', async () => {
+  const [one] = await (await startCluster()).brokers({})
+  let isPassedOn = false
+  using reassign = jest.spyOn(JobHandover.prototype, 'reassign').mockImplementationOnce(async () => {
+    await sleep(1_000)
+    isPassedOn = true
+  })
+  await (await one.connect('worker')).disconnect()
+  await one.connect('worker')
+  expect([reassign.mock.calls.length, isPassedOn]).toEqual([1, false])
 })
 
 test('the metric of overflows names at most 1,000 clients', async () => {

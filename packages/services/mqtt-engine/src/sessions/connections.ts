@@ -50,6 +50,8 @@ export class Connections {
   readonly #notices = new WeakMap<Connection, TakeoverNotice>()
   /** The connections that have cancelled a delayed will. */
   readonly #cancellers = new WeakSet<Connection>()
+  /** The jobs that are being passed on. A stopping broker waits for them, but a persistent client that reconnects does not. */
+  readonly #handovers = new Set<Promise<void>>()
   readonly #timer: NodeJS.Timeout
 
   constructor(deps: ConnectionsDeps) {
@@ -127,7 +129,8 @@ export class Connections {
     const all = [...this.#newest.values()]
     for (const { connection } of all)
       connection.link.close(reasonError(Reason.shuttingDown, 'the broker is shutting down'))
-    await within(CLOSE_MS, Promise.all(all.map(({ cleanedUp }) => cleanedUp)))
+    const ended = Promise.all(all.map(({ cleanedUp }) => cleanedUp)).then(() => Promise.all(this.#handovers))
+    await within(CLOSE_MS, ended)
   }
 
   async #takeOver(connection: Connection, will: Packet | null): Promise<void> {
@@ -194,6 +197,8 @@ export class Connections {
     const { session, link } = connection
     if (!session) return
     const reassigned = this.#deps.jobs.reassign(link.client.id, connection.unfinishedJobs)
+    this.#handovers.add(reassigned)
+    void reassigned.then(() => this.#handovers.delete(reassigned))
     // A failed attempt to resume must not leave an absent client without any will.
     const hasFailedToResume = this.#cancellers.has(connection) && !link.client.connackSent
     const will: LivePacket | null = hasFailedToResume ? requestedWill : ended
@@ -204,10 +209,9 @@ export class Connections {
     if (requestedWill)
       await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
     const release = (): Promise<void> => throttle.run(() => life.release(session.owned, expirySeconds))
-    if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
+    if (session.isClean) await Promise.all([throttle.run(() => inboxes.delete(session.owned)), reassigned])
     else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
-    await reassigned
   }
 
   /** @returns a function that visits all connections; calls during a pass cause one more pass */
