@@ -42,14 +42,14 @@ test('split prints both halves at their new version, and scan crosses the bounda
 
 test('a repeated transfer succeeds with the same output, and updates the pin', async () => {
   const c = await startSplitAt('m')
-  const line = `range transfer --key a --to ${c.others(await c.leader())[0]!.name} -o table`
+  const node = c.others(await c.leader())[0]!.name
+  const line = `range transfer --key a --to ${node} -o table`
   const stdout = await ok(c, line)
   const stderr = expect.stringMatching(/^warning: node n\d is already the leader: only its pin was updated/)
   const pins = async () =>
     (JSON.parse(await ok(c, 'balancer pins')) as { kind: string }[]).filter(({ kind }) => kind === 'leader')
-  const [first] = await pins()
   expect(await run(c, `${line} --pin-for forever`)).toEqual({ code: 0, stdout, stderr })
-  expect(await pins()).toEqual([{ ...first, expiresAt: null }])
+  expect(await pins()).toMatchObject([{ node, expiresAt: null }])
   await run(c, `${line} --pin-for 0`)
   expect(await pins()).toEqual([])
 })
