@@ -565,7 +565,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await open('overview')
     const rows = panel('Timeline').getByRole('listitem')
     await until('the events are folded', async () => (await rows.count()) === 3)
-    await shows('Timeline', 'Failover took up to 120 ms until the election, plus the time for an idle range')
+    await shows('Timeline', 'Failover took up to 120 ms until the election. The range was idle, so add about 3 s')
     await panel('Timeline').getByText('29 similar events').click()
     await shows('Timeline', `${MARKUP} 0`)
     nodes.startNode('n3')

@@ -48,5 +48,8 @@ test('a stalled subscriber leaves half of the pool to others, and returns its sh
     return client
   }
   for (const { socket } of [await stall('first', 170, 16 + 128), await stall('second', 100, 16 + 64)]) socket.destroy()
+  await sleep(100)
+  // The messages that they had kept in memory are lost now.
+  expect(dropped.splice(0)).toHaveLength(16 + 128 + 16 + 64)
   await stall('third', 170, 16 + 128)
 })
