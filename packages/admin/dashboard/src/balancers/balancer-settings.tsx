@@ -87,7 +87,7 @@ export function BalancerSettings({ balancer, isOpen }: { balancer: Balancer; isO
         </div>
       </div>
       {suspended && <p class="note bad">{suspended}</p>}
-      {isOpen && fields.length > 0 && (
+      {isOpen && data && fields.length > 0 && (
         <Form onSubmit={() => simulate('rules')}>
           {fields.map((rule) => (
             <RuleField
