@@ -148,9 +148,9 @@ describe('a merge of ranges with load', () => {
 
   test('is not made if the range would be large, a rule is set, or an older node would split it again', () => {
     const hasLoad = { status: 'ok', rule: 'maxLoadToMerge' }
-    const large = cluster({ ...busy, mib: 1_000 })
+    const large = cluster({ ...busy, mib: 1_100 })
     for (const store of large.stores.values()) store.diskBytes = 1e12
-    expect(afterTwoMinutes(large)).toMatchObject({ status: 'ok', limit: 1_536 * MIB })
+    expect(afterTwoMinutes(large)).toMatchObject({ status: 'ok', limit: 2_048 * MIB })
     expect(afterTwoMinutes(cluster(busy), { hasDefaultSplits: false })).toMatchObject(hasLoad)
     expect(afterTwoMinutes(cluster(busy), {}, { coldForMs: 1_000 })).toMatchObject(hasLoad)
     const mixed = cluster(busy)

@@ -71,8 +71,7 @@ export class SplitDefaults {
    * that moves there. So only small ranges merge until then.
    */
   warmMergeLimit(left: RangeDescriptor, isSaturated: boolean): MergeLimit {
-    const limit = isSaturated && this.coldMergeLimit(left)
-    if (limit) return limit
+    if (isSaturated && !this.#hasOldNode) return { rule: 'maxSizePerRange', limit: this.#lastingLimit(left) }
     const share = this.#spare.size > membersOf(left).length ? SMALL_SHARE.spread : SMALL_SHARE.everywhere
     return { rule: 'maxSizeToMerge', limit: share * Math.min(COPY_BYTES.max, this.#floorBytes(this.#spare.size)) }
   }
