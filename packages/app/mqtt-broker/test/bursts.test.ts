@@ -1,7 +1,6 @@
 /** A subscriber that falls behind costs only itself. bursts.long.test.ts has the real sizes. */
-import { expect, jest } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
-import { JobHandover } from '../../../services/mqtt-engine/src/groups/job-handover.ts'
 import { createMetrics } from '../src/metrics.ts'
 import { countInOrder, sendBurst } from './bursts.ts'
 import { startCluster } from './failing-brokers.ts'
@@ -50,6 +49,21 @@ test.each([1, 2])('the QoS %i jobs that wait in memory for a worker go to anothe
   expect([received.length, new Set(received).size]).toEqual([400, 400])
 })
 
+test('workers that restart one after another lose none of the jobs that wait in memory', async () => {
+  const [one] = await (await startCluster()).brokers({ queueMax: 30 })
+  const first = await (await one.connect('first', {}, ['publish'])).subscribe('$share/g/a/b', 1)
+  await sendBurst(one, { count: 1_500, bytes: 10, qos: 1 })
+  const second = await (await one.connect('second', {}, ['publish'])).subscribe('$share/g/a/b', 1)
+  await sleep(2_000)
+  first.socket.destroy()
+  const restarted = [await one.connect('first')]
+  second.socket.destroy()
+  await sleep(1_000)
+  restarted.push(await one.connect('second'))
+  await sleep(5_000)
+  expect(new Set(restarted.flatMap(({ payloads }) => payloads)).size).toBe(1_500)
+})
+
 test.each(['a/b', '$share/g/a/b'])('each message that the only subscriber of %s loses is reported', async (filter) => {
   const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
   let lost = 0
@@ -61,18 +75,6 @@ test.each(['a/b', '$share/g/a/b'])('each message that the only subscriber of %s 
   const received = await countInOrder(await two.connect('slow'))
   expect(received).toBeLessThan(400)
   expect(lost).toBe(400 - received)
-})
-
-test('a persistent client reconnects while its jobs are still being passed on', async () => {
-  const [one] = await (await startCluster()).brokers({})
-  let isPassedOn = false
-  using reassign = jest.spyOn(JobHandover.prototype, 'reassign').mockImplementationOnce(async () => {
-    await sleep(1_000)
-    isPassedOn = true
-  })
-  await (await one.connect('worker')).disconnect()
-  await one.connect('worker')
-  expect([reassign.mock.calls.length, isPassedOn]).toEqual([1, false])
 })
 
 test('the metric of overflows names at most 1,000 clients', async () => {

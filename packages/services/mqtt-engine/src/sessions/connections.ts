@@ -50,8 +50,6 @@ export class Connections {
   readonly #notices = new WeakMap<Connection, TakeoverNotice>()
   /** The connections that have cancelled a delayed will. */
   readonly #cancellers = new WeakSet<Connection>()
-  /** The jobs that are being passed on. A stopping broker waits for them, but a persistent client that reconnects does not. */
-  readonly #handovers = new Set<Promise<void>>()
   readonly #timer: NodeJS.Timeout
 
   constructor(deps: ConnectionsDeps) {
@@ -129,8 +127,7 @@ export class Connections {
     const all = [...this.#newest.values()]
     for (const { connection } of all)
       connection.link.close(reasonError(Reason.shuttingDown, 'the broker is shutting down'))
-    const ended = Promise.all(all.map(({ cleanedUp }) => cleanedUp)).then(() => Promise.all(this.#handovers))
-    await within(CLOSE_MS, ended)
+    await within(CLOSE_MS, Promise.all(all.map(({ cleanedUp }) => cleanedUp)))
   }
 
   async #takeOver(connection: Connection, will: Packet | null): Promise<void> {
@@ -197,8 +194,6 @@ export class Connections {
     const { session, link } = connection
     if (!session) return
     const reassigned = this.#deps.jobs.reassign(link.client.id, connection.unfinishedJobs)
-    this.#handovers.add(reassigned)
-    void reassigned.then(() => this.#handovers.delete(reassigned))
     // A failed attempt to resume must not leave an absent client without any will.
     const hasFailedToResume = this.#cancellers.has(connection) && !link.client.connackSent
     const will: LivePacket | null = hasFailedToResume ? requestedWill : ended
@@ -209,9 +204,11 @@ export class Connections {
     if (requestedWill)
       await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
     const release = (): Promise<void> => throttle.run(() => life.release(session.owned, expirySeconds))
-    if (session.isClean) await Promise.all([throttle.run(() => inboxes.delete(session.owned)), reassigned])
+    if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
     else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
+    // The client's next CONNACK waits for this, or a rolling restart would stop the member that is being given the jobs.
+    await reassigned
   }
 
   /** @returns a function that visits all connections; calls during a pass cause one more pass */
