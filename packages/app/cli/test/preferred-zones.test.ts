@@ -69,6 +69,7 @@ test('HTTP takes a list or its text, refuses other values, and keeps lists out o
   }
   for (const [value, stored] of [
     ['2', ['2']],
+    ['01', ['01']],
     [[], []],
     ['far, west', ['far', 'west']],
   ]) {
@@ -80,3 +81,11 @@ test('HTTP takes a list or its text, refuses other values, and keeps lists out o
   const state = expect.objectContaining({ loadRules: {}, listRules: { preferredZones: ['far', 'west'] } })
   expect(Object.values(json).flatMap(Object.values)).toEqual([state, state, state])
 }, 120_000)
+
+test('a zone name with a leading zero keeps it in the configuration and in JSON on the command line', async () => {
+  const c = await start(['01', '02', '03'], { preferredZones: '02' })
+  expect(await ok(c, 'balancer list -o table')).toContain('preferredZones=02')
+  expect(await ok(c, 'balancer rules set range-leader {"preferredZones":"03"} -o table')).toBe(
+    'range-leader: set preferredZones=03\n',
+  )
+})
