@@ -3,6 +3,7 @@ import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { defaultSnapshotPace } from '../../../base-kv/store/src/snapshot/snapshot-pace.ts'
 import { ok, run, start, useCluster } from './simulated-cli.ts'
 
 await import('../src/commands/node-list.ts')
@@ -142,6 +143,21 @@ test('cluster up counts no ranges while it waits for nodes', async () => {
   const endpoints = [c.named('n1').address, 'n2:1']
   await expect(untilReady({ endpoints, check() {}, say: (line) => lines.push(line) })).rejects.toThrow('not ready')
   expect(lines).toEqual(['1 of 2 nodes reachable …\n'])
+})
+
+test('cluster up does not wait for a long copy to a new node', async () => {
+  const c = await startNodes(1)
+  for (let at = 0; at < 8; at++) await c.client.put(`k${at}`, Buffer.alloc(1_000_000))
+  const pace = jest.replaceProperty(defaultSnapshotPace, 'bytesPerSecondMax', 100_000)
+  try {
+    await Promise.all([c.add().start(), c.add().start()])
+    await sleep(10_000)
+    useCluster(c)
+    const { ranges } = await untilReady({ endpoints: c.nodes.map(({ address }) => address), check() {} })
+    expect(ranges[0]!.learners).not.toHaveLength(0)
+  } finally {
+    pace.restore()
+  }
 })
 
 test('load accepts a percent sign', async () => {

@@ -1,5 +1,5 @@
 /**
- * A cluster is ready when every node responds, every range has a leader and all its replicas, and every node knows the
+ * A cluster is ready when every node responds, every range has a leader and all its voters, and every node knows the
  * leaders, so that any node gives a complete view.
  */
 import { KvError, toKvError } from '@base-kv/base/internal'
@@ -121,18 +121,23 @@ function progressOf({ nodes, ranges }: ClusterView): { readonly up: number; read
     ({ leader, voters, votersUp, replicas }) =>
       leader !== null &&
       votersUp === voters.filter(({ store }) => stores.has(store)).length &&
-      replicas.every((replica) => replica.appliedIndex > 0),
+      replicas.every(({ member, appliedIndex }) => member !== 'voter' || appliedIndex > 0),
   )
   return { up: up.length, ready: ready.length }
 }
 
-/** Strict readiness, except that a new or wiped node need not have its replicas: the balancers may be disabled. */
+/**
+ * Strict readiness, except that a new or wiped node need not have its replicas: the balancers may be disabled, and a copy
+ * can take minutes.
+ */
 async function readinessOf(
   endpoint: string,
   { nodes, ranges }: ClusterView,
 ): Promise<'ready' | 'waiting' | 'decommissioned'> {
   const needsBalancers =
-    ranges.some(({ voters, votersUp }) => votersUp < voters.length) || nodes.some((node) => node.appliedIndex === null)
+    ranges.some(({ voters, votersUp }) => votersUp < voters.length) ||
+    ranges.some(({ replicas }) => replicas.some(({ appliedIndex }) => appliedIndex === 0)) ||
+    nodes.some((node) => node.appliedIndex === null)
   try {
     await callAdmin({ endpoints: endpoint }, { path: '/readyz', query: { strict: '' } })
     return 'ready'
