@@ -52,7 +52,7 @@ export async function list(flags: ClientFlags): Promise<void> {
           ...all.map(({ shortName, className, stores }) => [
             shortName,
             stateWords(Object.values(stores)),
-            [...new Set(Object.values(stores).map((one) => stateRulesText(one, format)))].join(' | '),
+            [...new Set(Object.values(stores).map((one) => stateRulesText(one, format) || '-'))].join(' | '),
             className,
           ]),
         ],
