@@ -190,8 +190,7 @@ that behaviour with a fixed limit. \`balancer rules set\` says what it replaces,
 
 ### range transfer
 
-A transfer to the current leader fails with exit code 2 and changes nothing. To keep a leader where it is, use
-\`balancer pin --kind leader\`.
+A transfer to the current leader only updates its pin, and exits with code 0.
 
 ### range compact
 
