@@ -3,13 +3,14 @@
  * known and unique; check-value.ts validates the values.
  */
 import { readFileSync, statSync } from 'node:fs'
-import { type Document, isMap, isNode, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
+import { type Document, isMap, isScalar, LineCounter, type Node, parseDocument } from 'yaml'
 import { KvError, nearest } from '@base-kv/base/internal'
 import { expandYaml } from './expand-yaml.ts'
 import { balancersFromYaml } from './given-balancers.ts'
 import { configError, type Given, givenText, type Origin, originText } from './origin.ts'
 import { type SettingSpec, NODE_PAGE } from './setting-spec.ts'
 import { ignoredKeys } from './service-settings.ts'
+import { yamlText } from './yaml-text.ts'
 
 const FILE_BYTES_MAX = 1024 * 1024
 
@@ -154,15 +155,12 @@ class Walk {
     if (kind === 'balancers') {
       return balancersFromYaml(node, { document: this.#document, at: (part) => this.#at(part.range?.[0] ?? 0) })
     }
-    if (!isMap(node)) return kind === 'text' || kind === 'path' ? this.#text(node) : node.toJS(this.#document)
+    if (!isMap(node))
+      return kind === 'text' || kind === 'path' ? yamlText(node, this.#document) : node.toJS(this.#document)
     if (kind !== 'texts') return '{…}'
-    return Object.fromEntries(node.items.map(({ key, value }) => [givenName(this.#text(key)), this.#text(value)]))
-  }
-
-  /** Where text is expected, a number or boolean is taken as written: `01` and `1.10` keep their zeros. */
-  #text(node: unknown): unknown {
-    if (isScalar(node) && (typeof node.value === 'number' || typeof node.value === 'boolean')) return node.source
-    return isNode(node) ? node.toJS(this.#document) : null
+    return Object.fromEntries(
+      node.items.map(({ key, value }) => [givenName(yamlText(key, this.#document)), yamlText(value, this.#document)]),
+    )
   }
 
   #unknown(path: string, name: string, child: string, origin: Origin): KvError {

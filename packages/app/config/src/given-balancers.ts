@@ -3,10 +3,11 @@
  * once third-party packages are loaded.
  */
 import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, type Scalar } from 'yaml'
-import { coerceQuantity } from '@base-kv/base/internal'
+import { coerceQuantity, isZonesRule } from '@base-kv/base/internal'
 import { expandYaml } from './expand-yaml.ts'
 import type { Origin } from './origin.ts'
 import type { GivenBalancer } from './setting-spec.ts'
+import { yamlText } from './yaml-text.ts'
 
 export const isGivenBalancers = (value: unknown): value is readonly GivenBalancer[] =>
   Array.isArray(value) && value.every((one) => typeof one === 'object' && one !== null && 'rules' in one)
@@ -29,7 +30,7 @@ export function balancersFromYaml(node: Node, { document, at }: Place): unknown 
     const items = isMap(value) ? (value.items as { key: Node; value: Node | null }[]) : []
     const rules = items.map((rule) => ({
       key: String(rule.key.toJS(document)),
-      value: rule.value === null ? null : coerceQuantity(String(rule.key.toJS(document)), rule.value.toJS(document)),
+      value: rule.value === null ? null : ruleValue(String(rule.key.toJS(document)), rule.value, document),
       origin: at(rule.value ?? rule.key),
     }))
     balancers.push({ name: String(key.value), origin: at(key), rules })
@@ -43,4 +44,9 @@ export function balancersFromText(text: string, origin: Origin): unknown {
   if (document.errors.length > 0 || document.contents === null) return text
   expandYaml(document, () => origin)
   return balancersFromYaml(document.contents, { document, at: () => origin })
+}
+
+function ruleValue(name: string, node: Node, document: Document): unknown {
+  if (!isZonesRule(name)) return coerceQuantity(name, node.toJS(document))
+  return isSeq(node) ? node.items.map((item) => yamlText(item, document)) : yamlText(node, document)
 }

@@ -150,6 +150,8 @@ describe.each([
   test.each([
     ['[east, 2]', ['east', '2']],
     ['east', ['east']],
+    ['[01, 1.10]', ['01', '1.10']],
+    ['01', ['01']],
     ['"east,west"', ['east', 'west']],
   ])('can be written as %s', async (value, preferredZones) => {
     expect(balancer(await withZones(value), service, 'RangeLeaderBalancerFactory').listRules).toEqual({

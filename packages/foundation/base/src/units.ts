@@ -45,14 +45,14 @@ export function parseSizeBytes(text: string): number | undefined {
 export const isDurationName = (name: string): boolean => /(Ms|InMS)$/.test(name)
 
 /** Its value stays text, because a zone may be called `01`. What-if puts the balancer's name before that of the rule. */
-const ZONES_RULE = /\bpreferredZones$/
+export const isZonesRule = (name: string): boolean => /\bpreferredZones$/.test(name)
 
 /**
  * Converts the text of a numeric setting, rule or field, whose name says which units it takes. Any other value is returned
  * unchanged, for validation to reject.
  */
 export function coerceQuantity(name: string, value: unknown): unknown {
-  if (typeof value !== 'string' || ZONES_RULE.test(name)) return value
+  if (typeof value !== 'string' || isZonesRule(name)) return value
   if (isDurationName(name)) return parseDurationMs(value, 'ms') ?? value
   return (/bytes|size/i.test(name) ? parseSizeBytes(value) : parseNumber(value)) ?? value
 }
