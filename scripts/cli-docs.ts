@@ -74,7 +74,8 @@ ${table(
 
 A command that a hint suggests names its service. Add the options that you use to reach the cluster, such as \`--endpoints\`.
 
-Commands that wait for data to move have a longer default timeout. Commands that cover all services have no \`--service\`.
+Without \`--timeout\`, commands that copy, verify or compact data wait while they make progress, and \`import\` waits 30 s for each write.
+Commands that cover all services have no \`--service\`.
 
 Client options may also precede the command, so an alias can hold them: \`alias kv='base-kv --endpoints db1,db2,db3'\`. If you give
 a client option again, the last value applies. A command refuses any option that it does not have.

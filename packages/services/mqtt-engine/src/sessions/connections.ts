@@ -207,7 +207,7 @@ export class Connections {
     if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
     else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
-    // The client's next CONNACK waits for this, or a rolling restart would stop the member that is being given the jobs.
+    // This broker's next CONNACK to the client waits, or a rolling restart would stop the member that is being given the jobs.
     await reassigned
   }
 
