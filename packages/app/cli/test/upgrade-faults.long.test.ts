@@ -4,6 +4,8 @@ import { type ClusterNode, noBalancers, type NodeCluster, sleep, test, text } fr
 import { until } from '@base-kv/test-kit/internal'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
 
+const SEE_STATUS = '`base-kv status` shows how to recover'
+
 /** The command, with `node` as the first or the last endpoint. */
 function upgradeVia(c: NodeCluster, node: ClusterNode, position: string): string {
   const nodes = position === 'first' ? [node, ...c.others(node)] : [...c.others(node), node]
@@ -15,6 +17,13 @@ async function expectRefusal(c: NodeCluster, line: string, step: string): Promis
   const { code, stderr } = await run(c, line)
   expect([code === 0, stderr]).toEqual([false, expect.stringContaining(step)])
   expect(levelsOf(c)).toEqual([2])
+}
+
+/** Runs the preview of a recovery that `status` suggests, and returns all that it prints. */
+async function previewFromStatus(c: NodeCluster): Promise<string> {
+  const [, line] = /`base-kv (cluster recover [^`]*--dry-run[^`]*)`/.exec((await run(c, 'status')).stdout)!
+  const { stdout, stderr } = await run(c, line!)
+  return stdout + stderr
 }
 
 async function expectUpgrade(c: NodeCluster, line = 'cluster upgrade'): Promise<void> {
@@ -100,7 +109,8 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     n3.crash()
     c.giveUp('x')
     await sleep(10_000)
-    await expectRefusal(c, upgradeVia(c, n3, position), '--recreate kv.store')
+    await expectRefusal(c, upgradeVia(c, n3, position), SEE_STATUS)
+    expect(await previewFromStatus(c)).toContain('--recreate kv.store')
     await ok(c, 'cluster recover --lost n3 --recreate kv.store --accept-data-loss')
     await expectUpgrade(c, upgradeVia(c, n3, position))
   })
@@ -130,7 +140,8 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     expect((await run(c, `${line} --dry-run`)).stdout).toContain('ready to upgrade kv.store to feature level 4')
     const { code, stdout } = await run(c, line)
     expect([code, stdout]).toEqual([1, expect.stringContaining('upgraded kv.store to feature level 4')])
-    expect(stdout).toContain('--recreate retain.store')
+    expect(stdout).toContain(SEE_STATUS)
+    expect(await previewFromStatus(c)).toContain('--recreate retain.store')
     await reaches(c, 4)
     await ok(c, 'cluster recover --lost n4 --recreate retain.store --accept-data-loss')
     await expectUpgrade(c, line)
@@ -153,7 +164,7 @@ test('a corrupt majority must be recovered', async () => {
   for (const node of corrupt) node.disk.corruptLog()
   for (const node of corrupt) await node.start()
   await sleep(5_000)
-  await expectRefusal(c, 'cluster upgrade', '`base-kv status` shows how to recover')
+  await expectRefusal(c, 'cluster upgrade', SEE_STATUS)
   await ok(c, 'cluster recover --accept-data-loss')
   await expectUpgrade(c)
 })
