@@ -81,7 +81,7 @@ const procedures: Record<string, Procedure> = {
     phases: {
       'a learner is added': learnerAdded,
       'the configuration is joint': joint,
-      'the leader has handed over': (site) => site.c.others(site.c.named('n1')).some((n) => n.rangeAt('h')?.isLeader),
+      'the leader has handed over': (site) => !site.c.named('n1').rangeAt('h')?.isLeader,
     },
     isDone: async (site) => (await site.membersOf('h')).join() === 'n2,n3,n4',
   },
