@@ -123,7 +123,8 @@ export const electionsMutants: readonly Mutant[] = [
         replace: '    return',
       },
     ],
-    seed: 2163,
+    among: 'liveness',
+    seed: 1142,
   },
   {
     id: 'hung-disk-leads',
