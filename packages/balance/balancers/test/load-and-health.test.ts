@@ -288,6 +288,27 @@ describe('shared history', () => {
     }
   })
 
+  test.each([
+    { restarts: 1, downMs: 10_000 },
+    { restarts: 2, downMs: 10_000 },
+    { restarts: 4, downMs: 10_000 },
+    { restarts: 1, downMs: 570_000 },
+    { restarts: 3, downMs: 250_000 },
+  ])('after $restarts outages of $downMs ms, a store settles at the announced time', ({ restarts, downMs }) => {
+    const nodes = running(cluster(3, 1))
+    for (let i = 0; i < restarts; i++) {
+      nodes.pass(10_000)
+      nodes.kill(3)
+      nodes.pass(downMs)
+      nodes.start(3)
+    }
+    nodes.pass(5_000)
+    nodes.pass(healthAt(nodes, 1, 3).settlesInMs! - 2_000)
+    expect(healthAt(nodes, 1, 3).isFlapping).toBe(true)
+    nodes.pass(4_000)
+    expect(healthAt(nodes, 1, 3)).toMatchObject({ isFlapping: false, settlesInMs: null })
+  })
+
   test('a new node knows how long a store has been down', () => {
     const nodes = running(cluster(3, 1))
     nodes.pass(5_000)

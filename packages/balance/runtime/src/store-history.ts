@@ -13,7 +13,7 @@ export interface StoreHealth {
   readonly isFlapping: boolean
   /** Restarts and outages in the last ten minutes. */
   readonly restarts?: number
-  /** Time until `isFlapping` may change by itself; null if it will not. */
+  /** Time until the store stops flapping if it keeps running. Null if it is absent or is not flapping. */
   readonly settlesInMs: number | null
   /** The longest outage of up to ten minutes from which the store returned in the last day. Absent if there was none. */
   readonly outageMs?: number
@@ -171,12 +171,14 @@ export function healthOf(history: StoreHistory, nowMs: number): ReadonlyMap<Stor
     const isUnreliable = downtimeMs >= OUTAGE_MAX_MS
     const deaths = recentDeaths(deathsMs, nowMs)
     const forMs = nowMs - sinceMs
-    const isFlapping = isUnreliable || deaths.length > DEATHS_MAX || (deaths.length > 0 && forMs < SETTLES_AFTER_MS)
-    const changesInMs = [
-      (isUnreliable ? DEATHS_COUNT_FOR_MS : SETTLES_AFTER_MS) - forMs,
-      ...deaths.map((atMs) => atMs + DEATHS_COUNT_FOR_MS - nowMs),
-    ]
-    const settlesInMs = isLive && isFlapping ? Math.min(...changesInMs.filter((ms) => ms > 0)) : null
+    const forgottenInMs = (index: number): number => (deaths.at(index) ?? -Infinity) + DEATHS_COUNT_FOR_MS - nowMs
+    const flapsForMs = Math.max(
+      isUnreliable ? DEATHS_COUNT_FOR_MS - forMs : 0,
+      forgottenInMs(-1 - DEATHS_MAX),
+      Math.min(forgottenInMs(-1), SETTLES_AFTER_MS - forMs),
+    )
+    const isFlapping = isUnreliable || flapsForMs > 0
+    const settlesInMs = isLive && isFlapping ? flapsForMs : null
     health.set(id, {
       isLive,
       forMs,
