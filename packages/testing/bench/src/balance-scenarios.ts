@@ -10,6 +10,7 @@ import { clusterView } from '@base-kv/health/internal'
 import type { Children } from './children.ts'
 import { type OurSystem, startOurs } from './our-cluster.ts'
 import { measureRouting } from './routing-scenario.ts'
+import { median } from './statistics.ts'
 import { beginRun, CLONE } from './suite-run.ts'
 import { until } from './until.ts'
 
@@ -22,6 +23,7 @@ export interface BalanceScenario {
 
 const ZIPF_KEYS = 100_000
 const SLOW_RANGES = 6
+const HEALTHY_ROUNDS = 5
 
 export const balanceScenarios: readonly BalanceScenario[] = [
   {
@@ -51,7 +53,10 @@ export const balanceScenarios: readonly BalanceScenario[] = [
     async measure({ client, nodes }) {
       await preSplit(client, SLOW_RANGES)
       await putP99(client)
-      const healthy = await putP99(client)
+      // A single stall of the machine sets the p99 of a round, and would make the pauses look harmless.
+      const rounds: number[] = []
+      while (rounds.length < HEALTHY_ROUNDS) rounds.push(await putP99(client))
+      const healthy = median(rounds)
       const stop = new AbortController()
       const pausing = pauseRepeatedly(nodes[2]?.pid as number, stop.signal)
       try {
