@@ -1,9 +1,14 @@
-import { coerceQuantities, coerceQuantity, KvError, nearest, refuseDuplicateFields } from '@base-kv/base/internal'
+import {
+  coerceQuantities,
+  coerceQuantity,
+  isZonesRule,
+  KvError,
+  nearest,
+  refuseDuplicateFields,
+  ZONES_RULE,
+} from '@base-kv/base/internal'
 
 export type RuleValue = number | string[]
-
-/** The rules whose values are lists of names. All others take numbers. */
-const LIST_RULES = ['preferredZones']
 
 /** What-if accepts the balancer's name before that of the rule. */
 const ruleOf = (name: string): string => name.replace(/^.*[.:]/, '')
@@ -51,14 +56,14 @@ function ruleValue(name: string, text: string): RuleValue {
       hint: 'give one, or remove the override with `base-kv balancer rules unset BALANCER RULE`',
     })
   }
-  if (LIST_RULES.includes(ruleOf(name))) {
+  if (isZonesRule(name)) {
     const names = text.trim().replace(/^\[(.*)]$/s, '$1')
     return names.trim() === '' ? [] : names.split(',').map((one) => one.trim().replace(/^"(.*)"$/, '$1'))
   }
   // `Number` adds the forms that YAML and JSON parse themselves, such as 1e6.
   const value = Number(coerceQuantity(name, text))
   if (Number.isFinite(value)) return value
-  const meant = nearest(ruleOf(name), LIST_RULES)
+  const meant = nearest(ruleOf(name), [ZONES_RULE])
   throw new KvError('BadRequest', `"${text}" is not a valid value for ${name}`, {
     hint: meant
       ? `did you mean ${meant}?`

@@ -44,8 +44,11 @@ export function parseSizeBytes(text: string): number | undefined {
 
 export const isDurationName = (name: string): boolean => /(Ms|InMS)$/.test(name)
 
+/** The only rule whose value is a list of names. All others take numbers. */
+export const ZONES_RULE = 'preferredZones'
+
 /** Its value stays text, because a zone may be called `01`. What-if puts the balancer's name before that of the rule. */
-export const isZonesRule = (name: string): boolean => /\bpreferredZones$/.test(name)
+export const isZonesRule = (name: string): boolean => name.split(/[.:]/).at(-1) === ZONES_RULE
 
 /**
  * Converts the text of a numeric setting, rule or field, whose name says which units it takes. Any other value is returned

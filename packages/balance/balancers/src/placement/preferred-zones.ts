@@ -1,5 +1,5 @@
 /** The rule `preferredZones` of `range-leader`: the zones that should hold the leaders, the best first. */
-import type { StoreId } from '@base-kv/base/internal'
+import { type StoreId, ZONES_RULE } from '@base-kv/base/internal'
 import { supportsPreferredZones } from '@base-kv/landscape/internal'
 import type { Finding, ListRuleSpec, View } from '@base-kv/runtime/internal'
 
@@ -9,7 +9,7 @@ const ZONES_MAX = 8
 const ZONE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$/
 
 export const preferredZonesRule: ListRuleSpec = {
-  key: 'preferredZones',
+  key: ZONES_RULE,
   allowsList: (zones) =>
     zones.length <= ZONES_MAX && new Set(zones).size === zones.length && zones.every((zone) => ZONE_NAME.test(zone)),
   allowed: `a list of up to ${ZONES_MAX} different zone names, such as east,west`,
