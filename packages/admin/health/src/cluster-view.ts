@@ -89,7 +89,7 @@ export function clusterView(description: ClusterDescription): ClusterView {
   const ranges = surveyRoutes(description).map((range) => rangeView(range, ref))
   const known = knownByAddress(description)
   const nodes = description.nodes
-    .filter(({ address, error }) => error?.reason !== 'serviceNotHosted' || known.has(address))
+    .filter(({ error }) => error?.reason !== 'serviceNotHosted')
     .map((node) => nodeView(node, nameOf, known.get(node.address)))
     .filter((node) => node.state === 'up' || node.store === '' || isMember(node, ranges))
   const { status, summary } = assessHealth(observeCluster([description]))

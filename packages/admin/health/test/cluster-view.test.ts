@@ -59,10 +59,9 @@ test('no leader: not healthy', () => {
   expect(view.health).toContain('1 of 1 ranges have no leader')
 })
 
-test('a node that does not host the service is listed only while a range has its store', () => {
-  const { nodes, ranges } = description({ leader: 0 })
+test('a node that does not host the service is not listed as unreachable', () => {
+  const { nodes, ranges } = description({ leader: 0, down: [2] })
   const error = new KvError('NotFound', 'this node hosts no store kv.store', { reason: 'serviceNotHosted' })
-  const others = [7703, 7704].map((port) => ({ address: `127.0.0.1:${port}`, error }))
-  const view = clusterView({ nodes: [...nodes.slice(0, 2), ...others], ranges })
+  const view = clusterView({ nodes: [...nodes, { address: '127.0.0.1:7704', error }], ranges })
   expect(view.nodes.map(({ node, state }) => `${node} ${state}`)).toEqual(['n1 up', 'n2 up', 'n3 unreachable'])
 })
