@@ -1,5 +1,5 @@
 /** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
-import { toKvError } from '@base-kv/base/internal'
+import { toKvError, ZONES_RULE } from '@base-kv/base/internal'
 import { shortStore } from '@base-kv/health/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
@@ -181,7 +181,7 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
         `${rule} replaces the automatic behaviour, in which ${automatic}; \`base-kv balancer rules unset ${name} ${rule}${service}\` removes the override`,
       )
     })
-    return [...ruleRemarks, ...(await emptyZoneRemarks(body['preferredZones'], flags))]
+    return [...ruleRemarks, ...(await emptyZoneRemarks(body[ZONES_RULE], flags))]
   }
   await change(
     flags,
