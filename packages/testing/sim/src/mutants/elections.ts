@@ -53,7 +53,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'logTerm > lastTerm || index >= last',
       },
     ],
-    seed: 781,
+    seed: 830,
   },
   {
     id: 'up-to-date-by-term',
@@ -91,7 +91,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'if (term < core.term && type !== MessageType.voteResponse) return\n',
       },
     ],
-    seed: 130,
+    seed: 158,
   },
   {
     id: 'pre-votes-count',
@@ -105,7 +105,7 @@ export const electionsMutants: readonly Mutant[] = [
     edits: [
       { file: 'roles.ts', find: '  core.leader = leader\n  core.votes = null', replace: '  core.leader = leader' },
     ],
-    seed: 23,
+    seed: 176,
   },
   {
     id: 'pre-vote-old-term',

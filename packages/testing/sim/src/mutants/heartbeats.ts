@@ -33,6 +33,6 @@ export const heartbeatsMutants: readonly Mutant[] = [
         replace: 'return void (peer.respondedMs = core.nowMs)',
       },
     ],
-    seed: 212,
+    seed: 293,
   },
 ]

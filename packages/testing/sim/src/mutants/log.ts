@@ -112,7 +112,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '    const commit = core.commit',
       },
     ],
-    seed: 74,
+    seed: 76,
   },
   {
     id: 'stale-write-counts',
@@ -124,7 +124,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 169,
+    seed: 171,
   },
   {
     id: 'apply-unwritten',
@@ -148,7 +148,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 14,
+    seed: 29,
   },
   {
     id: 'window-leak',

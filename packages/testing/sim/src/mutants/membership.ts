@@ -25,7 +25,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 3,
+    seed: 10,
   },
   {
     id: 'two-changes',
@@ -100,7 +100,7 @@ export const membershipMutants: readonly Mutant[] = [
     const held = quorumValue({ voters: [...leading.voters, ...own], nextVoters: leading.nextVoters }, matchOf)`,
       },
     ],
-    seed: 20,
+    seed: 34,
   },
   {
     id: 'learner-refuses-vote',
@@ -112,7 +112,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: 'const rejected = term < core.term || !isVoter(core.config, core.self) ||',
       },
     ],
-    seed: 30,
+    seed: 37,
   },
   {
     id: 'demoted-refuses-snapshot',
@@ -137,7 +137,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 680,
+    seed: 902,
   },
   {
     id: 'replica-id-unchecked',
@@ -146,7 +146,7 @@ export const membershipMutants: readonly Mutant[] = [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
       { file: 'step.ts', find: '!peer || !sameMember(peer.member, from)', replace: '!peer' },
     ],
-    seed: 19,
+    seed: 219,
   },
   {
     id: 'stale-config-kept',
@@ -158,7 +158,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 102,
+    seed: 119,
   },
   {
     id: 'newest-config-in-snapshot',

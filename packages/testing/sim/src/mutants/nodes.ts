@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 21,
+    seed: 22,
   },
   {
     id: 'degraded-voters-count',
@@ -64,7 +64,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 38,
+    seed: 47,
   },
   {
     id: 'recovery-refuses-left-half',
@@ -72,7 +72,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 114,
+    seed: 175,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -82,7 +82,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 35,
+    seed: 38,
   },
   {
     id: 'silent-nodes-are-down',
@@ -112,7 +112,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const nodes = asked',
       },
     ],
-    seed: 15,
+    seed: 18,
   },
   {
     id: 'leader-in-debt-stays',
@@ -127,7 +127,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'return false',
       },
     ],
-    seed: 15,
+    seed: 128,
   },
   {
     id: 'learner-paces',
@@ -182,7 +182,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'isHung(core, core.stalledMs)',
       },
     ],
-    seed: 14,
+    seed: 40,
   },
   {
     id: 'stall-is-not-reported',
@@ -212,7 +212,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const moved = null',
       },
     ],
-    seed: 93,
+    seed: 126,
   },
   {
     id: 'dead-leader-awaits-timeout',

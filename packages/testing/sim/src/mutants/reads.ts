@@ -12,7 +12,7 @@ export const readsMutants: readonly Mutant[] = [
         replace: '  for (const request',
       },
     ],
-    seed: 6,
+    seed: 20,
   },
   {
     id: 'round-reused',
@@ -37,7 +37,7 @@ export const readsMutants: readonly Mutant[] = [
           'return leading.voters.map((peer) => (peer.self ? leading.round : peer.round)).sort((a, b) => b - a)[Math.max(0, (leading.voters.length >> 1) - 1)] as number',
       },
     ],
-    seed: 300,
+    seed: 390,
   },
   {
     id: 'read-without-round',
@@ -57,7 +57,7 @@ export const readsMutants: readonly Mutant[] = [
         replace: 'sentMs = Math.max(...leading.voters.map((peer) => peer.respondedMs))\n',
       },
     ],
-    seed: 1829,
+    seed: 1844,
   },
   {
     id: 'lease-by-timer',
@@ -94,7 +94,7 @@ export const readsMutants: readonly Mutant[] = [
     id: 'leader-unheard',
     bug: 'a follower with a live leader still votes for others',
     edits: [{ file: 'step.ts', find: '  core.leaderContactMs = core.nowMs\n', replace: '' }],
-    seed: 1259,
+    seed: 1602,
   },
   {
     id: 'round-before-read',

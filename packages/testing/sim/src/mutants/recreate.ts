@@ -30,7 +30,7 @@ export const recreateMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'two nodes that re-create the same keys at once make at most one range',
     edits: inStore('recreate-ranges.ts', 'this.#isCreating = true', ''),
-    seed: 34,
+    seed: 35,
   },
   {
     id: 'recreate-unfenced',

@@ -42,7 +42,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'prepareAbsorb([])',
       },
     ],
-    seed: 85,
+    seed: 123,
   },
   {
     id: 'frozen-takes-writes',
@@ -63,7 +63,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 30,
+    seed: 33,
   },
   {
     id: 'late-freeze',
@@ -77,7 +77,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 47,
+    seed: 49,
   },
   {
     id: 'marker-before-freeze',
@@ -91,7 +91,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: 'return true',
       },
     ],
-    seed: 88,
+    seed: 90,
   },
   {
     id: 'late-split-overwrites',
@@ -106,7 +106,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 952,
+    seed: 977,
   },
   {
     id: 'half-without-log',
@@ -149,7 +149,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 299,
+    seed: 373,
   },
   {
     id: 'missed-split-drops-keys',

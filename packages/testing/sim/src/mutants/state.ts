@@ -93,7 +93,7 @@ export const stateMutants: readonly Mutant[] = [
 `,
       },
     ],
-    seed: 251,
+    seed: 273,
   },
   {
     id: 'endless-round',

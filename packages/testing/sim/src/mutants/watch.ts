@@ -113,7 +113,7 @@ export const watchMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 44,
+    seed: 45,
   },
   {
     id: 'slow-watcher-blocks-writers',
@@ -121,7 +121,7 @@ export const watchMutants: readonly Mutant[] = [
     among: 'data-scenarios',
     scenario: 'slow and stalled watches delay writers briefly, and fail alone',
     edits: [{ package: 'kv-store', file: 'watch/page-writer.ts', find: 'this.keepsUp = false', replace: '' }],
-    seed: 45,
+    seed: 46,
   },
   {
     id: 'refresh-stops-at-dead-range',
@@ -151,7 +151,7 @@ export const watchMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 46,
+    seed: 47,
   },
   {
     id: 'split-range-not-polled',
@@ -165,7 +165,7 @@ export const watchMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 5,
+    seed: 6,
   },
   {
     id: 'fence-ignores-intents',
