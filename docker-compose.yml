@@ -7,6 +7,8 @@ x-node: &node
   build:
     context: .
     network: host
+    # The patched LevelDB takes minutes to compile, and makes no difference with little data.
+    args: { LEVELDB: stock }
   image: base-kv
   restart: 'no'
   stop_grace_period: 15s

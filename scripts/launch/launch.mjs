@@ -25,6 +25,7 @@ const commands = {
   test: { build: [], run: (args) => ['scripts/tasks/test.mjs', ...args] },
   lint: { build: [], run: (args) => ['scripts/tasks/lint.mjs', ...args] },
   build: { build: [], run: (args) => ['scripts/tasks/build.mjs', ...args] },
+  'build-leveldb': { build: [cli], run: (args) => [cliMain, 'node', 'build-leveldb', ...args] },
   format: {
     build: [],
     run: (args) => [

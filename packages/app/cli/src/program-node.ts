@@ -34,13 +34,24 @@ export function addNodeCommands(
       slot.exitCode = await (await import('./commands/node-salvage.ts')).salvage(directory)
     })
   withExamples(salvage, 'node salvage data/stores/kv.store/data.damaged')
+  const buildLevelDb = command(
+    'build-leveldb',
+    'Compile and install the patched LevelDB, which writes less when gets and writes mix; needs a C++ compiler',
+  )
+    .option('--remove', 'return to the stock binary')
+    .action(async (flags) => {
+      slot.exitCode = await (await import('./commands/node-build-leveldb.ts')).buildLevelDb(flags)
+    })
+  withExamples(buildLevelDb, 'node build-leveldb', 'node build-leveldb --remove')
   const list = command('list', 'List the nodes with their state, replicas and leaders in all services').action(
     async (flags) => (await import('./commands/node-list.ts')).listNodes(flags),
   )
   withExamples(list, 'node list', 'node list -o json')
   withExamples(node, 'node start --config n1.yaml', 'node list', 'node drain n3')
   node.commandsGroup("On the node's machine:")
-  root.addCommand(node.addCommand(start).addCommand(addOutputOption(check)).addCommand(salvage))
+  root.addCommand(
+    node.addCommand(start).addCommand(addOutputOption(check)).addCommand(salvage).addCommand(buildLevelDb),
+  )
   node.commandsGroup('Over the network:').addCommand(addClientOptions(list, { withStore: false }))
   addLifecycleCommands({ node, cluster }, slot)
 }

@@ -1,7 +1,7 @@
 /** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base/internal'
 import { openLog } from '@base-kv/config/internal'
-import { keepTablesUnmapped, sharesCompactionThread } from '@base-kv/storage/internal'
+import { keepTablesUnmapped, levelDbBinary, sharesCompactionThread } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
 import { SHARED_THREAD } from './check-node.ts'
@@ -42,6 +42,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   if (process.platform === 'darwin')
     log.warn('on macOS, a power loss can lose acknowledged writes; use Linux in production')
   await keepDataPrivate(config.dataDir, log)
+  log.info('loaded LevelDB', { binary: levelDbBinary() })
   const stillMapped = await keepTablesUnmapped()
   if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
   if (sharesCompactionThread()) log.warn(SHARED_THREAD.message, { hint: SHARED_THREAD.hint })

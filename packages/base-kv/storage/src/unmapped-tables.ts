@@ -15,7 +15,7 @@ export async function keepTablesUnmapped(): Promise<string | undefined> {
   try {
     const { default: koffi } = await import('koffi')
     // These are the libraries that are loaded already, so the dynamic linker returns the same instances.
-    for (const path of libraryPaths()) koffi.load(path).func(SET_LIMIT, 'void', ['int'])(0)
+    for (const path of libraryPaths) koffi.load(path).func(SET_LIMIT, 'void', ['int'])(0)
     return undefined
   } catch (thrown) {
     return thrown instanceof Error ? thrown.message : String(thrown)

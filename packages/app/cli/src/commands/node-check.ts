@@ -1,5 +1,6 @@
 import { KvError } from '@base-kv/base/internal'
 import { checkNode, effectiveSettings, loadMachineConfig } from '@base-kv/daemon/internal'
+import { levelDbBinary } from '@base-kv/storage/internal'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -46,13 +47,14 @@ export async function checkNodeCommand({ config: file, processes, strict, output
   ])
   const nodeRows = nodes.map(({ node, rpc, admin, dataDir }) => [node.name, rpc.bind, admin.bind, dataDir])
   const nodeTable = nodes.length > 1 ? `\n${table(['NODE', 'RPC', 'ADMIN', 'DATA'], nodeRows)}` : ''
+  const leveldb = levelDbBinary()
   await print(format, {
-    json: { ok: true, warnings, settings },
+    json: { ok: true, warnings, leveldb, settings },
     table: () =>
       `${table(
         ['SETTING', 'VALUE'],
         rows.filter(([key]) => SUMMARY.test(key)),
-      )}${nodeTable}\nThe configuration is valid.\n`,
+      )}${nodeTable}\nLevelDB binary: ${leveldb}\nThe configuration is valid.\n`,
     raw: () => rows.map((row) => `${row.join('\t')}\n`).join(''),
   })
 }

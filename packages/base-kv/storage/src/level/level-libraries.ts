@@ -5,10 +5,11 @@
  */
 import { statSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { ClassicLevel as DataLevel } from 'classic-level-data'
 import { Level } from 'level'
+import { PATCH_MARK } from './patched/patch.ts'
 
 /** `data` runs the long compactions. `log` serves the Raft logs and other small databases. */
 export type CompactionThread = 'log' | 'data'
@@ -19,16 +20,29 @@ export const levelClasses: Record<CompactionThread, typeof ClassicLevel> = {
   data: DataLevel as unknown as typeof ClassicLevel,
 }
 
-/** The files of the two native libraries. */
-export function libraryPaths(): string[] {
-  const require = createRequire(import.meta.url)
-  const { resolve } = require('node-gyp-build') as { resolve: (packageFolder: string) => string }
-  const manifests = [require.resolve('classic-level/package.json'), require.resolve('classic-level-data/package.json')]
-  return manifests.map((manifest) => resolve(dirname(manifest)))
+const require = createRequire(import.meta.url)
+
+/** The two installations of classic-level. */
+export const libraryFolders: Readonly<Record<CompactionThread, string>> = {
+  log: dirname(createRequire(require.resolve('level')).resolve('classic-level/package.json')),
+  data: dirname(require.resolve('classic-level-data/package.json')),
 }
+
+const { resolve } = require('node-gyp-build') as { resolve: (packageFolder: string) => string }
+
+/** The files of the two native libraries. They are looked up at load, because the patched binary may be added or removed later. */
+export const libraryPaths: readonly string[] = Object.values(libraryFolders).map((folder) => resolve(folder))
+const [logFile, dataFile] = libraryPaths.map((path) => statSync(path, { bigint: true }))
 
 /** A package manager that links identical files instead of copying them leaves one library, and so one thread. */
 export function sharesCompactionThread(): boolean {
-  const [log, data] = libraryPaths().map((path) => statSync(path, { bigint: true }))
-  return log?.dev === data?.dev && log?.ino === data?.ino
+  return logFile?.dev === dataFile?.dev && logFile?.ino === dataFile?.ino
+}
+
+/** Asks the loaded libraries which binary they are. They are `mixed` if only one copy of classic-level has the patch. */
+export function levelDbBinary(): 'stock' | 'patched' | 'mixed' {
+  const [log, data] = Object.values(libraryFolders).map(
+    (folder) => PATCH_MARK in (require(join(folder, 'binding.js')) as object),
+  )
+  return log !== data ? 'mixed' : data ? 'patched' : 'stock'
 }

@@ -1,0 +1,72 @@
+/** What the patch changes in LevelDB. This runs on the installed binary; patched-leveldb.long.test.ts runs it on the other one. */
+import { cp } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { LevelDatabase } from '../src/level/level-database.ts'
+import { levelDbBinary, libraryFolders } from '../src/level/level-libraries.ts'
+import { applyPatch } from '../src/level/patched/patch.ts'
+import { bytes, temporaryFolder } from './fixtures.ts'
+
+const KEYS = 200
+const key = (n: number) => bytes(`key ${String(n).padStart(3, '0')}`)
+
+/** Puts the even keys into one table and the odd keys into another above it. @returns whether `read` compacts the upper one */
+async function compacts(thread: 'log' | 'data', read: (database: LevelDatabase) => Promise<void> | void) {
+  await using folder = await temporaryFolder()
+  const options = { thread, writeBufferBytes: 8 << 20, cacheBytes: 8 << 20, compression: false }
+  const database = await LevelDatabase.open({ ...options, directory: join(folder.path, 'read') })
+  const other = await LevelDatabase.open({ ...options, directory: join(folder.path, 'other') })
+  try {
+    for (const first of [0, 1]) {
+      const batch = database.batch()
+      for (let n = first; n < KEYS; n += 2) batch.put(key(n), new Uint8Array(10_000))
+      await batch.write({ sync: false })
+      await database.flushMemtable()
+    }
+    const tables = () => [1, 2].map((level) => Number(database.property(`num-files-at-level${level}`)))
+    expect(tables()).toEqual([1, 1])
+    await read(database)
+    // The databases share a thread, so this waits for any compaction that the reads have scheduled.
+    await other.flushMemtable()
+    return tables()[0] === 0
+  } finally {
+    await Promise.all([database.close(), other.close()])
+  }
+}
+
+const THREADS = ['log', 'data'] as const
+
+test.each(THREADS)(
+  `gets trigger a compaction only without the patch (${levelDbBinary()} binary, %s)`,
+  async (thread) => {
+    const compacted = await compacts(thread, (database) => {
+      for (let i = 0; i < 1_000; i++) database.get(key(100))
+    })
+    expect(compacted).toBe(levelDbBinary() === 'stock')
+  },
+)
+
+test.each(THREADS)(`iterators trigger a compaction (${levelDbBinary()} binary, %s)`, async (thread) => {
+  const all = {
+    start: key(0),
+    end: key(KEYS),
+    limit: KEYS,
+    reverse: false,
+    keysOnly: true,
+    fillCache: true,
+    isFirst: false,
+  }
+  const compacted = await compacts(thread, async (database) => {
+    // LevelDB samples about one key per MiB, and compacts after 100 samples.
+    for (let i = 0; i < 100; i++) await database.readRun(all)
+  })
+  expect(compacted).toBe(true)
+})
+
+test('the patch applies to the installed sources, and refuses others', async () => {
+  await using copy = await temporaryFolder()
+  for (const name of ['binding.cc', 'deps/leveldb'])
+    await cp(join(libraryFolders.data, name), join(copy.path, name), { recursive: true })
+  await applyPatch(copy.path)
+  await expect(applyPatch(copy.path)).rejects.toThrow('the patch does not apply')
+})
