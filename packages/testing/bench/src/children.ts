@@ -32,6 +32,9 @@ for group; do
 done
 rm -rf -- "$folder"`
 
+// The shell becomes the server and keeps its PID.
+const ENTER_CGROUP = 'echo $$ > "$0/cgroup.procs" && exec "$@"'
+
 export interface Child {
   readonly name: string
   readonly pid: number
@@ -49,6 +52,7 @@ export class Children {
   readonly #processes: { readonly name: string; readonly process: ChildProcess; readonly logFile: string | null }[] = []
   readonly #cgroups: string[] = []
   readonly #watch: ChildProcess
+  #cgroupOf: ((name: string) => string) | undefined
   #stopped: Promise<void> | undefined
 
   constructor(folder: string) {
@@ -65,9 +69,11 @@ export class Children {
    */
   start(name: string, command: string, args: readonly string[], cwd?: string, more: NodeJS.ProcessEnv = {}): Child {
     const logFile = join(this.folder, `${name}.log`)
+    const cgroup = this.#cgroupOf?.(name)
+    const [program, ...programArgs] = cgroup ? ['sh', '-c', ENTER_CGROUP, cgroup, command, ...args] : [command, ...args]
     const launch = (): ChildProcess => {
       const log = openSync(logFile, 'a')
-      const launched = this.#spawn(name, command, args, {
+      const launched = this.#spawn(name, program, programArgs, {
         stdio: ['ignore', log, log],
         logFile,
         more,
@@ -129,6 +135,14 @@ export class Children {
     mkdirSync(path)
     this.#cgroups.push(path)
     this.#watch.stdin?.write(`${path}\n`)
+  }
+
+  /**
+   * Makes every later server start inside a cgroup, so that it sees its limits and is charged for all of its memory.
+   * @param cgroupOf returns the path for a server's name
+   */
+  startInCgroups(cgroupOf: (name: string) => string): void {
+    this.#cgroupOf = cgroupOf
   }
 
   /** Ends all processes, removes the cgroups and the folder. */

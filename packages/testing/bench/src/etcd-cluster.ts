@@ -1,4 +1,4 @@
-/** etcd processes, three by default, with default settings except for the disk quota, queried through their JSON gateway. */
+/** etcd processes, three by default, with default settings except for the disk quota and a memory limit, queried through their JSON gateway. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
@@ -10,10 +10,15 @@ import { until } from './until.ts'
 const START_WITHIN_MS = 20_000
 /** Every put of a run stays in etcd's history; its default quota of 2 GB would end a longer run. */
 const QUOTA_BYTES = 16 * 1024 ** 3
+/** etcd keeps the entries since its last snapshot in memory. The default of 100,000 does not fit under a small limit. */
+const LIMITED_SNAPSHOT_ENTRIES = 5_000
+/** Go's collector does not see a cgroup's limit. The rest of the limit is left to the page cache. */
+const LIMITED_HEAP_SHARE = 0.7
 
 interface Status {
   readonly header: { readonly member_id: string }
   readonly leader?: string
+  readonly raftTerm: string
 }
 
 export const ETCD_SOURCES = "etcd 3.5 is in Debian 13's etcd-server, and at https://github.com/etcd-io/etcd/releases"
@@ -23,7 +28,13 @@ export function warningForVersion(version: string): string | undefined {
   return `warning: etcd ${version} reads far more slowly than 3.5, so the ratios favour base-kv; ${ETCD_SOURCES}`
 }
 
-export async function startEtcd(children: Children, count = 3, hosts = LOOPBACK): Promise<System> {
+/** @param memoryLimitBytes the limit that each node runs under, to which its settings are fitted */
+export async function startEtcd(
+  children: Children,
+  count = 3,
+  hosts = LOOPBACK,
+  memoryLimitBytes?: number,
+): Promise<System> {
   const version =
     /etcd Version: (\S+)/.exec(execFileSync('etcd', ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown'
   const warning = warningForVersion(version)
@@ -36,21 +47,29 @@ export async function startEtcd(children: Children, count = 3, hosts = LOOPBACK)
     peerUrl: `http://${hosts.advertise}:${ports[2 * at + 1]}`,
   }))
   const initial = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
+  const environment = memoryLimitBytes ? { GOMEMLIMIT: String(Math.round(memoryLimitBytes * LIMITED_HEAP_SHARE)) } : {}
   const startNodes = (): Child[] =>
     members.map(({ name, url, listenUrl, peerUrl }) =>
-      children.start(name, 'etcd', [
-        `--name=${name}`,
-        `--data-dir=${join(children.folder, name)}`,
-        `--listen-client-urls=${url}`,
-        `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${listenUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-        `--initial-cluster=${initial}`,
-        '--initial-cluster-state=new',
-        `--quota-backend-bytes=${QUOTA_BYTES}`,
-        '--logger=zap',
-        '--log-level=error',
-      ]),
+      children.start(
+        name,
+        'etcd',
+        [
+          `--name=${name}`,
+          `--data-dir=${join(children.folder, name)}`,
+          `--listen-client-urls=${url}`,
+          `--advertise-client-urls=${url}`,
+          `--listen-peer-urls=${listenUrl}`,
+          `--initial-advertise-peer-urls=${peerUrl}`,
+          `--initial-cluster=${initial}`,
+          '--initial-cluster-state=new',
+          `--quota-backend-bytes=${QUOTA_BYTES}`,
+          '--logger=zap',
+          '--log-level=error',
+          ...(memoryLimitBytes ? [`--snapshot-count=${LIMITED_SNAPSHOT_ENTRIES}`] : []),
+        ],
+        undefined,
+        environment,
+      ),
     )
   const system = new EtcdCluster(
     version,
@@ -90,6 +109,11 @@ class EtcdCluster implements System {
       if (leader !== undefined && leader !== '0' && leader === header.member_id) return { node, url }
     }
     throw new KvError('TryLater', 'etcd has no leader')
+  }
+
+  async elections(): Promise<number> {
+    const statuses = await Promise.all(this.#urls.map((url) => post(`${url}/v3/maintenance/status`, {})))
+    return Math.max(...(statuses as Status[]).map(({ raftTerm }) => Number(raftTerm)))
   }
 
   async syncEvidence(): Promise<string> {

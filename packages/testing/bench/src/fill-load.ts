@@ -9,16 +9,19 @@ import { putPair } from './load/requests.ts'
 import type { System } from './system.ts'
 
 const KEY_BYTES = 16
-const VALUE_BYTES = 2_048
+export const VALUE_BYTES = 2_048
 export const PAIR_BYTES = KEY_BYTES + VALUE_BYTES
 const IN_FLIGHT = 512
 const SMALL_PUT_PAUSE_MS = 50
 const ATTEMPTS_MAX = 50
 const READS_IN_FLIGHT = 64
 /** Values are slices of it. Those of neighbouring keys overlap once there are millions, and then compress by about a tenth. */
-const noise = randomBytes(16 * 1024 * 1024)
+export const noise = randomBytes(16 * 1024 * 1024)
 
-const keyOf = (index: number): Buffer => createHash('md5').update(String(index)).digest()
+export const keyOf = (index: number): Buffer => createHash('md5').update(String(index)).digest()
+
+/** A random key that no pair has. */
+export const smallKey = (): Buffer => Buffer.from([uniform(256), 0])
 
 function valueOf(key: Buffer): Buffer {
   const from = key.readUInt32BE() % (noise.length - VALUE_BYTES)
@@ -34,7 +37,7 @@ export interface FillStep {
 }
 
 /** Stores the pairs `from` to `to` (exclusive). base-kv gets them from its client library, with the default timeout. */
-export async function fillPairs(system: System, from: number, to: number): Promise<FillStep> {
+export async function fillPairs(system: System, from: number, to: number, valueFor = valueOf): Promise<FillStep> {
   using writer = openWriter(system)
   let failedCalls = 0
   const timed = async (put: () => Promise<unknown>): Promise<number> => {
@@ -57,13 +60,13 @@ export async function fillPairs(system: System, from: number, to: number): Promi
   const putLarge = async (): Promise<void> => {
     while (next < to) {
       const key = keyOf(next++)
-      const ms = await timed(() => writer.put(key, valueOf(key)))
+      const ms = await timed(() => writer.put(key, valueFor(key)))
       slowestPutMs = Math.max(slowestPutMs, ms)
     }
   }
   const putSmall = async (): Promise<void> => {
     for (; next < to; await sleep(SMALL_PUT_PAUSE_MS)) {
-      const key = Buffer.from([uniform(256), 0])
+      const key = smallKey()
       slowestSmallPutMs = Math.max(slowestSmallPutMs, await timed(() => system.put(key, key)))
     }
   }

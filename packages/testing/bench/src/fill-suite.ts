@@ -5,7 +5,6 @@ import { startEtcd } from './etcd-cluster.ts'
 import { checkPairs, fillPairs, type FillStep, PAIR_BYTES } from './fill-load.ts'
 import { diskBytes, isOurs, killAll } from './growth-suite.ts'
 import type { Machine } from './machine.ts'
-import { sumMetric } from './metrics.ts'
 import type { BenchOptions } from './options.ts'
 import { startOurs } from './our-cluster.ts'
 import { peakRssBytes } from './process-stat.ts'
@@ -103,7 +102,7 @@ async function* fillCurve(
   const steps = [...STEPS_GB.filter((step) => step < subject.gigabytes), subject.gigabytes]
   for (const [at, storedGb] of steps.entries()) {
     const fromGb = steps[at - 1] ?? 0
-    const electionsBefore = await electionsOf(system)
+    const electionsBefore = await system.elections()
     const row: FillRow = {
       system: subject.name,
       fromGb,
@@ -111,7 +110,7 @@ async function* fillCurve(
       ...(await fillPairs(system, pairsOf(fromGb), pairsOf(storedGb))),
       ...(isOurs(system) && {
         ranges: (await rangesOf(system)).length,
-        elections: (await electionsOf(system)) - electionsBefore,
+        elections: (await system.elections()) - electionsBefore,
       }),
       peakRssBytes: Math.max(...system.nodes.map(({ pid }) => peakRssBytes(pid))),
       diskBytes: diskBytes(system, children),
@@ -138,15 +137,6 @@ async function* fillCurve(
     if (isLast) break
   }
   await system.close()
-}
-
-/** Elections that a follower began because it heard nothing from its leader. NaN for a release that does not count them. */
-async function electionsOf(system: System): Promise<number> {
-  const pages = isOurs(system) ? system.admins.map(async (at) => (await fetch(`http://${at}/metrics`)).text()) : []
-  return (await Promise.all(pages)).reduce(
-    (sum, page) => sum + (sumMetric(page, 'base_kv_election_timeouts_total') ?? Number.NaN),
-    0,
-  )
 }
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`

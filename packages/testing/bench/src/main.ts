@@ -9,6 +9,8 @@ import { runScaleBench } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
 import { runDataBench } from './data/data-suite.ts'
 import { runTransactionsBench } from './data/transactions-suite.ts'
+import { diskReport } from './disk/disk-report.ts'
+import { runDiskBench } from './disk/disk-suite.ts'
 import { distanceTable, runDistanceBench } from './distance/distance-suite.ts'
 import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
@@ -82,6 +84,13 @@ async function measure(
           .map((table) => columns(table).join('\n'))
           .join('\n\n'),
       )
+    case 'disk': {
+      const results = await runDiskBench(options, deps)
+      // The exit of etcd or of a baseline is a result, and that of this checkout a failure.
+      return (
+        results && [results, diskReport(results), !results.systems.some(({ role, exit }) => role === 'ours' && exit)]
+      )
+    }
     case 'failover':
       return pair(await runFailoverBench(options, deps), (results) => columns(failoverTable(results)).join('\n'))
     case 'distance': {

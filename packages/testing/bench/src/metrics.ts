@@ -39,10 +39,18 @@ export function sumMetric(page: string, name: string): number | null {
 
 /** @param admins `host:port` of each node's admin API */
 export async function scrapeWork(admins: readonly string[]): Promise<Counters> {
-  const pages = await Promise.all(admins.map((admin) => until('a scrape', SCRAPE_WITHIN_MS, () => scrape(admin))))
-  const page = pages.join('\n')
+  const page = await scrapeAll(admins)
   const elections = sumMetric(page, 'base_kv_leader_changes_total') ?? Number.NaN
   return { ...workOf((kind) => sumMetric(page, METRICS[kind])), elections }
+}
+
+/** Elections that a follower began because it heard nothing from its leader. NaN for a release that does not count them. */
+export const scrapeElectionTimeouts = async (admins: readonly string[]): Promise<number> =>
+  sumMetric(await scrapeAll(admins), 'base_kv_election_timeouts_total') ?? Number.NaN
+
+async function scrapeAll(admins: readonly string[]): Promise<string> {
+  const pages = await Promise.all(admins.map((admin) => until('a scrape', SCRAPE_WITHIN_MS, () => scrape(admin))))
+  return pages.join('\n')
 }
 
 async function scrape(admin: string): Promise<string> {

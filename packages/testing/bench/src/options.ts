@@ -6,6 +6,7 @@ import { SOAK_SECONDS } from './soak/verdict.ts'
 import {
   defaultSuites,
   defaultWorkloads,
+  diskTarget,
   SHARDED_RANGES,
   type SuiteName,
   suiteNames,
@@ -30,13 +31,13 @@ export interface BenchOptions {
   readonly rangeCounts: readonly number[]
   /** Of the suite `sharding`. */
   readonly workloads: readonly WorkloadName[]
-  /** Of the suites `sharding`, `entry` and `elastic`: the absolute path of another checkout to compare with. */
+  /** Of the suites that take `--baseline`: the absolute path of another checkout to compare with. */
   readonly baseline?: string
   /** Of the suites `scale` and `elastic`: the CPU time that each node may use. */
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
-  /** Of the suite `elastic`: the size of the data. */
+  /** Of the suites `elastic` and `disk`: the size of the data. */
   readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
@@ -44,6 +45,8 @@ export interface BenchOptions {
   readonly oneRange?: true
   /** Of the suite `growth`: measures the fill curve instead. */
   readonly fill?: { readonly gigabytes: number; readonly nodes: number }
+  /** Of the suite `disk`: the nodes of each system, and the memory limit of each node. */
+  readonly disk?: { readonly nodes: number; readonly limitMib: number }
   /** `--two-ranges` was given. The suites read `rangeCounts`. */
   readonly twoRanges?: true
   /** Idle ranges of the suite `ranges`. */
@@ -64,11 +67,14 @@ const RANGE_COUNT_MAX = 1_024
 const DEFAULT_SECONDS: Partial<Record<SuiteName, string>> = {
   // The period of a node's size scans, so that every round includes one.
   entry: '5',
+  disk: '10',
   soak: String(SOAK_SECONDS),
 }
 const SOAK_SECONDS_ALLOWED = { min: 60, max: 604_800 } as const
 /** The kernel rejects a quota below 1 ms per period. */
 const CPU_CAP_PERCENT = { default: '20', min: 5, max: 100 } as const
+/** The minimum is the smallest limit that a node supports. */
+export const MEMORY_LIMIT_MIB = { default: 512, min: 256, max: 65_536 } as const
 
 type Defaulted = 'rangeCounts' | 'workloads' | 'capCores' | 'warmUpSeconds'
 
@@ -97,7 +103,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
                    (default: ${defaultSuites.join(', ')})
   --only ours      without etcd; --only etcd: without base-kv
-  --seconds N      one measurement (default 4, in --suite entry ${DEFAULT_SECONDS.entry}; 1 to 3600),
+  --seconds N      one measurement (default 4, in --suite entry ${DEFAULT_SECONDS.entry}, in --suite disk ${DEFAULT_SECONDS.disk}; 1 to 3600),
                    or all of --suite soak (default ${SOAK_SECONDS}; ${SOAK_SECONDS_ALLOWED.min} to ${SOAK_SECONDS_ALLOWED.max})
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
   --warm-up N      seconds of load on each cluster before its throughput is measured (default ${WARM_UP_SECONDS}; 1 to 3600)
@@ -109,15 +115,17 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    or in --suite sharding (default ${SHARDING_RANGE_COUNTS})
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
-  --baseline DIR   --suite sharding, entry, failover and mqtt also measure this built checkout, alternately, and print the ratios;
-                   --suite elastic measures it instead; --fill fills it too, up to 8 GB
+  --baseline DIR   --suite sharding, entry, failover, disk and mqtt also measure this built checkout, alternately, and print
+                   the ratios; --suite elastic measures it instead; --fill fills it too, up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
-  --megabytes N    of data in --suite elastic (default 400; at least 13)
-  --nodes N        of --fill (default 1; 1 to 3), or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
+  --megabytes N    of data in --suite elastic (default 400; at least 13) or --suite disk (default ${diskTarget.dataFactor} times the memory limit)
+  --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min})
+  --nodes N        of --fill and --suite disk (default 1; 1 to 3; with more, --suite disk writes bench/disk-N.json),
+                   or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
   --entries N      routes, retained messages and queues of --suite services (default 1000000)
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
@@ -137,6 +145,7 @@ Examples
   npm run bench -- --suite entry --baseline ../old   (CPU time and allocations per log entry, by layer)
   npm run bench -- --suite scale                     (fixed layouts; skipped unless cgroups are writable)
   npm run bench -- --suite elastic                   (three nodes grow to six under load; the same)
+  npm run bench -- --suite disk                      (more data than memory; the same)
   npm run bench -- --suite soak                      (two hours of light load and kills; fails on a leak, a stall or a loss)
   npm run bench -- --only ours --suite memory --seconds 300
   npm run bench -- --only ours --suite ranges
@@ -153,12 +162,13 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk'],
   ['case', 'mqtt'],
   ['sessions', 'mqtt'],
   ['fill', 'growth'],
-  ['megabytes', 'elastic'],
-  ['nodes', 'growth', 'elastic'],
+  ['megabytes', 'elastic', 'disk'],
+  ['memory-limit', 'disk'],
+  ['nodes', 'growth', 'elastic', 'disk'],
   ['cap-process', 'scale', 'elastic'],
   ['cpu-cap', 'scale', 'elastic'],
   ['one-range', 'growth'],
@@ -197,14 +207,28 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     throw usage('in --suite growth, --nodes and --baseline need --fill')
   const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
   const grownNodes = alone === 'elastic' && values.nodes !== undefined && wholeNumber('--nodes', values.nodes, 24, 4)
+  const disk = alone === 'disk' && {
+    nodes: wholeNumber('--nodes', values.nodes ?? '1', 3),
+    limitMib: wholeNumber(
+      '--memory-limit',
+      values['memory-limit'] ?? String(MEMORY_LIMIT_MIB.default),
+      MEMORY_LIMIT_MIB.max,
+      MEMORY_LIMIT_MIB.min,
+    ),
+  }
   const duration = alone === 'soak' ? SOAK_SECONDS_ALLOWED : { min: 1, max: 3_600 }
   const capsProcess = values['cap-process']
   const name = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
-  const file = [name, grownNodes !== 6 && grownNodes, capsProcess && 'process'].filter(Boolean).join('-')
+  const file = [name, grownNodes !== 6 && grownNodes, disk && disk.nodes > 1 && disk.nodes, capsProcess && 'process']
+    .filter(Boolean)
+    .join('-')
   return {
     ...(oneRange && { oneRange }),
     ...(fill && { fill }),
-    ...(values.megabytes !== undefined && { megabytes: wholeNumber('--megabytes', values.megabytes, 10_000, 13) }),
+    ...(disk && { disk }),
+    ...(values.megabytes !== undefined && {
+      megabytes: wholeNumber('--megabytes', values.megabytes, disk ? 10_000_000 : 10_000, 13),
+    }),
     ...(grownNodes && { grownNodes }),
     ...(capsProcess && { capsProcess }),
     ...(twoRanges && { twoRanges }),
@@ -217,7 +241,9 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       100,
     workloads: workloadsOf(values.workload ?? []),
     sides:
-      alone && !['growth', 'failover', 'distance', 'data', 'mqtt'].includes(alone) ? ['ours'] : sidesOf(values.only),
+      alone && !['growth', 'disk', 'failover', 'distance', 'data', 'mqtt'].includes(alone)
+        ? ['ours']
+        : sidesOf(values.only),
     suites,
     seconds: wholeNumber(
       '--seconds',
@@ -245,6 +271,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'distance',
     'transactions',
     'growth',
+    'disk',
     'sharding',
     'entry',
     'scale',
@@ -281,6 +308,7 @@ function parse(args: readonly string[]) {
         'one-range': { type: 'boolean' },
         fill: { type: 'string' },
         megabytes: { type: 'string' },
+        'memory-limit': { type: 'string' },
         nodes: { type: 'string' },
         ranges: { type: 'string' },
         entries: { type: 'string' },

@@ -6,7 +6,7 @@ import { configPath, updateConfig, writeNodeConfig } from '@base-kv/cli/internal
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
-import { scrapeWork } from './metrics.ts'
+import { scrapeElectionTimeouts, scrapeWork } from './metrics.ts'
 import { versionOf } from './suite-run.ts'
 import { type Leader, LOOPBACK, type PeerHosts, type System } from './system.ts'
 import { until } from './until.ts'
@@ -120,6 +120,7 @@ function connect(
       for (const node of nodes) node.check()
       return scrapeWork(admins)
     },
+    elections: () => scrapeElectionTimeouts(admins),
     syncEvidence: async () =>
       'always: no setting turns it off; a write is acknowledged only after a synced write of a majority',
     put: (key, value) => client.put(key, value),

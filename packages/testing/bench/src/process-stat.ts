@@ -57,6 +57,13 @@ function statusBytes(pid: number, name: string): number {
   return Number(match?.[1] ?? Number.NaN) * 1024
 }
 
+/** What all threads have read from storage devices and written for them. Reads that the page cache served do not count. */
+export function deviceBytes(pid: number): { readonly read: number; readonly written: number } {
+  const text = readFileSync(`/proc/${pid}/io`, 'utf8')
+  const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(text)?.[1])
+  return { read: field('read_bytes'), written: field('write_bytes') }
+}
+
 export function runs(pid: number): boolean {
   try {
     process.kill(pid, 0)

@@ -252,7 +252,7 @@ function toolVersion(tool: string, debianPackage: string): string {
   }
 }
 
-function withoutMissingEtcd(sides: readonly Side[], say: (line: string) => void): readonly Side[] {
+export function withoutMissingEtcd(sides: readonly Side[], say: (line: string) => void): readonly Side[] {
   if (!sides.includes('etcd')) return sides
   try {
     toolVersion('etcd', 'etcd-server')

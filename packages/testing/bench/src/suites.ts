@@ -111,6 +111,8 @@ export const gossipTarget = {
 export const adminTarget = { requestsPerSecond: 1_000, p99Factor: 2 } as const
 /** `goodput` is a share of the cluster's peak throughput. */
 export const overloadTarget = { goodput: 0.7, refusedMs: 1_000, rssBytes: 768e6 } as const
+/** `dataFactor` is the size of the data as a multiple of a node's memory limit. */
+export const diskTarget = { dataFactor: 4, ratioToEtcd: 1 } as const
 export const loadTarget = { rssBytes: 768e6 } as const
 
 /** What `--suite` takes. */
@@ -122,6 +124,7 @@ export const suiteNames = [
   'scan',
   'client',
   'growth',
+  'disk',
   'failover',
   'distance',
   'data',

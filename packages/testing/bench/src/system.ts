@@ -28,6 +28,8 @@ export interface System {
   leader(): Promise<Leader>
   /** base-kv only: the nodes' counters since their start. */
   work?(): Promise<Counters>
+  /** A counter of elections: expired election timeouts in base-kv, and Raft terms in etcd. NaN for a release without one. */
+  elections(): Promise<number>
   /** Starts new processes on the same data, after the previous ones have exited. */
   startAgain(): System
   /** The evidence that acknowledged writes were synced. Call it after the load. */

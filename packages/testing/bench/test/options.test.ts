@@ -96,6 +96,23 @@ describe('the command line', () => {
     })
   })
 
+  test('the disk suite compares one node of each system under a memory limit', () => {
+    expect(parseOptions(['--suite', 'disk'])).toMatchObject({
+      sides: ['ours', 'etcd'],
+      disk: { nodes: 1, limitMib: 512 },
+      seconds: 10,
+      output: 'bench/disk.json',
+    })
+    expect(
+      parseOptions('--suite disk --nodes 3 --memory-limit 1024 --megabytes 20000 --baseline /b'.split(' ')),
+    ).toMatchObject({
+      disk: { nodes: 3, limitMib: 1024 },
+      megabytes: 20_000,
+      baseline: '/b',
+      output: 'bench/disk-3.json',
+    })
+  })
+
   test.each<[string[], RegExp]>([
     [['--suite', 'putt'], /--suite is "putt"; allowed: put, get, batch, mix, scan, client/],
     [['--suite', 'ranges', '--suite', 'put'], /ranges runs alone/],
@@ -111,6 +128,8 @@ describe('the command line', () => {
     [['--suite', 'scale', '--range-counts', '4'], /--range-counts does not apply to --suite scale/],
     [['--two-ranges', '--range-counts', '4'], /exclude each other/],
     [['--one-range'], /--one-range applies only to --suite growth/],
+    [['--memory-limit', '512'], /--memory-limit applies only to --suite disk/],
+    [['--suite', 'disk', '--memory-limit', '255'], /--memory-limit is "255"; allowed: 256 to/],
     [['--sweet'], /--sweet/],
     [['put'], /put/],
   ])('%j is refused', (args, message) => {

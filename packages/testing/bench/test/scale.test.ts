@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
-import { cgroupParents, controlFiles } from '../src/capped/cpu-groups.ts'
+import { controlFiles } from '../src/capped/cpu-groups.ts'
 import { elasticTable } from '../src/capped/elastic-report.ts'
 import { placesOf } from '../src/capped/fixed-layout.ts'
 import { scaleTable } from '../src/capped/scale-report.ts'
+import { cgroupParents } from '../src/cgroups.ts'
 
 describe('cgroups', () => {
   const V2 = '30 24 0:26 / /cg/unified rw shared:4 - cgroup2 cgroup2 rw'
@@ -11,19 +12,28 @@ describe('cgroups', () => {
 
   test('version 1 nests under the own cgroup of the cpu controller, and comes first', () => {
     const mounts = [V2, v1('/', 'cpuset'), v1('/', 'cpu,cpuacct')].join('\n')
-    expect(cgroupParents(mounts, '3:cpuset:/other\n2:cpu,cpuacct:/own\n0::/\n')).toEqual([
+    expect(cgroupParents(mounts, '3:cpuset:/other\n2:cpu,cpuacct:/own\n0::/\n', 'cpu')).toEqual([
       { version: 1, path: '/cg/cpu,cpuacct/own' },
       { version: 2, path: '/cg/unified' },
     ])
   })
 
+  test('each controller of version 1 has its own hierarchy', () => {
+    const mounts = [v1('/', 'cpu'), v1('/', 'memory')].join('\n')
+    expect(cgroupParents(mounts, '2:memory:/own\n1:cpu:/\n', 'memory')).toEqual([
+      { version: 1, path: '/cg/memory/own' },
+    ])
+  })
+
   test('a mount of a subtree serves only the cgroups within it', () => {
-    expect(cgroupParents(v1('/docker/a', 'cpu'), '1:cpu:/docker/a')).toEqual([{ version: 1, path: '/cg/cpu' }])
-    expect(cgroupParents(v1('/docker/a', 'cpu'), '1:cpu:/docker/b')).toEqual([])
+    expect(cgroupParents(v1('/docker/a', 'cpu'), '1:cpu:/docker/a', 'cpu')).toEqual([{ version: 1, path: '/cg/cpu' }])
+    expect(cgroupParents(v1('/docker/a', 'cpu'), '1:cpu:/docker/b', 'cpu')).toEqual([])
   })
 
   test('version 2 creates siblings of the own cgroup', () => {
-    expect(cgroupParents(V2, '0::/app.slice/shell.scope')).toEqual([{ version: 2, path: '/cg/unified/app.slice' }])
+    expect(cgroupParents(V2, '0::/app.slice/shell.scope', 'cpu')).toEqual([
+      { version: 2, path: '/cg/unified/app.slice' },
+    ])
   })
 
   test('a cap is a quota per period', () => {

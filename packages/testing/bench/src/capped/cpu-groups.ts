@@ -1,8 +1,9 @@
 /** Limits the CPU time of the benchmark's nodes through cgroups, version 1 or 2, with one new cgroup for each node. */
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
+import { type CgroupParent, findCgroupParent, groupPath } from '../cgroups.ts'
 import type { Child, Children } from '../children.ts'
 import { percent } from '../report.ts'
 
@@ -15,31 +16,9 @@ const PERIOD_MICROSECONDS = 20_000
 const RESERVED_CORES = 0.5
 const THREAD_CHECK_MS = 250
 
-/** A cgroup under which to create the nodes' cgroups. */
-export interface CgroupParent {
-  readonly version: 1 | 2
-  readonly path: string
+export interface CpuParent extends CgroupParent {
   /** The cgroups hold only each node's main thread, as if its other threads had a core to spare. */
   readonly isForThreads?: boolean
-}
-
-/** Lists the places to try, best first, from the texts of /proc/self/mountinfo and /proc/self/cgroup. */
-export function cgroupParents(mountInfo: string, membership: string): CgroupParent[] {
-  const memberships = membership.split('\n').map((line) => /^\d+:([^:]*):(.*)$/.exec(line) ?? [])
-  const parents = mountInfo.split('\n').flatMap((line): CgroupParent[] => {
-    const [mount = '', fileSystem = ''] = line.split(' - ')
-    const [, , , root = '', mountPoint = ''] = mount.split(' ')
-    const [type, , options = ''] = fileSystem.split(' ')
-    const hasCpu = (list: string | undefined): boolean => list?.split(',').includes('cpu') ?? false
-    if (type !== 'cgroup2' && !(type === 'cgroup' && hasCpu(options))) return []
-    const own = memberships.find(([, names]) => (type === 'cgroup2' ? names === '' : hasCpu(names)))?.[2]
-    if (own === undefined || relative(root, own).startsWith('..')) return []
-    const path = join(mountPoint, relative(root, own))
-    if (type === 'cgroup') return [{ version: 1, path }]
-    // In version 2, only the root can both hold processes and delegate controllers. Elsewhere, create siblings.
-    return [{ version: 2, path: path === mountPoint ? path : dirname(path) }]
-  })
-  return parents.sort((a, b) => a.version - b.version)
 }
 
 /**
@@ -63,8 +42,8 @@ export function parentForSuite(
     capsProcess,
   }: { readonly nodes: number; readonly capCores: number; readonly capsProcess?: boolean | undefined },
   say: (line: string) => void,
-): CgroupParent | null {
-  const parent = findCgroupParent(capCores)
+): CpuParent | null {
+  const parent = findCgroupParent('cpu', (candidate, path) => configure(candidate, path, capCores))
   if ('reason' in parent) {
     say(`skipped: the suite caps each node's CPU through cgroups, but ${parent.reason}`)
     return null
@@ -80,39 +59,12 @@ export function parentForSuite(
   })
 }
 
-/**
- * Finds a parent by creating a capped cgroup in it and removing that again.
- * @returns the reason if there is none
- */
-function findCgroupParent(cores: number): CgroupParent | { readonly reason: string } {
-  const reasons: string[] = []
-  const read = (name: string): string => readFileSync(`/proc/self/${name}`, 'utf8')
-  for (const parent of cgroupParents(read('mountinfo'), read('cgroup'))) {
-    const path = groupPath(parent, 'probe')
-    try {
-      mkdirSync(path)
-      try {
-        configure(parent, path, cores)
-      } finally {
-        rmdirSync(path)
-      }
-      return parent
-    } catch (thrown) {
-      const { code } = thrown as NodeJS.ErrnoException
-      const problem =
-        code === 'ENOENT' ? 'the cpu controller is not enabled' : `cannot create a capped cgroup (${code})`
-      reasons.push(`${problem} in ${parent.path}`)
-    }
-  }
-  return { reason: reasons.join('; ') || 'no cgroup file system with the cpu controller is mounted' }
-}
-
 /** The cgroups of one cluster's nodes. They are removed when `children` stops. */
 export class CpuGroups {
-  readonly #parent: CgroupParent
+  readonly #parent: CpuParent
   readonly #paths: readonly string[]
 
-  constructor(parent: CgroupParent, nodes: readonly Child[], children: Children) {
+  constructor(parent: CpuParent, nodes: readonly Child[], children: Children) {
     this.#parent = parent
     this.#paths = nodes.map((node) => {
       // The ID of a process that has exited may already belong to another.
@@ -148,8 +100,6 @@ function keepOnlyThread(parent: CgroupParent, path: string, threadId: string): v
     }
   }, THREAD_CHECK_MS).unref()
 }
-
-const groupPath = ({ path }: CgroupParent, name: string): string => join(path, `base-kv-bench-${process.pid}-${name}`)
 
 function configure({ version }: CgroupParent, path: string, cores: number | null): void {
   // Without O_CREAT, the file of a disabled controller is reported as missing instead of as forbidden.

@@ -20,6 +20,8 @@ interface Call {
   readonly request: Request
   readonly done: (succeeded: boolean) => void
   replyBytes: number
+  /** Receives the response's bytes, if the caller needs them. */
+  readonly chunks: Buffer[] | undefined
 }
 
 export class Connection {
@@ -52,11 +54,28 @@ export class Connection {
    * @throws if the connection is closed
    */
   call(request: Request): Promise<boolean> {
+    return this.#call(request, undefined)
+  }
+
+  /**
+   * Resolves to the response's message, or to undefined if the call failed.
+   * @throws if the connection is closed
+   */
+  async reply(request: Request): Promise<Buffer | undefined> {
+    const chunks: Buffer[] = []
+    return (await this.#call(request, chunks)) ? Buffer.concat(chunks).subarray(5) : undefined
+  }
+
+  #call(request: Request, chunks: Buffer[] | undefined): Promise<boolean> {
     if (this.#socket.destroyed) throw new Error(`the connection to ${this.#address} is closed`)
     return new Promise((done) => {
-      this.#waitingForWindow.push({ request, done, replyBytes: 0 })
+      this.#waitingForWindow.push({ request, done, replyBytes: 0, chunks })
       this.#startCalls()
     })
+  }
+
+  get isClosed(): boolean {
+    return this.#socket.destroyed
   }
 
   close(): void {
@@ -141,6 +160,7 @@ export class Connection {
     if (!call) return
     if (type === TYPE.data) {
       call.replyBytes += payload.length
+      call.chunks?.push(payload)
       this.#receivedBytes += payload.length
     }
     if (type === TYPE.reset || (flags & FLAG.endStream) !== 0) {

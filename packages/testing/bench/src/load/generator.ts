@@ -5,13 +5,13 @@ import { percentile } from '../statistics.ts'
 import { BATCH_PUTS, type BatchShape, type CallKind } from '../suites.ts'
 import type { System } from '../system.ts'
 import { Connection } from './connection.ts'
-import { batch, type Request, workload } from './requests.ts'
+import { batch, workload } from './requests.ts'
 
 const FILL_IN_FLIGHT = 8
 const FILL_ATTEMPTS_MAX = 100
 const FILL_RETRY_MS = 100
 
-type Target = Pick<System, 'side' | 'endpoints'>
+export type Target = Pick<System, 'side' | 'endpoints'>
 
 export interface LoadOptions {
   readonly kind: CallKind
@@ -46,11 +46,11 @@ export async function runLoad(
   const latenciesMs: number[] = []
   let failed = 0
   const startMs = performance.now()
-  await runWorkers(target, inFlight, async (call) => {
+  await runWorkers(target, inFlight, async (connection) => {
     while (performance.now() - startMs < seconds * 1_000) {
       const request = nextRequest()
       const sentMs = performance.now()
-      if (!(await call(request))) failed++
+      if (!(await connection().call(request))) failed++
       latenciesMs.push(performance.now() - sentMs)
     }
   })
@@ -66,13 +66,13 @@ export async function runLoad(
 /** Writes the keys `from` to `to` (exclusive), in key order. */
 export async function fill(target: Target, from: number, to: number): Promise<void> {
   let next = from
-  await runWorkers(target, FILL_IN_FLIGHT, async (call) => {
+  await runWorkers(target, FILL_IN_FLIGHT, async (connection) => {
     while (next < to) {
       const request = batch(
         target.side,
         Array.from({ length: Math.min(BATCH_PUTS, to - next) }, () => next++),
       )
-      for (let attempt = 1; !(await call(request)); attempt++) {
+      for (let attempt = 1; !(await connection().call(request)); attempt++) {
         if (attempt === FILL_ATTEMPTS_MAX) throw new KvError('InternalError', `${target.side} rejects the initial data`)
         await sleep(FILL_RETRY_MS)
       }
@@ -80,16 +80,17 @@ export async function fill(target: Target, from: number, to: number): Promise<vo
   })
 }
 
-async function runWorkers(
+/** Runs `count` workers. Each call of `connection` returns the connection to the next node. */
+export async function runWorkers(
   { endpoints }: Target,
   count: number,
-  worker: (call: (request: Request) => Promise<boolean>) => Promise<void>,
+  worker: (connection: () => Connection, index: number) => Promise<void>,
 ): Promise<void> {
   const connections = endpoints.map((address) => new Connection(address))
   let calls = 0
-  const call = (request: Request) => (connections[calls++ % connections.length] as Connection).call(request)
+  const next = (): Connection => connections[calls++ % connections.length] as Connection
   try {
-    await Promise.all(Array.from({ length: count }, () => worker(call)))
+    await Promise.all(Array.from({ length: count }, (_, index) => worker(next, index)))
   } finally {
     for (const connection of connections) connection.close()
   }
