@@ -7,7 +7,7 @@ import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
 import { scrapeElectionTimeouts, scrapeWork } from './metrics.ts'
-import { versionOf } from './suite-run.ts'
+import { CLONE, versionOf } from './suite-run.ts'
 import { type Leader, LOOPBACK, type PeerHosts, type System } from './system.ts'
 import { until } from './until.ts'
 
@@ -92,6 +92,14 @@ export async function startOurs(children: Children, clone: string, options: Ours
     return true
   })
   return system
+}
+
+/** Asks `node check` of the cluster's checkout. A release that does not say has only the stock binary. */
+export async function levelDbBinaryOf({ clone = CLONE, nodes }: System, children: Children): Promise<string> {
+  const config = configPath(children.folder, (nodes[0] as Child).name)
+  const args = [join(clone, 'bin/base-kv.mjs'), 'node', 'check', '--config', config, '--output', 'json']
+  const printed = await children.run('node check', process.execPath, args)
+  return (JSON.parse(printed) as { leveldb?: string }).leveldb ?? 'stock'
 }
 
 function connect(

@@ -76,6 +76,7 @@ function systemTable({ systems, dataBytes }: DiskResults): Table {
   ]
   return [
     row('System', nameOf),
+    row('LevelDB binary', ({ leveldb }) => leveldb),
     row('Fill rate', ({ fill }) => fill && `${(dataBytes / 1e6 / fill.seconds).toFixed(1)} MB/s`),
     row('Failed calls in the fill', ({ fill }) => fill && count(fill.failedCalls)),
     row('Elections in the fill', ({ fill }) => fill && count(fill.elections)),
@@ -94,7 +95,7 @@ export const diskDetailTables = (results: DiskResults): Table[] => [
   systemTable(results),
 ]
 
-export const diskSetting = ({ nodes, limitBytes, dataBytes }: DiskResults): string =>
+const diskSetting = ({ nodes, limitBytes, dataBytes }: DiskResults): string =>
   `${nodes} ${nodes === 1 ? 'node' : 'nodes'} per system, with ${(dataBytes / 1e9).toFixed(2)} GB of data ` +
   `under a limit of ${count(limitBytes / 2 ** 20)} MiB`
 

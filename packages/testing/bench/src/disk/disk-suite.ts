@@ -7,7 +7,7 @@ import { fillPairs, type FillStep, PAIR_BYTES } from '../fill-load.ts'
 import { diskBytes } from '../growth-suite.ts'
 import type { Machine } from '../machine.ts'
 import { type BenchOptions, MEMORY_LIMIT_MIB } from '../options.ts'
-import { startOurs } from '../our-cluster.ts'
+import { levelDbBinaryOf, startOurs } from '../our-cluster.ts'
 import { anonymousBytes, cpuSeconds, deviceBytes } from '../process-stat.ts'
 import { untilQuiet } from '../quiet.ts'
 import { count, mb, ms } from '../report.ts'
@@ -44,6 +44,8 @@ export interface DiskRound {
 export interface DiskSystem {
   readonly role: 'ours' | 'baseline' | 'etcd'
   readonly version: string
+  /** base-kv only: `stock` or `patched`. */
+  readonly leveldb?: string
   /** `diskBytes` is that of the largest node. */
   fill?: FillStep & { readonly elections: number; readonly diskBytes: number }
   readonly rounds: DiskRound[]
@@ -96,15 +98,16 @@ export async function runDiskBench(options: BenchOptions, { say, signal }: Bench
   const { children, startedAt, machine } = run
   limitServers(parent, limitBytes, children)
   const subjects: Subject[] = []
-  const add = (role: DiskSystem['role'], label: string, system: System): void => {
-    const result = { role, version: system.version, rounds: [], outOfMemoryKills: 0 }
+  const add = async (role: DiskSystem['role'], label: string, system: System): Promise<void> => {
+    const binary = role !== 'etcd' && { leveldb: await levelDbBinaryOf(system, children) }
+    const result = { role, version: system.version, ...binary, rounds: [], outOfMemoryKills: 0 }
     subjects.push({ label, system, pairs: new VersionedPairs(keys), result })
   }
   const start = (clone: string, prefix: string): Promise<System> =>
     startOurs(children, clone, { prefix, count: nodes, balances: true })
-  if (sides.includes('ours')) add('ours', 'base-kv', await start(CLONE, 'n'))
-  if (baseline !== undefined) add('baseline', 'baseline', await start(baseline, 'b'))
-  if (sides.includes('etcd')) add('etcd', 'etcd', await startEtcd(children, nodes, LOOPBACK, limitBytes))
+  if (sides.includes('ours')) await add('ours', 'base-kv', await start(CLONE, 'n'))
+  if (baseline !== undefined) await add('baseline', 'baseline', await start(baseline, 'b'))
+  if (sides.includes('etcd')) await add('etcd', 'etcd', await startEtcd(children, nodes, LOOPBACK, limitBytes))
 
   const inTurn = async (step: string, work: (subject: Subject) => Promise<void>): Promise<void> => {
     for (const subject of subjects) {
