@@ -368,8 +368,8 @@ export const schema: readonly SettingSpec[] = [
     default: null,
     defaultText: "the container's memory limit, if any",
     about:
-      'Total [memory](limits.md#memory) available to the node, which sizes its buffers to fit. It must be at least 256 MiB. With `node.processes`, the nodes share it.',
-    tradeOff: 'Set it if the node shares its container or runs on a small machine.',
+      'Total [memory](limits.md#memory) available to the node, which sizes its buffers and its number of open tables to fit. It must be at least 256 MiB. With `node.processes`, the nodes share it.',
+    tradeOff: 'Set it if the node shares its container or machine, or runs on a small machine.',
   },
   {
     key: 'limits.liveFiltersMax',

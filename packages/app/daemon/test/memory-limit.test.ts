@@ -1,6 +1,7 @@
 import { expect, test as plainTest } from '@jest/globals'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { loadNodeConfig } from '../src/config/index.ts'
+import { nodeMemoryBytes } from '../src/config/memory-plan.ts'
 
 const MIB = 1024 * 1024
 
@@ -58,4 +59,14 @@ test('a node bounds the writes in progress by its limit, lets small ones pass, a
   expect(await inFlight()).toBe(5)
   hold[Symbol.dispose]()
   await Promise.all(puts)
+})
+
+plainTest.each([
+  [{}, 8_192],
+  [{ 'node.processes': 4 }, 2_048],
+  [{ 'limits.memoryBytes': '512MiB' }, 512],
+  [{ 'limits.memoryBytes': '2144MiB', 'node.processes': 2 }, 1_024],
+])('with %j, a node on a machine of 8 GiB has %d MiB', (settings, nodeMib) => {
+  const config = loadNodeConfig({ env: {}, overrides: { 'node.name': 'n1', dataDir: 'd', ...settings } })
+  expect(nodeMemoryBytes(config, 8_192 * MIB)).toBe(nodeMib * MIB)
 })

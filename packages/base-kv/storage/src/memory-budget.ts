@@ -3,6 +3,7 @@
  * limit at open but allocates it as it fills, so every store opens with the large limit, and all but the busiest are flushed early.
  */
 import { DEFAULT_MEMORY_BYTES, type MemoryShares, memoryShares } from '@base-kv/base/internal'
+import { openTablesMax } from './level/open-tables.ts'
 
 export interface BudgetedEngine {
   /** Memtables and block cache; 0 once closed. */
@@ -12,12 +13,19 @@ export interface BudgetedEngine {
 
 export class MemoryBudget {
   readonly shares: MemoryShares
+  /** For each store. Open tables take memory beside the shares, but only as the data grows. */
+  readonly openTablesMax: number
   /** Bytes that each engine wrote recently. They decay as any engine writes. */
   readonly #activity = new Map<BudgetedEngine, number>()
   #isFlushing = false
 
-  constructor(memoryBytes = DEFAULT_MEMORY_BYTES) {
+  /**
+   * @param memoryBytes `storage.memoryBytes`
+   * @param nodeMemoryBytes all the memory that the node may use, if that is known
+   */
+  constructor(memoryBytes = DEFAULT_MEMORY_BYTES, nodeMemoryBytes = 0) {
     this.shares = memoryShares(memoryBytes)
+    this.openTablesMax = openTablesMax(this.shares.blockCacheBytes, nodeMemoryBytes)
   }
 
   /** Records a write. If the less busy engines exceed their share, flushes the largest of their memtables. */

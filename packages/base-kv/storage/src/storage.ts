@@ -249,8 +249,7 @@ function openData(directory: string, budget: MemoryBudget): Promise<LevelEngine>
     budget,
     compression: true,
     thread: 'data',
-    // With the default budget that is LevelDB's own limit. A node with little memory cannot afford it.
-    openTablesMax: Math.min(1_000, Math.floor(budget.shares.blockCacheBytes / 8_192)),
+    openTablesMax: budget.openTablesMax,
   })
 }
 

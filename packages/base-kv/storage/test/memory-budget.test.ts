@@ -34,3 +34,18 @@ test('the busiest store keeps a large memtable until another store becomes busie
     rmSync(folder, { recursive: true })
   }
 })
+
+test.each([
+  { storageMib: 36, nodeMib: 256, tables: 256 },
+  { storageMib: 320, nodeMib: 4_096, tables: 4_096 },
+  { storageMib: 16, nodeMib: 4_096, tables: 4_096 },
+  { storageMib: 320, nodeMib: 1_000_000, tables: 50_000 },
+  { storageMib: 320, nodeMib: 512, tables: 1_000 },
+  { storageMib: 4_096, nodeMib: 0, tables: 1_000 },
+  { storageMib: 36, nodeMib: 0, tables: 115 },
+])(
+  'a store keeps $tables tables open with $storageMib MiB on a node of $nodeMib MiB',
+  ({ storageMib, nodeMib, tables }) => {
+    expect(new MemoryBudget(storageMib * MIB, nodeMib * MIB).openTablesMax).toBe(tables)
+  },
+)

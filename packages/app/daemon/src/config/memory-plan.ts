@@ -1,4 +1,5 @@
 /** Divides a node's memory limit among its buffers. docs/internals/performance.md has the resulting sizes and measurements. */
+import { totalmem } from 'node:os'
 import { DEFAULT_MEMORY_BYTES, formatSize, limits, memoryShares } from '@base-kv/base/internal'
 import { configError, type Origin, originText } from '@base-kv/config/internal'
 import type { NodeConfig } from './node-config.ts'
@@ -49,6 +50,10 @@ export function memoryPlan(limitBytes: number): MemoryPlan {
     expiryTimersPerClass: Math.floor((50_000 * storageBytes) / DEFAULT_MEMORY_BYTES),
   }
 }
+
+/** The node's memory limit, or without one its part of the machine's memory. */
+export const nodeMemoryBytes = (config: NodeConfig, machineBytes = totalmem()): number =>
+  config.limits.memoryBytes ?? machineBytes / (config.node.processes ?? 1)
 
 const wholeMib = (bytes: number): number => Math.floor(bytes / MIB) * MIB
 

@@ -8,6 +8,7 @@ import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { MemoryBudget, type Storage } from '@base-kv/storage/internal'
 import { Store } from '@base-kv/store/internal'
+import { nodeMemoryBytes } from '../config/memory-plan.ts'
 import { type CpuUsage, silenceFactor } from '../cpu/cpu-usage.ts'
 import { claimDataDir, OWNER_FILE } from '../data-dir-owner.ts'
 import { serviceOf } from '../hosted-services.ts'
@@ -74,7 +75,7 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
 /** Opens them concurrently, because each waits for the disk several times. */
 async function openStorages(node: NodeContext): Promise<Map<string, Storage>> {
   const { config, io, log, stopSteps } = node
-  const memory = new MemoryBudget(config.storage.memoryBytes)
+  const memory = new MemoryBudget(config.storage.memoryBytes, nodeMemoryBytes(config))
   const opened = await Promise.allSettled(
     config.stores.map(async (name) => {
       const storage = await io.openStorage(
