@@ -8,8 +8,8 @@ import { uniform } from './load/data-set.ts'
 import { putPair } from './load/requests.ts'
 import type { System } from './system.ts'
 
-const KEY_BYTES = 16
-export const VALUE_BYTES = 2_048
+export const KEY_BYTES = 16
+const VALUE_BYTES = 2_048
 export const PAIR_BYTES = KEY_BYTES + VALUE_BYTES
 const IN_FLIGHT = 512
 const SMALL_PUT_PAUSE_MS = 50

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError, toKvError } from '@base-kv/base/internal'
 import type { Children } from '../children.ts'
 import { startEtcd } from '../etcd-cluster.ts'
-import { fillPairs, type FillStep, PAIR_BYTES } from '../fill-load.ts'
+import { fillPairs, type FillStep } from '../fill-load.ts'
 import { diskBytes } from '../growth-suite.ts'
 import type { Machine } from '../machine.ts'
 import { type BenchOptions, MEMORY_LIMIT_MIB } from '../options.ts'
@@ -18,7 +18,7 @@ import { diskTarget } from '../suites.ts'
 import { LOOPBACK, type System } from '../system.ts'
 import { type DiskWorkload, diskWorkloads, runDiskLoad } from './disk-load.ts'
 import { findMemoryParent, limitServers, outOfMemoryKills } from './memory-groups.ts'
-import { valueAt, VersionedPairs } from './versioned-pairs.ts'
+import { PAIR_BYTES, valueAt, VersionedPairs } from './versioned-pairs.ts'
 
 /** A killed process closes its connections before the kernel has freed its memory and reported its exit. */
 const EXIT_NOTICED_MS = 2_000

@@ -1,6 +1,10 @@
 /** The data of the suite `disk`, and the record of what each key must hold. */
 import { KvError } from '@base-kv/base/internal'
-import { keyOf, noise, VALUE_BYTES } from '../fill-load.ts'
+import { KEY_BYTES, keyOf, noise } from '../fill-load.ts'
+
+/** etcd keeps an index of all keys in memory. With smaller values, that index would take most of the memory limit. */
+const VALUE_BYTES = 4_096
+export const PAIR_BYTES = KEY_BYTES + VALUE_BYTES
 
 /**
  * The version, then random bytes that follow from the key and the version. Their offset comes from the end of the key, so
