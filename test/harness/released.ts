@@ -25,6 +25,7 @@ export const RELEASES: readonly Release[] = [
   { version: '0.3.0', commit: '82af5509', level: 3, format: 4 },
   { version: '0.4.0', commit: '15ccbee2', level: 4, format: 5 },
   { version: '0.5.0', commit: '1713f200', level: 4, format: 5 },
+  { version: '0.6.0', commit: '82fc830b', level: 4, format: 5 },
 ]
 
 export const PREVIOUS_RELEASE = RELEASES.at(-1)!
