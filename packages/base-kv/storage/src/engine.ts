@@ -10,6 +10,11 @@ export interface Engine {
    * @throws KvError Corrupt or StorageFailed
    */
   get(key: Uint8Array): Uint8Array | undefined
+  /**
+   * Like `get` at some moment before it resolves, without blocking the event loop. Absent if gets never wait for a disk.
+   * @internal
+   */
+  load?(key: Uint8Array): Promise<Uint8Array | undefined>
   /** A new empty batch. */
   batch(): EngineBatch
   /**
@@ -89,6 +94,11 @@ export interface EngineView extends AsyncDisposable {
   /** The old values that it keeps, in memory and on disk. Other views may share the object. */
   readonly undoLog?: { readonly bytes: number } | undefined
   get(key: Uint8Array): Uint8Array | undefined
+  /**
+   * As in `Engine`.
+   * @internal
+   */
+  load?(key: Uint8Array): Promise<Uint8Array | undefined>
   iterate(options: IterateOptions): EngineIterator
   close(): Promise<void>
 }

@@ -4,6 +4,7 @@ import { assert, keyAfter, type KvError } from '@base-kv/base/internal'
 import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'
+import type { DeletedSpans } from './level/deleted-spans.ts'
 import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
 import { engineError } from './level/level-error.ts'
 import { ReadViews, removeUndoLogs } from './level/read-views.ts'
@@ -39,8 +40,8 @@ export class LevelEngine implements Engine {
   readonly directory: string
   readonly tables: TableVerifier
   readonly views: ReadViews
-  /** Called when a delete is added to a batch, with the number of earlier deletes in that batch. */
-  onDelete: ((key: Uint8Array, ordinal: number) => void) | null = null
+  /** Is told of the deletes in each batch. */
+  deletes: Pick<DeletedSpans, 'count' | 'measure'> | null = null
   onReadError: (() => void) | null = null
   readonly #database: LevelDatabase
   readonly #budget: MemoryBudget | undefined
@@ -73,8 +74,12 @@ export class LevelEngine implements Engine {
     return this.#database.get(key)
   }
 
+  load(key: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.#database.load(key)
+  }
+
   batch(): EngineBatch {
-    return new LevelBatch(this.#database.batch(), this.onDelete, this.#commit)
+    return new LevelBatch(this.#database.batch(), this.deletes, this.#commit)
   }
 
   readView(slices?: readonly EngineSlice[]): EngineView {
@@ -129,8 +134,10 @@ export class LevelEngine implements Engine {
     assert(!this.#hasBatch, 'one write in flight at a time')
     this.#hasBatch = true
     const logOldValues = this.views.beforeWrite(batch.keys)
+    const measured = this.deletes?.measure()
+    const writeMeasured = measured ? () => measured.then(write) : write
     try {
-      await this.#write(logOldValues ? () => logOldValues().then(write) : write)
+      await this.#write(logOldValues ? () => logOldValues().then(writeMeasured) : writeMeasured)
     } finally {
       this.#hasBatch = false
     }
@@ -155,14 +162,14 @@ type Commit = (batch: LevelBatch, write: () => Promise<void>) => Promise<void>
 class LevelBatch implements EngineBatch {
   readonly keys = new BatchKeys()
   readonly #batch: DatabaseBatch
-  readonly #onDelete: LevelEngine['onDelete']
+  readonly #counter: LevelEngine['deletes']
   readonly #commit: Commit
   #deletes = 0
   bytes = 0
 
-  constructor(batch: DatabaseBatch, onDelete: LevelEngine['onDelete'], commit: Commit) {
+  constructor(batch: DatabaseBatch, counter: LevelEngine['deletes'], commit: Commit) {
     this.#batch = batch
-    this.#onDelete = onDelete
+    this.#counter = counter
     this.#commit = commit
   }
 
@@ -173,7 +180,7 @@ class LevelBatch implements EngineBatch {
   }
 
   del(key: Uint8Array): void {
-    this.#onDelete?.(key, this.#deletes++)
+    this.#counter?.count(key, this.#deletes++)
     this.#batch.del(key)
     this.keys.add(key)
     this.bytes += key.length

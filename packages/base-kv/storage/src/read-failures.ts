@@ -41,6 +41,7 @@ export function stopOnFailedReads(
     },
     data: {
       get: guarded((key) => data.get(key), failData),
+      ...guardedLoad(data, failData),
       readView: (slices) => guardedView(openView(slices), failData),
       batch: () => data.batch(),
       writeLimit: () => data.writeLimit?.() ?? Infinity,
@@ -62,9 +63,15 @@ const guarded =
     }
   }
 
+function guardedLoad(source: Pick<Engine, 'load'>, fail: Fail): Pick<Engine, 'load'> {
+  const load = source.load?.bind(source)
+  return load ? { load: (key) => load(key).catch(fail) } : {}
+}
+
 const guardedView = (view: EngineView, fail: Fail): EngineView => ({
   undoLog: view.undoLog,
   get: guarded((key) => view.get(key), fail),
+  ...guardedLoad(view, fail),
   iterate: (options) => guardedIterator(view.iterate(options), fail),
   close: () => view.close(),
   [Symbol.asyncDispose]: () => view.close(),

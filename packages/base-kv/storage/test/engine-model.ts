@@ -62,7 +62,7 @@ class Workload {
     else if (roll < 21) this.compactInBackground()
     else if (roll < 22 && this.below(4) === 0) await this.close().then(() => this.open())
     // The scan overlaps several writes.
-    else if (roll < 40) await Promise.all([this.scanView(), this.write().then(() => this.write())])
+    else if (roll < 40) await Promise.all([this.scanView(), this.loadFromView(), this.write().then(() => this.write())])
     else await this.write()
     if (roll % 8 === 0) await this.checkTables()
     if (roll % 40 === 0) this.checkGets(this.engine, this.model, 0, KEYS)
@@ -115,6 +115,14 @@ class Workload {
     if (this.views.length === 0) return
     const open = this.views[this.below(this.views.length)]!
     await this.checkScan({ ...open, ...this.pickSpan(open.from, open.to) })
+  }
+
+  async loadFromView() {
+    if (this.views.length === 0) return
+    const { view, model, from, to } = this.views[this.below(this.views.length)]!
+    const numbers = Array.from({ length: 100 }, () => this.pickKey()).filter((number) => from <= number && number < to)
+    const values = await Promise.all(numbers.map((number) => view.load!(keyOf(number))))
+    expect(values.map(versionOf)).toEqual(numbers.map((number) => model.get(number)))
   }
 
   async checkScan({ view, model, from, to }: OpenView) {

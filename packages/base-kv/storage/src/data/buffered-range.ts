@@ -3,12 +3,14 @@ import { assert, type Boundary, fail, type LogIndex, type RangeId, type ReplicaI
 import { slotKey, slotRange } from './data-keys.ts'
 import { type Memtable, SlotBuffer } from './memtable.ts'
 import { keyText } from './key-text.ts'
-import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView } from './data-port.ts'
+import type { Applied, Key, KeySpace, LateValue, RangeData, RangeRecord, RangeView, ReadAhead } from './data-port.ts'
 import type { Engine, EngineSlice, Pace, Pair, PairMeta } from '../engine.ts'
+import type { PointReads } from '../point-reads.ts'
 import { metaBytes, type StoredValue, valueOf, withMeta } from './pair-meta.ts'
 import type { Provenance } from './provenance.ts'
 import type { StoredRange } from './range-record.ts'
 import { BufferedView } from './range-view.ts'
+import { LoadedValues, type ReadAheadDeps } from './read-ahead.ts'
 import { replaceSlice, slotOf, type Segment, type Segments } from './segments.ts'
 import { SizeSample } from './size-sample.ts'
 import { decodeValue } from './value-codec.ts'
@@ -17,6 +19,7 @@ import { CHANGE_OVERHEAD, type WriteBuffer } from './write-buffer.ts'
 export interface BufferedRangeDeps {
   readonly engine: Engine
   readonly buffer: WriteBuffer
+  readonly reads: PointReads
   /** Called after each apply step, to schedule a flush. */
   readonly touched: () => void
 }
@@ -37,7 +40,10 @@ export type CapturedChanges = Map<string, StoredValue | null>
 export class BufferedRange implements RangeData {
   readonly range: RangeId
   readonly #deps: BufferedRangeDeps
+  readonly #readAheadDeps: ReadAheadDeps
   #stored: StoredRange
+  /** Set during `ReadAhead.use`. */
+  #loaded: LoadedValues | null = null
   #stepOpen = false
   #captured: CapturedChanges | null = null
   #user = noTarget()
@@ -52,6 +58,11 @@ export class BufferedRange implements RangeData {
     this.range = range
     this.#stored = stored
     this.#deps = deps
+    this.#readAheadDeps = {
+      ...deps,
+      slotOf: (key) => this.#slot('user', key),
+      serveFrom: (values, run) => this.#serveFrom(values, run),
+    }
     this.flushedIndex = stored.record.applied.index
   }
 
@@ -74,14 +85,23 @@ export class BufferedRange implements RangeData {
 
   getStored(space: KeySpace, key: Key): StoredValue | undefined {
     const slot = this.#slot(space, key)
-    const { buffer } = this.#deps
+    const { buffer, engine, reads } = this.#deps
     if (!buffer.isBlank) {
       const change = buffer.newestChange(slot, keyText(key))
       if (change !== undefined) return change ?? undefined
     }
     const stored = slotKey(slot, key)
-    const value = this.#deps.engine.get(stored)
+    const loaded = this.#loaded?.find(slot, key)
+    const value = loaded ? loaded.value : reads.get(engine, stored)
     return value && decodeValue(stored, value)
+  }
+
+  get areReadsSlow(): boolean {
+    return this.#deps.reads.areSlow
+  }
+
+  readAhead(): ReadAhead {
+    return new LoadedValues(this.#readAheadDeps)
   }
 
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void {
@@ -198,11 +218,11 @@ export class BufferedRange implements RangeData {
   }
 
   readView(span?: Boundary): RangeView {
-    const { buffer, engine } = this.#deps
+    const { buffer, engine, reads } = this.#deps
     // Sealing often forces small flushes, which slow down all writes of the store.
     if (span ? this.#mayChange(buffer.current, span) : this.#hasChanges(buffer.current)) buffer.seal()
     const memtables = buffer.alive.filter((memtable) => memtable !== buffer.current && this.#hasChanges(memtable))
-    return new BufferedView(this.#stored, memtables, engine.readView(this.#slices))
+    return new BufferedView(this.#stored, memtables, engine.readView(this.#slices), reads)
   }
 
   async approximateBytes(): Promise<number> {
@@ -230,6 +250,16 @@ export class BufferedRange implements RangeData {
     this.frozen = false
     this.written = { operations: 0, bytes: 0 }
     this.sample = new SizeSample()
+  }
+
+  #serveFrom<T>(values: LoadedValues, run: () => T): T {
+    const outer = this.#loaded
+    this.#loaded = values
+    try {
+      return run()
+    } finally {
+      this.#loaded = outer
+    }
   }
 
   #countWrite(space: KeySpace, key: string, bytes: number, isNew = true): void {

@@ -54,6 +54,13 @@ export interface RangeData {
   get(space: KeySpace, key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata if it has any. */
   getStored(space: KeySpace, key: Key): StoredValue | undefined
+  /**
+   * Whether the store's recent gets have waited for the disk, so that callers should read ahead.
+   * @internal
+   */
+  readonly areReadsSlow?: boolean
+  /** @internal */
+  readAhead?(): ReadAhead
   /** Key in the boundary (asserted by the caller, not here: it is the hot path). */
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void
   putLate(space: KeySpace, key: Key, value: LateValue): void
@@ -73,6 +80,19 @@ export interface RangeData {
   checkFiles(pace: Pace): Promise<void>
 }
 
+/** Keeps gets of user keys from blocking the event loop. It never changes what a get returns. */
+export interface ReadAhead {
+  /**
+   * Reads the keys: at once while reads are fast, and otherwise on the thread pool. It never fails.
+   * @returns null if it has finished
+   */
+  load(keys: readonly Key[]): Promise<void> | null
+  /** Whether a get of the key in `use` needs no read. */
+  has(key: Key): boolean
+  /** Runs `run`, whose synchronous gets take the loaded values. */
+  use<T>(run: () => T): T
+}
+
 export interface WriteCounts {
   /** Puts and deletes. */
   readonly operations: number
@@ -80,12 +100,19 @@ export interface WriteCounts {
   readonly bytes: number
 }
 
+export type Values = readonly (Uint8Array | undefined)[]
+
 export interface RangeView extends AsyncDisposable {
   readonly record: RangeRecord
   /** The write buffers that it keeps in memory, and its `EngineView.undoLog`. Other views may share the objects. */
   readonly memtables?: readonly { readonly bytes: number }[]
   readonly undoLog?: { readonly bytes: number } | undefined
   get(space: KeySpace, key: Key): Uint8Array | undefined
+  /**
+   * The values of user keys, in their order. While reads are slow, they are read on the thread pool.
+   * @internal
+   */
+  getMany?(keys: readonly Key[]): Values | Promise<Values>
   /** Pages in key order; `start` inclusive, `end` exclusive, null for the boundary's own. */
   scan(space: KeySpace, options: ScanOptions): RangeIterator
   close(): Promise<void>

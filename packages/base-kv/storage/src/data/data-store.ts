@@ -19,6 +19,7 @@ import type { Memtable } from './memtable.ts'
 import { keyText } from './key-text.ts'
 import type { Applied, DataStats, DataStore, LoadOptions, RangeData, RangeRecord, SnapshotLoad } from './data-port.ts'
 import type { Engine, Pair } from '../engine.ts'
+import { PointReads } from '../point-reads.ts'
 import type { Merge, Split } from '../ports.ts'
 import { joinProvenance, type Provenance } from './provenance.ts'
 import { encodeAbsorbed, encodeRange, type StoredRange } from './range-record.ts'
@@ -55,6 +56,7 @@ export interface NewHalf {
 export class BufferedDataStore implements DataStore {
   readonly #engine: Engine
   readonly #buffer = new WriteBuffer()
+  readonly #reads: PointReads
   readonly #flush: DataFlush
   readonly #slots: Slots
   readonly #rewrite: SegmentRewrite
@@ -66,6 +68,7 @@ export class BufferedDataStore implements DataStore {
 
   constructor(deps: DataStoreDeps, found: FoundData) {
     this.#engine = deps.engine
+    this.#reads = new PointReads(() => deps.clock.monotonicMs())
     this.#unreadable = new Set(found.corrupt.keys())
     this.#flush = new DataFlush({
       ...deps,
@@ -342,7 +345,12 @@ export class BufferedDataStore implements DataStore {
   }
 
   #add(range: RangeId, stored: StoredRange): void {
-    const deps = { engine: this.#engine, buffer: this.#buffer, touched: () => this.#flush.touched() }
+    const deps = {
+      engine: this.#engine,
+      buffer: this.#buffer,
+      reads: this.#reads,
+      touched: () => this.#flush.touched(),
+    }
     this.#ranges.set(range, new BufferedRange(range, stored, deps))
   }
 

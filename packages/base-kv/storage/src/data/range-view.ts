@@ -4,7 +4,8 @@ import { slotKey } from './data-keys.ts'
 import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
-import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions } from './data-port.ts'
+import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions, Values } from './data-port.ts'
+import type { PointReads } from '../point-reads.ts'
 import { valueOf } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
 import { clipSegments, slotOf, type Segment } from './segments.ts'
@@ -15,9 +16,11 @@ export class BufferedView implements RangeView {
   readonly #stored: StoredRange
   readonly #memtables: readonly Memtable[]
   readonly #view: EngineView
+  readonly #reads: PointReads
 
   /** `memtables` are sealed. */
-  constructor(stored: StoredRange, memtables: readonly Memtable[], view: EngineView) {
+  constructor(stored: StoredRange, memtables: readonly Memtable[], view: EngineView, reads: PointReads) {
+    this.#reads = reads
     this.#stored = stored
     this.#memtables = memtables
     this.#view = view
@@ -36,13 +39,31 @@ export class BufferedView implements RangeView {
   }
 
   get(space: KeySpace, key: Key): Uint8Array | undefined {
-    if (space === 'user' && !contains(this.record.boundary, keyBytes(key))) return undefined
+    const found = this.#find(space, key)
+    return 'value' in found ? found.value : decoded(found.stored, this.#reads.get(this.#view, found.stored))
+  }
+
+  getMany(keys: readonly Key[]): Values | Promise<Values> {
+    const unread = new Map<Uint8Array, number>()
+    const values = keys.map((key, at) => {
+      const found = this.#find('user', key)
+      if ('value' in found) return found.value
+      unread.set(found.stored, at)
+      return undefined
+    })
+    const loading = this.#reads.each(this.#view, [...unread.keys()], (value, stored) => {
+      values[unread.get(stored) as number] = decoded(stored, value)
+    })
+    return loading ? loading.then(() => values) : values
+  }
+
+  /** The key's value if the engine need not be read, and otherwise its key there. */
+  #find(space: KeySpace, key: Key): { readonly value: Uint8Array | undefined } | { readonly stored: Uint8Array } {
+    if (space === 'user' && !contains(this.record.boundary, keyBytes(key))) return { value: undefined }
     const slot = space === 'user' ? slotOf(this.#stored.segments, key) : this.#stored.localSlot
     const change = newestChange(this.#memtables, slot, keyText(key))
-    if (change !== undefined) return change === null ? undefined : valueOf(change)
-    const stored = slotKey(slot, key)
-    const value = this.#view.get(stored)
-    return value && valueOf(decodeValue(stored, value))
+    if (change !== undefined) return { value: change === null ? undefined : valueOf(change) }
+    return { stored: slotKey(slot, key) }
   }
 
   scan(space: KeySpace, options: ScanOptions): RangeIterator {
@@ -74,6 +95,13 @@ export class BufferedView implements RangeView {
     })
   }
 }
+
+/** `view.getMany`, also for a view of an earlier release's shape. */
+export const getMany = (view: RangeView, keys: readonly Key[]): Values | Promise<Values> =>
+  view.getMany?.(keys) ?? keys.map((key) => view.get('user', key))
+
+const decoded = (stored: Uint8Array, value: Uint8Array | undefined): Uint8Array | undefined =>
+  value && valueOf(decodeValue(stored, value))
 
 const EMPTY = { start: new Uint8Array(0), end: new Uint8Array(0) }
 

@@ -40,6 +40,11 @@ export class WriteBuffer {
     return this.#current.isEmpty ? (this.#sealed.at(-1)?.sequence ?? 0) : this.#current.sequence
   }
 
+  /** The buffer has the memtable with this sequence number, flushed or not, and all later ones. */
+  get oldestSequence(): number {
+    return (this.#flushed[0] ?? this.#sealed[0] ?? this.#current).sequence
+  }
+
   /** Everything not yet known to be on disk, oldest first, the current one last. */
   get alive(): readonly Memtable[] {
     return this.#current.isEmpty ? this.#sealed : [...this.#sealed, this.#current]
@@ -65,6 +70,11 @@ export class WriteBuffer {
     if (change !== undefined) return change
     const waiting = newestChange(this.#sealed, slot, key)
     return waiting === undefined ? newestChange(this.#flushed, slot, key) : waiting
+  }
+
+  /** Whether `newestChange` knows the key. It encodes no late value. */
+  has(slot: number, key: string): boolean {
+    return this.#current.slots.get(slot)?.late(key) !== undefined || this.newestChange(slot, key) !== undefined
   }
 
   count(bytes: number): void {

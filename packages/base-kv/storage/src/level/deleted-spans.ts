@@ -1,6 +1,7 @@
 /** Estimates where a database holds deleted data, and how much. LevelDB keeps no such statistic. */
 import { keyBytes, keyText } from '../data/key-text.ts'
 import type { EngineSlice } from '../engine.ts'
+import { PointReads, type PointSource } from '../point-reads.ts'
 
 /** The first deletes of a batch are all measured. After that, one in SAMPLE_STRIDE stands for the others. */
 const SAMPLE_FIRST = 8
@@ -20,22 +21,41 @@ export interface DeletedSpan {
 
 export class DeletedSpans {
   readonly #prefixBytes: number
-  readonly #valueBytes: (key: Uint8Array) => number
+  readonly #stored: PointSource<Uint8Array>
+  readonly #reads = new PointReads(() => performance.now())
+  /** The keys to measure, each with the number of deletes that it stands for. */
+  #samples = new Map<Uint8Array, number>()
   readonly byPrefix = new Map<string, DeletedSpan>()
 
-  /** Keys with the same first `prefixBytes` share a span. `valueBytes` gives the size of a key's stored value. */
-  constructor(prefixBytes: number, valueBytes: (key: Uint8Array) => number) {
+  /** Keys with the same first `prefixBytes` share a span. */
+  constructor(prefixBytes: number, stored: PointSource<Uint8Array>) {
     this.#prefixBytes = prefixBytes
-    this.#valueBytes = valueBytes
+    this.#stored = stored
   }
 
-  /** Counts the delete with this ordinal in its batch, before the batch is written. */
+  /** Counts the delete with this ordinal in its batch. */
   count(key: Uint8Array, ordinal: number): void {
-    let bytes = key.length
-    if (ordinal < SAMPLE_FIRST) bytes += this.#valueBytes(key)
-    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) bytes += SAMPLE_STRIDE * this.#valueBytes(key)
     const text = keyText(key)
-    this.add(text, text, bytes)
+    if (ordinal < SAMPLE_FIRST) this.#samples.set(keyBytes(text), 1)
+    else if ((ordinal - SAMPLE_FIRST) % SAMPLE_STRIDE === 0) this.#samples.set(keyBytes(text), SAMPLE_STRIDE)
+    this.add(text, text, key.length)
+  }
+
+  /**
+   * Adds the values of the counted deletes. Their batch must be written after that.
+   * @returns null if it has finished. It never fails: the engine alerts the scrubber, and the deletes need no estimate.
+   */
+  measure(): Promise<void> | null {
+    const samples = this.#samples
+    if (samples.size === 0) return null
+    this.#samples = new Map()
+    const add = (value: Uint8Array | undefined, key: Uint8Array): void =>
+      this.add(keyText(key), keyText(key), (samples.get(key) ?? 0) * (value?.length ?? 0))
+    try {
+      return this.#reads.each(this.#stored, [...samples.keys()], add)?.catch(() => {}) ?? null
+    } catch {
+      return null
+    }
   }
 
   add(first: string, last: string, bytes: number): void {

@@ -1,6 +1,6 @@
 /**
  * One LevelDB database. Only this file has the `level` handle, so every snapshot, write and manual compaction passes
- * through the `SnapshotGate`. A get takes no snapshot; every iterator does.
+ * through the `SnapshotGate`. A get on the event loop takes no snapshot; every other read does.
  */
 import { assert, keyAfter } from '@base-kv/base/internal'
 import type { ClassicLevel, Iterator } from 'classic-level'
@@ -8,6 +8,7 @@ import type { EngineSlice, Pair } from '../engine.ts'
 import { parseLevels, writeLimitOf } from './compaction-debt.ts'
 import { engineError } from './level-error.ts'
 import { type CompactionThread, levelClasses } from './level-libraries.ts'
+import { type GetMany, poolReads } from './pool-reads.ts'
 import { SnapshotGate } from './snapshot-gate.ts'
 
 type Handle = ClassicLevel<Uint8Array, Uint8Array>
@@ -88,6 +89,8 @@ export class LevelDatabase {
   readonly #options: DatabaseOptions
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
+  readonly #getMany: GetMany = (keys) => this.#readMany(keys, true)
+  readonly #getManyUncached: GetMany = (keys) => this.#readMany(keys, false)
   #compactions = 0
   #lastBatchBytes = 0
 
@@ -143,6 +146,14 @@ export class LevelDatabase {
     } catch (thrown) {
       throw this.#readError(thrown)
     }
+  }
+
+  /**
+   * `get` on the thread pool.
+   * @throws KvError Corrupt, StorageFailed
+   */
+  load(key: Uint8Array, fillCache = true): Promise<Uint8Array | undefined> {
+    return poolReads.load(fillCache ? this.#getMany : this.#getManyUncached, key)
   }
 
   /**
@@ -213,6 +224,16 @@ export class LevelDatabase {
     return this.#gate.compact(async () => {
       if (this.isOpen) await this.#handle.compactRange(start, end)
     })
+  }
+
+  async #readMany(keys: Uint8Array[], fillCache: boolean): ReturnType<GetMany> {
+    try {
+      return await this.#gate.read(() =>
+        fillCache ? this.#handle.getMany(keys) : this.#handle.getMany(keys, UNCACHED),
+      )
+    } catch (thrown) {
+      throw this.#readError(thrown)
+    }
   }
 
   async #iterate(request: RunRequest, limit: number): Promise<{ pairs: Pair[]; isChecked: boolean }> {

@@ -30,16 +30,15 @@ export class LevelView implements EngineView {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    const { group, database } = this.#deps
-    this.#requireReadable({ start: key, end: keyAfter(key) })
-    let old: OldValue | undefined
-    try {
-      old = group.log.get(keyText(key))
-    } catch (thrown) {
-      throw group.abort(thrown)
-    }
-    group.throwIfFailed()
-    return old === undefined ? database.get(key) : (old ?? undefined)
+    const old = this.#oldValue(key)
+    return old === undefined ? this.#deps.database.get(key) : (old ?? undefined)
+  }
+
+  async load(key: Uint8Array): Promise<Uint8Array | undefined> {
+    const current = await this.#deps.database.load(key)
+    // A write logs its keys before it starts, so a change that `current` shows is in the log by now.
+    const old = this.#oldValue(key)
+    return old === undefined ? current : (old ?? undefined)
   }
 
   iterate(options: IterateOptions): EngineIterator {
@@ -60,6 +59,20 @@ export class LevelView implements EngineView {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  /** @returns undefined if the key has not changed since the view opened */
+  #oldValue(key: Uint8Array): OldValue | undefined {
+    const { group } = this.#deps
+    this.#requireReadable({ start: key, end: keyAfter(key) })
+    let old: OldValue | undefined
+    try {
+      old = group.log.get(keyText(key))
+    } catch (thrown) {
+      throw group.abort(thrown)
+    }
+    group.throwIfFailed()
+    return old
   }
 
   #requireReadable(keys: EngineSlice): void {

@@ -11,6 +11,7 @@ import { setImmediate } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
 import { keyBytes } from '../data/key-text.ts'
 import type { EngineSlice, EngineView } from '../engine.ts'
+import { PointReads, type PointSource } from '../point-reads.ts'
 import { namesIn } from '../raw/check-database.ts'
 import type { BatchKeys } from './batch-keys.ts'
 import type { DatabaseOptions, LevelDatabase } from './level-database.ts'
@@ -25,7 +26,9 @@ const GRACE_MS = 20
 const GRACE_KEYS_MIN = 256
 /** Logging yields to the event loop after this long. */
 const SLICE_MS = 5
-const CLOCK_KEYS = 16
+/** Keys that are logged together. Their values are all in memory at once, and slow reads run in parallel. */
+const STEP_KEYS = 8
+const SLOW_STEP_KEYS = 64
 /** Undo logs may use this share of the memtable's size in memory, all together. */
 const MEMORY_SHARE = 1 / 4
 
@@ -44,6 +47,12 @@ export class ReadViews {
   readonly #directory: string
   readonly #memoryBytesMax: number
   readonly #database: LevelDatabase
+  readonly #reads = new PointReads(() => performance.now())
+  /** The values before the write, which starts only after they are logged. */
+  readonly #current: PointSource<string> = {
+    get: (key) => this.#database.get(keyBytes(key), false),
+    load: (key) => this.#database.load(keyBytes(key), false),
+  }
   readonly #estimate: SizeEstimate = { pairBytes: 1 }
   /** Groups with an open view or with files. */
   readonly #groups = new Set<ViewGroup>()
@@ -106,25 +115,37 @@ export class ReadViews {
   async #logOldValues(keys: BatchKeys, groups: readonly ViewGroup[]): Promise<void> {
     const targets = groups.map((group) => ({ group, isCovered: group.coverage() }))
     let yieldAtMs = performance.now() + SLICE_MS
-    for (let at = 0; at < keys.count; at++) {
-      const key = keys.text(at)
-      let old: OldValue | undefined
+    for (let at = 0; at < keys.count;) {
+      const end = Math.min(keys.count, at + (this.#reads.areSlow ? SLOW_STEP_KEYS : STEP_KEYS))
+      const step: string[] = []
+      for (; at < end; at++) {
+        const key = keys.text(at)
+        if (!step.includes(key)) step.push(key)
+      }
+      const read = new Map<string, OldValue>()
       let memoryBytes = 0
       for (const { group, isCovered } of targets) {
-        if (!group.isActive) continue
-        try {
-          if (isCovered(key) && group.log.get(key) === undefined)
-            group.log.add(key, (old ??= this.#database.get(keyBytes(key), false) ?? null))
-        } catch (thrown) {
-          group.abort(thrown)
-        }
+        const covered = group.isActive ? step.filter(isCovered) : []
+        if (covered.length > 0) await this.#log(group, covered, read)
         memoryBytes += group.log.memoryBytes
       }
       if (memoryBytes > this.#memoryBytesMax) await this.#spillLargest(groups)
-      if (at % CLOCK_KEYS === 0 && performance.now() > yieldAtMs) {
+      if (performance.now() > yieldAtMs) {
         await setImmediate()
         yieldAtMs = performance.now() + SLICE_MS
       }
+    }
+  }
+
+  /** @param read the values that were read for other groups; this adds to them */
+  async #log(group: ViewGroup, keys: readonly string[], read: Map<string, OldValue>): Promise<void> {
+    try {
+      const unknown = await group.log.unknown(keys, this.#reads)
+      const unread = unknown.filter((key) => !read.has(key))
+      await this.#reads.each(this.#current, unread, (value, key) => read.set(key, value ?? null))
+      if (group.isActive) for (const key of unknown) group.log.add(key, read.get(key) ?? null)
+    } catch (thrown) {
+      group.abort(thrown)
     }
   }
 

@@ -76,15 +76,8 @@ export class SpaceReclaimer {
     this.#file = join(engine.directory, 'deleted.json')
     this.#automatic = new TaskTimer(timers)
     this.#requested = new TaskTimer(timers)
-    this.#spans = new DeletedSpans(options.prefixBytes, (key) => {
-      try {
-        return engine.get(key)?.length ?? 0
-      } catch {
-        // The engine has alerted the scrubber. A missing estimate must not fail the delete.
-        return 0
-      }
-    })
-    engine.onDelete = (key, ordinal) => this.#spans.count(key, ordinal)
+    this.#spans = new DeletedSpans(options.prefixBytes, engine)
+    engine.deletes = this.#spans
     this.#running = this.#run()
   }
 

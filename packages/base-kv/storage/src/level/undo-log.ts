@@ -7,6 +7,7 @@ import { compareKeys, contains, covers } from '@base-kv/base/internal'
 import { keyBytes, keyText } from '../data/key-text.ts'
 import type { EngineSlice, Pair } from '../engine.ts'
 import { firstFrom } from '../first-from.ts'
+import type { PointReads } from '../point-reads.ts'
 import {
   type DatabaseOptions,
   LevelDatabase,
@@ -57,6 +58,17 @@ export class UndoLog {
     if (value !== undefined) return value
     const spilled = this.#spilled?.get(keyBytes(key))
     return spilled && decode(spilled)
+  }
+
+  /** Those of `keys` that `get` does not know. Not during a spill. */
+  async unknown(keys: readonly string[], reads: PointReads): Promise<readonly string[]> {
+    const notInMemory = keys.filter((key) => !this.#values.has(key))
+    if (this.#spilled === null) return notInMemory
+    const unknown: string[] = []
+    await reads.each(this.#spilled, notInMemory.map(keyBytes), (value, key) => {
+      if (value === undefined) unknown.push(keyText(key))
+    })
+    return unknown
   }
 
   /** Adds a key that `get` does not know. Not during a spill. */
