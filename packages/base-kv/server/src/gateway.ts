@@ -583,12 +583,11 @@ function answerQuery(
 ): void {
   let answer: Uint8Array | Promise<Uint8Array>
   try {
-    answer = query()
+    answer = reads.run(request, query)
   } catch (thrown) {
     reply(toKvError(thrown))
     return
   }
-  reads.charge(request, answer)
   if (answer instanceof Promise) {
     answer.then(
       (response) => reply(null, response),

@@ -1,13 +1,14 @@
 /**
- * Admits reads by bytes, before they run. A small request can have a large answer, and one ReadIndex round releases
+ * Admits reads by bytes and time, before they run. A small request can have a large answer or wait for the disk, and one ReadIndex round releases
  * thousands of reads at once: running them all would stall the event loop past the election timeout and buffer answers
  * faster than clients take them.
  */
 import { type Clock, KvError, limits, type Timers } from '@base-kv/base/internal'
 import { IdleAnswer, idleAnswers } from './deferrals.ts'
 
-/** Bytes read before the event loop gets to do other work. */
+/** The event loop gets to do other work once queries have read this much, or have run for this long. */
 const SLICE_BYTES = 2 * 1024 * 1024
+const SLICE_MS = 50
 /** Asynchronous queries of one kind, whose size is not known yet, that may be started and unfinished in one period. */
 const UNFINISHED_MAX = 64
 /** After this time a query no longer counts as unfinished: it may be a long poll. */
@@ -59,7 +60,8 @@ export class ReadAdmission {
   /** Served round-robin, so one client's backlog does not delay the others. */
   readonly #queues = new Map<ReadConsumer, Queue>()
   #waiting = 0
-  #sliceBytes = 0
+  /** The used share of the slice. */
+  #sliceUsed = 0
   #unfinished = new Map<string, number>()
   #unfinishedSinceMs = 0
   #cancelTimer: (() => void) | null = null
@@ -70,7 +72,7 @@ export class ReadAdmission {
   }
 
   admits(read: AdmittedRead): boolean {
-    if (this.#sliceBytes >= SLICE_BYTES) return false
+    if (this.#sliceUsed >= 1) return false
     if (this.#unfinished.size > 0 && (this.#unfinished.get(kindOf(read)) ?? 0) >= UNFINISHED_MAX) return false
     return consumerOf(read).hasRoomFor?.(limits.requestBytesMax) ?? true
   }
@@ -87,9 +89,20 @@ export class ReadAdmission {
     this.#schedule(0)
   }
 
-  /** Accounts for a query that has just been run or started. */
-  charge(read: AdmittedRead, answer: Uint8Array | Promise<Uint8Array>): void {
-    if (!(answer instanceof Promise)) return this.#spend(answer.length)
+  /**
+   * Runs or starts an admitted query, and accounts for it.
+   * @throws what `query` throws
+   */
+  run(read: AdmittedRead, query: () => Uint8Array | Promise<Uint8Array>): Uint8Array | Promise<Uint8Array> {
+    const startMs = this.#clock.monotonicMs()
+    const answer = query()
+    const isPending = answer instanceof Promise
+    this.#spend((this.#clock.monotonicMs() - startMs) / SLICE_MS + (isPending ? 0 : answer.length / SLICE_BYTES))
+    if (isPending) this.#track(read, answer)
+    return answer
+  }
+
+  #track(read: AdmittedRead, answer: Promise<Uint8Array>): void {
     if (answer instanceof IdleAnswer || idleAnswers.has(answer)) return
     const unfinished = this.#unfinished
     const kind = kindOf(read)
@@ -99,7 +112,9 @@ export class ReadAdmission {
       const left = (unfinished.get(kind) ?? 1) - 1
       if (left === 0) unfinished.delete(kind)
       else unfinished.set(kind, left)
-      this.#spend(bytes)
+      this.#spend(bytes / SLICE_BYTES)
+      // Its place goes to a waiting read, not to the next that arrives.
+      if (left === UNFINISHED_MAX - 1) this.#serveNext(kind)
     }
     answer.then(
       ({ length }) => finish(length),
@@ -115,10 +130,10 @@ export class ReadAdmission {
     this.#queues.clear()
   }
 
-  #spend(bytes: number): void {
-    this.#sliceBytes += bytes
+  #spend(share: number): void {
+    this.#sliceUsed += share
     // Renewed early, so that a steady flow of small reads never has to wait.
-    if (this.#sliceBytes >= SLICE_BYTES / 2) this.#schedule(0)
+    if (this.#sliceUsed >= 1 / 2) this.#schedule(0)
   }
 
   #schedule(delayMs: number): void {
@@ -128,19 +143,33 @@ export class ReadAdmission {
   #nextSlice(): void {
     const nowMs = this.#clock.monotonicMs()
     this.#cancelTimer = null
-    this.#sliceBytes = 0
+    this.#sliceUsed = 0
     if (nowMs - this.#unfinishedSinceMs >= UNFINISHED_PERIOD_MS) this.#unfinished = new Map()
     const waitingBefore = this.#waiting
     for (const [consumer, queue] of [...this.#queues]) {
-      if (this.#sliceBytes >= SLICE_BYTES) break
-      this.#serve(consumer, queue, nowMs)
-      this.#queues.delete(consumer)
-      if (queue.reads.size > 0) this.#queues.set(consumer, queue)
+      if (this.#sliceUsed >= 1) break
+      if (this.#serve(consumer, queue, nowMs, Infinity)) this.#moveToEnd(consumer, queue)
     }
     if (this.#waiting > 0) this.#schedule(this.#waiting < waitingBefore ? 0 : POLL_MS)
   }
 
-  #serve(consumer: ReadConsumer, queue: Queue, nowMs: number): void {
+  #serveNext(kind: string): void {
+    if (this.#sliceUsed >= 1) return
+    for (const [consumer, queue] of this.#queues) {
+      const [first] = queue.reads
+      if (!first || kindOf(first.read) !== kind) continue
+      if (this.#serve(consumer, queue, this.#clock.monotonicMs(), 1)) return this.#moveToEnd(consumer, queue)
+    }
+  }
+
+  #moveToEnd(consumer: ReadConsumer, queue: Queue): void {
+    this.#queues.delete(consumer)
+    if (queue.reads.size > 0) this.#queues.set(consumer, queue)
+  }
+
+  /** @returns whether any read has left the queue */
+  #serve(consumer: ReadConsumer, queue: Queue, nowMs: number, countMax: number): boolean {
+    let count = 0
     for (const one of queue.reads) {
       const isAbandoned = consumer.cancelled === true || (one.read.deadline?.remainingMs() ?? 1) <= 0
       if (!isAbandoned && this.admits(one.read)) {
@@ -148,8 +177,10 @@ export class ReadAdmission {
         this.#release(queue, one, null)
       } else if (isAbandoned || nowMs - queue.movedAtMs >= (consumer.stallTimeoutMs ?? WAIT_MS_MAX)) {
         this.#release(queue, one, overloaded())
-      } else return
+      } else break
+      if (++count === countMax) break
     }
+    return count > 0
   }
 
   #release(queue: Queue, one: Waiting, error: KvError | null): void {

@@ -17,7 +17,7 @@ function setUp() {
     const request = { store: 'kv.store', kind, consumer }
     const run = () => {
       outcome.ran++
-      admission.charge(request, answer)
+      void admission.run(request, () => answer)
     }
     for (let i = 0; i < count; i++) {
       if (admission.admits(request)) run()
@@ -63,6 +63,40 @@ test('asynchronous queries start in bounded groups, and long polls block nothing
   expect([polls.ran, read(1, {}).ran]).toEqual([64, 1])
   jest.runAllTimers()
   expect(polls.ran).toBe(200)
+})
+
+test('reads that take long yield to the event loop, however small their answers are', () => {
+  const { admission } = setUp()
+  const request = { store: 'kv.store', kind: 1 }
+  let count = 0
+  for (; count < 2000 && admission.admits(request); count++)
+    void admission.run(request, () => (jest.setSystemTime(Date.now() + 5), new Uint8Array(1)))
+  expect(count).toBeLessThanOrEqual(11)
+  jest.advanceTimersByTime(1)
+  expect(admission.admits(request)).toBe(true)
+})
+
+test('the place of a finished query goes to the clients that wait, alternately', async () => {
+  const { admission } = setUp()
+  const started: string[] = []
+  const answers: PromiseWithResolvers<Uint8Array>[] = []
+  const start = (name: string, count: number) => {
+    const request = { store: 'kv.store', kind: 1, consumer: {} }
+    const run = () => {
+      started.push(name)
+      answers.push(Promise.withResolvers())
+      void admission.run(request, () => answers.at(-1)!.promise)
+    }
+    for (let i = 0; i < count; i++) {
+      if (admission.admits(request)) run()
+      else admission.wait(request, run)
+    }
+  }
+  start('greedy', 1000)
+  start('other', 2)
+  for (const answer of answers.slice(0, 5)) answer.resolve(new Uint8Array(1))
+  await answers[4]!.promise
+  expect(started.slice(64)).toEqual(['greedy', 'other', 'greedy', 'other', 'greedy'])
 })
 
 test('closing answers the reads that wait', () => {
