@@ -12,7 +12,7 @@ const preload = pathToFileURL(join(root, 'scripts/launch/die-with-parent.mjs')).
  * gets our signals, dies with us, and whose exit code is ours. `diesWith`: who started us, when it also ends with that; else null.
  */
 export async function become(node, args, { diesWith }) {
-  const env = { ...process.env, UV_THREADPOOL_SIZE: process.env.UV_THREADPOOL_SIZE ?? '8' }
+  const env = { ...process.env, UV_THREADPOOL_SIZE: process.env.UV_THREADPOOL_SIZE ?? '24' }
   const BASE_KV_STARTED_BY = JSON.stringify(diesWith)
   if (typeof process.execve === 'function') {
     const preloads = diesWith ? [`--import=${preload}`] : []

@@ -120,6 +120,15 @@ export class DistCoprocessor implements Coprocessor {
     return answer
   }
 
+  mayRead(): boolean {
+    return true
+  }
+
+  /** Commands affect nothing but the state and their hooks. */
+  rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+    this.mutate(kind, body, state)
+  }
+
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
     switch (kind) {
       case DistQuery.match: {

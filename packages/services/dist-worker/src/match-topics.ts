@@ -1,7 +1,7 @@
 /** Finds the routes of topics: in the cache for a repeated single topic, otherwise by reading only matching keys. */
 import { type Boundary, compareStarts, contains, prefixEnd } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
 import { viewPages } from '@base-kv/serving/internal'
 import {
   belowLevels,
@@ -63,7 +63,7 @@ export async function matchTopics(
   const [only] = places.size === 1 ? places : []
   if (only && isFirstPage(request.from, search, boundary)) {
     const [path, at] = only
-    const known = cache.find(tenant, path) ?? (await read(state, memory, { tenant, path }))
+    const known = cache.find(tenant, path) ?? (await load(state, memory, { tenant, path }))
     if (known) highFanOut.recordRoutes(tenant, known)
     const routes = known?.filter(({ qos }) => (qos ?? 0) >= qosMin)
     if (routes && routes.length <= limit)
@@ -116,14 +116,26 @@ interface Asked {
   readonly path: PathText
 }
 
+type Routes = readonly Route[] | null
+
+const candidatesOf = ({ shapes }: Memory, { tenant, path }: Asked): readonly PathText[] | null =>
+  shapes?.candidates(tenant, path, FILTERS_READ) ?? matchingFilters(path, FILTERS_READ)
+
+/** `read`, after any wait for the disk. */
+function load(state: RangeReader, memory: Memory, asked: Asked): Routes | Promise<Routes> {
+  if (!state.areReadsSlow) return read(state, memory, asked)
+  const keys = (candidatesOf(memory, asked) ?? []).map((filter) => entityText(asked.tenant, filter))
+  return whenLoaded<Routes>(state, keys, () => read(state, memory, asked))
+}
+
 /**
  * If a topic has few candidate filters, reads each by key, which is faster than any scan. A filter with overflow or group
  * records is then scanned; those records follow its own.
  * @returns null if the topic has too many routes to cache
  */
-function read(state: RangeReader, memory: Memory, asked: Asked): readonly Route[] | Promise<readonly Route[] | null> {
+function read(state: RangeReader, memory: Memory, asked: Asked): Routes | Promise<Routes> {
   const { tenant, path } = asked
-  const filters = memory.shapes?.candidates(tenant, path, FILTERS_READ) ?? matchingFilters(path, FILTERS_READ)
+  const filters = candidatesOf(memory, asked)
   if (filters === null) {
     const walk = new TopicTree<null>()
     walk.set(path, null)

@@ -18,6 +18,7 @@ import {
   type RangeReader,
   type RangeWriter,
   unknownCommand,
+  whenLoaded,
 } from '@base-kv/range/internal'
 import {
   callerBehindMs,
@@ -116,7 +117,7 @@ const commands = new Map<number, Command>([
 const queries = new Map<number, Query>([
   clientQuery({ ...inboxCalls.fetch, reply: fetchReply }, fetch),
   clientQuery(inboxCalls.getIncoming, getIncoming),
-  clientQuery(inboxCalls.getWill, getWill),
+  clientQuery(inboxCalls.getWill, getWill, 'will'),
   clientQuery(inboxCalls.getSession, getSession),
   [InboxQuery.listWills, tenantQuery(v1.ListWillsRequest, v1.ListWillsReply, listWills)],
   [InboxQuery.listSessions, tenantQuery(v1.ListSessionsRequest, v1.ListSessionsReply, listSessions)],
@@ -233,6 +234,15 @@ export class InboxCoprocessor implements Coprocessor {
     throw unknownCommand(kind)
   }
 
+  mayRead(): boolean {
+    return true
+  }
+
+  /** Commands affect nothing but the state and their hooks. */
+  rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+    this.mutate(kind, body, state)
+  }
+
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
     const found = queries.get(kind)
     if (!found) throw unknownKind('inbox.store', 'query', kind)
@@ -310,6 +320,7 @@ function clientCommand<Request extends ClientRequest, Reply>(
 function clientQuery<Request extends ClientRequest, Reply>(
   { kind, request: decoder, reply }: CallSpec<Request, Reply>,
   run: (request: Request & TwoClocks, keys: ClientKeys, state: RangeReader) => Reply | Promise<Reply>,
+  firstRead: 'session' | 'will' = 'session',
 ): [number, Query] {
   const query: Query = async (body, state, clock) => {
     const decoded = queryMessage(decoder, body)
@@ -317,7 +328,7 @@ function clientQuery<Request extends ClientRequest, Reply>(
     const keys = ClientKeys.of(request.tenant, request.client)
     const bad = checkClient(request) ?? (contains(state.boundary, keys.entity) ? null : outsideRange())
     if (bad) throw bad
-    return reply.encode(await run(request, keys, state)).finish()
+    return reply.encode(await whenLoaded(state, [keys[firstRead]], () => run(request, keys, state))).finish()
   }
   return [kind, query]
 }

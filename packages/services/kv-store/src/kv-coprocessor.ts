@@ -15,6 +15,7 @@ import { type KvQueryDeps, queries } from './kv-queries.ts'
 import { KvReplica } from './kv-replica.ts'
 import { toKey } from './spans.ts'
 import { KvState } from './state/kv-state.ts'
+import type { Feeds } from './watch/feeds.ts'
 
 /** The size of a stored value is unknown before apply, so each read is assumed to be large. */
 const READ_WEIGHT_BYTES = 512 * 1024
@@ -65,6 +66,24 @@ export class KvCoprocessor implements Coprocessor {
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     return this.#replica ? this.#replica.mutate(kind, body, state) : applyLevel1(kind, body, state)
+  }
+
+  mayRead(kind: number): boolean {
+    const command = commands.get(kind)
+    return command?.readKeys !== undefined || (command?.deletedKeys !== undefined && this.#feeds !== null)
+  }
+
+  rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+    const command = commands.get(kind)
+    const feeds = this.#feeds
+    for (const key of command?.readKeys?.(body) ?? []) state.get(key)
+    if (feeds) for (const key of command?.deletedKeys?.(body) ?? []) if (feeds.watches(key)) state.get(key)
+  }
+
+  /** null if nothing is watched. */
+  get #feeds(): Feeds | null {
+    const feeds = this.#replica?.state.feeds
+    return feeds?.size ? feeds : null
   }
 
   query(kind: number, body: Uint8Array, state: RangeReader): Uint8Array | Promise<Uint8Array> {

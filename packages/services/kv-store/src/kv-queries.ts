@@ -1,7 +1,7 @@
 /** Every query that a range of kv.store answers. Those that go to a store are registered with the gateway instead. */
 import { KvError, needsUpgrade } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
 import { decodeRequest, EMPTY, KvQuery } from './kv-commands.ts'
 import { get, scan } from './kv-reads.ts'
 import type { KvReplica, KvReplicaDeps } from './kv-replica.ts'
@@ -72,7 +72,11 @@ const list: readonly Query[] = [
   {
     kind: KvQuery.leases,
     isBackground: true,
-    answer: (body, _state, replica) => upgraded(replica, 'leases').leaseStates(decode(v1.LeasePoll, body)),
+    answer(body, state, replica) {
+      const request = decode(v1.LeasePoll, body)
+      const keys = request.keys.map(({ key }) => key ?? EMPTY)
+      return whenLoaded(state, keys, () => upgraded(replica, 'leases').leaseStates(request))
+    },
   },
   {
     kind: KvQuery.time,

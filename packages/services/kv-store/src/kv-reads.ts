@@ -9,7 +9,7 @@ import {
   limits,
 } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RangeReader } from '@base-kv/range/internal'
+import { type RangeReader, whenLoaded } from '@base-kv/range/internal'
 import type { Pair } from '@base-kv/storage/internal'
 import { checkKey, EMPTY, outside } from './kv-commands.ts'
 import type { KvReplica } from './kv-replica.ts'
@@ -22,10 +22,17 @@ import type { Answer } from './waiters.ts'
  * @throws KvError
  */
 export function get(request: v1.GetRequest, state: RangeReader, replica: KvReplica | null): Answer {
-  const { key, consistency } = request
+  const { key } = request
   const bad = checkKey(key)
   if (bad) throw bad
   if (!contains(state.boundary, key)) throw outside()
+  // A transaction that holds the key is about to replace its value.
+  if (!state.areReadsSlow || replica?.state.txns.blocksRead(toKey(key))) return readUnlocked(request, state, replica)
+  return whenLoaded(state, [key], () => readUnlocked(request, state, replica))
+}
+
+function readUnlocked(request: v1.GetRequest, state: RangeReader, replica: KvReplica | null): Answer {
+  const { key, consistency } = request
   if (!replica?.state.txns.hasLocks || consistency === v1.Consistency.STALE) return readKey(request, state, replica)
   return replica.whenUnlocked({ start: toKey(key), end: successor(toKey(key)) }, () => readKey(request, state, replica))
 }

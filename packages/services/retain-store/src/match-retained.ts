@@ -4,6 +4,7 @@
  */
 import { contains } from '@base-kv/base/internal'
 import type { RangeReader } from '@base-kv/range/internal'
+import { getMany } from '@base-kv/storage/internal'
 import { viewPages } from '@base-kv/serving/internal'
 import {
   afterLevels,
@@ -109,7 +110,7 @@ export class MatchRetained {
   async *#follow(filters: readonly Levels[]): Search {
     const topics = this.#named(filters)
     if (topics !== null) {
-      yield topics.flatMap((path) => this.#lookUp(path) ?? [])
+      yield await this.#lookUp(topics)
       return
     }
     const each = Math.ceil(filters.length / ITERATORS)
@@ -135,12 +136,21 @@ export class MatchRetained {
     })
   }
 
-  #lookUp(path: PathText): Found | null {
-    if (path < this.#search.from) return null
-    this.#lookedUp++
-    const key = Buffer.concat([this.#prefix, Buffer.from(path, 'latin1')])
-    const value = contains(this.#state.boundary, key) ? this.#view.get('user', key) : undefined
-    return value ? { text: path, path, value } : null
+  async #lookUp(topics: readonly PathText[]): Promise<Found[]> {
+    const { boundary } = this.#state
+    const candidates = topics
+      .filter((path) => path >= this.#search.from)
+      .map((path) => ({ path, key: Buffer.concat([this.#prefix, Buffer.from(path, 'latin1')]) }))
+      .filter(({ key }) => contains(boundary, key))
+    this.#lookedUp += candidates.length
+    const values = await getMany(
+      this.#view,
+      candidates.map(({ key }) => key),
+    )
+    return candidates.flatMap(({ path }, at) => {
+      const value = values[at]
+      return value ? { text: path, path, value } : []
+    })
   }
 
   async *#scan(filters: readonly Levels[]): Search {

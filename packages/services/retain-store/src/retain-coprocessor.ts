@@ -54,6 +54,8 @@ const PAGE_MESSAGES = 100
 /** A page ends once it reaches this size. A single message may be larger. */
 const PAGE_BYTES = 1024 * 1024
 
+const NO_INDEX: TopicIndex = { added() {}, removed() {} }
+
 export class RetainCoprocessor implements Coprocessor {
   readonly #limits: TopicLimits
   readonly #clock: Clock
@@ -128,6 +130,15 @@ export class RetainCoprocessor implements Coprocessor {
       default:
         throw unknownCommand(kind)
     }
+  }
+
+  mayRead(kind: number): boolean {
+    return kind === RetainCommand.expire || kind === RetainCommand.replace
+  }
+
+  rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+    if (kind === RetainCommand.replace) replace(v1.ReplaceRetainedRequest.decode(body), state, NO_INDEX)
+    else expire(v1.ExpireRetainedRequest.decode(body), state, NO_INDEX)
   }
 
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {

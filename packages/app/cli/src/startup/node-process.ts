@@ -8,6 +8,8 @@
  * up to 32 MiB of other freed memory, because page faults are expensive on virtual machines.
  *
  * These sizes shrink under a memory limit of less than 1 GiB.
+ *
+ * Reads that wait for the disk get two thirds of the thread pool, which leaves eight threads to syncs and other work.
  */
 import { memoryLimitBytes } from './memory-limit.ts'
 
@@ -30,7 +32,7 @@ export function nodeProcess(limitBytes: number | null = memoryLimitBytes()): Nod
       `--heap-growing-percent=${Math.max(30, 150 / divisor)}`,
     ],
     environment: {
-      UV_THREADPOOL_SIZE: '8',
+      UV_THREADPOOL_SIZE: '24',
       MALLOC_ARENA_MAX: '2',
       MALLOC_MMAP_THRESHOLD_: String(MIB / divisor),
       MALLOC_TRIM_THRESHOLD_: String((32 * MIB) / divisor),

@@ -5,6 +5,7 @@
 import { assert, killPoint, KvError, type LogIndex } from '@base-kv/base/internal'
 import { addedAt, type Config, configMembers, type Entry, EntryType, hasMember, isJoint } from '@base-kv/raft/internal'
 import { ApplyQueue } from './apply-queue.ts'
+import { ApplyReadAhead } from './apply-read-ahead.ts'
 import { firstKind, RangeCommand } from '../log/command-batch.ts'
 import { type Done, complete } from '../write/proposals.ts'
 import { mergeOf } from '../merge/merge-apply.ts'
@@ -21,6 +22,7 @@ export class Applier {
   readonly #check: ReplicaCheck
   readonly #stall: StallWatch
   readonly queue: ApplyQueue
+  readonly #readAhead: ApplyReadAhead
   #waitsForRoom = false
 
   constructor(context: ReplicaContext, check: ReplicaCheck, stall: StallWatch) {
@@ -28,10 +30,11 @@ export class Applier {
     this.#check = check
     this.#stall = stall
     this.queue = new ApplyQueue(context.raftLog, context.machine.applied)
+    this.#readAhead = new ApplyReadAhead(context, this.queue)
   }
 
   /**
-   * Applies entries until the time budget or the write buffer runs out.
+   * Applies entries until the time budget or the write buffer runs out, or an entry must wait for the disk.
    * @returns whether any entry was applied
    * @throws KvError Corrupt
    */
@@ -46,6 +49,7 @@ export class Applier {
         this.#context.schedule()
         break
       }
+      if (!this.#readAhead.isReady(entry)) break
       const half = halfOf(this.#context.id, entry)
       if (half !== null && !host.roomForHalf(handle, half)) break
       const merge = mergeOf(this.#context.id, machine.state, entry)
@@ -70,6 +74,7 @@ export class Applier {
   /** Continues after an installed snapshot. */
   skipTo(index: LogIndex): void {
     this.queue.skipTo(index)
+    this.#readAhead.reset()
     this.#check.forgetDigest()
   }
 
@@ -87,7 +92,9 @@ export class Applier {
   #apply(entry: Entry): void {
     const { machine, host, handle } = this.#context
     const before = machine.state
-    const { answers, needsPosition, stateChanged, split, absorbed } = machine.apply(entry)
+    const { answers, needsPosition, stateChanged, split, absorbed } = this.#readAhead.use(entry, () =>
+      machine.apply(entry),
+    )
     // Open the right half before answering, so that redirected requests find it.
     if (split) host.split(handle, split.right, split.half)
     if (absorbed !== null) host.absorbed(handle, absorbed)

@@ -49,6 +49,11 @@ export class ApplyQueue {
     return this.#entries[0]
   }
 
+  /** The entry that `next` has returned, and those after it that are in memory. */
+  upcoming(countMax: number): readonly Entry[] {
+    return this.#entries.slice(this.#at, this.#at + countMax)
+  }
+
   took(entry: Entry): void {
     this.#at++
     this.#bytes -= entry.data.length

@@ -34,6 +34,9 @@
  * **Fact.** A few bytes (limits.factBytesMax) that the service publishes in the replica's descriptor, such as what the
  * range's keys have in common. `publish` replaces it at any time and is free if it is unchanged. `reset` clears it.
  *
+ * **Slow reads.** A get blocks the event loop while it waits for the disk. Commands avoid that with `rehearse`, and queries with
+ * `whenLoaded`. Scans never block it.
+ *
  * **Load.** Every access through a reader or writer counts towards the split hints (load-window.ts), unless the query
  * or command is background work.
  */
@@ -60,6 +63,16 @@ export interface RangeReader {
   get(key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined
+  /**
+   * Whether the store's gets have recently waited for the disk.
+   * @internal
+   */
+  readonly areReadsSlow?: boolean
+  /**
+   * See the function `whenLoaded`.
+   * @internal
+   */
+  whenLoaded?<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T>
   /** A consistent view for scans; the caller closes it. With `span`, it is cheaper, and valid only for the pairs in that. */
   readView(span?: Boundary): RangeView
   /**
@@ -70,6 +83,14 @@ export interface RangeReader {
   /** Counts a background query as one request after all: it waited for changes in `span`, and returns `bytes` of them. */
   notified?(span: Boundary, bytes: number): void
 }
+
+/**
+ * Runs `read` once its gets of `keys` would not block the event loop: at once, unless the store's reads are slow. Entries may be
+ * applied meanwhile, so `read` must take everything that it relies on from the state itself.
+ * @throws KvError BadVersion after a reset
+ */
+export const whenLoaded = <T>(state: RangeReader, keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T> =>
+  state.whenLoaded ? state.whenLoaded(keys, read) : read()
 
 /** Valid only during one `mutate`. */
 export interface RangeWriter extends Pick<RangeReader, 'boundary' | 'level' | 'floor' | 'get' | 'getStored'> {
@@ -139,6 +160,17 @@ export interface Coprocessor {
    * must precede the first write (asserted). Throw `unknownCommand` for a kind from a later release.
    */
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError
+  /**
+   * Whether commands of this kind may read pairs, and so are worth a `rehearse`. Absent means false.
+   * @internal
+   */
+  mayRead?(kind: number): boolean
+  /**
+   * Gets from `state` the keys that `mutate` would, so that the range can load them first. `state` discards writes and hooks, and
+   * shows keys as absent until they are loaded. This may run any number of times and may throw, but must change nothing else.
+   * @internal
+   */
+  rehearse?(kind: number, body: Uint8Array, state: RangeWriter): void
   /**
    * Answers a query once the range has established the requested consistency. It may be asynchronous: after a split or
    * merge, `state` throws BadVersion and the query is retried.

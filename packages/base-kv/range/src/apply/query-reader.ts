@@ -57,6 +57,23 @@ export class QueryReader implements RangeReader {
     return meteredGetStored(this.#current().data(), key, this.#source.window, this.#usage)
   }
 
+  get areReadsSlow(): boolean {
+    return this.#source.state.data().areReadsSlow ?? false
+  }
+
+  whenLoaded<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T> {
+    const data = this.#current().data()
+    // Many keys may turn out to be slow on the way.
+    const values = keys.length > 1 || data.areReadsSlow ? data.readAhead?.() : undefined
+    if (!values) return read()
+    const loading = values.load(keys)
+    if (!loading) return values.use(read)
+    return loading.then(() => {
+      this.#current()
+      return values.use(read)
+    })
+  }
+
   readView(span?: Boundary): RangeView {
     const view = this.#current().data().readView(span)
     return this.#usage ? meteredView(view, this.#source.window, this.#usage) : view

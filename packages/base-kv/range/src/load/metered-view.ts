@@ -1,20 +1,27 @@
 /** A read view whose reads count as load. */
-import type { RangeIterator, RangeView } from '@base-kv/storage/internal'
+import { getMany, type Key, type RangeIterator, type RangeView } from '@base-kv/storage/internal'
 import type { LoadWindow } from './load-window.ts'
 import type { RequestUsage } from './request-usage.ts'
 
 export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): RangeView {
+  const count = (key: Key, value: Uint8Array | undefined): void => {
+    const bytes = key.length + (value?.length ?? 0)
+    window.paged(key, bytes)
+    usage.read(key, bytes)
+  }
   return {
     get record() {
       return view.record
     },
     get(space, key) {
       const value = view.get(space, key)
-      if (space !== 'user') return value
-      const bytes = key.length + (value?.length ?? 0)
-      window.paged(key, bytes)
-      usage.read(key, bytes)
+      if (space === 'user') count(key, value)
       return value
+    },
+    async getMany(keys) {
+      const values = await getMany(view, keys)
+      for (const [at, key] of keys.entries()) count(key, values[at])
+      return values
     },
     scan(space, options) {
       if (space !== 'user') return view.scan(space, options)

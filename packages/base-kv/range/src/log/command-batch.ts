@@ -87,11 +87,13 @@ export function encodeCommands(commands: readonly Command[], bytesMax: number): 
 
 /**
  * Calls `each` per command, in order; bodies are views on `data`.
+ * @param isChosen selects the commands; by default all
  * @throws KvError Corrupt, BadConfig for another version
  */
 export function decodeCommands(
   data: Uint8Array,
   each: (kind: number, body: Uint8Array, requestId: RequestId | null) => void,
+  isChosen?: (kind: number, bodyBytes: number) => boolean,
 ): void {
   if (data[0] !== VERSION) {
     throw otherFormat('a log entry', data[0] ?? 0, VERSION)
@@ -105,6 +107,7 @@ export function decodeCommands(
     const flags = bytes[at + 1] as number
     const length = bytes.readUInt32LE(at + 2)
     at += COMMAND_HEAD
+    const isSkipped = isChosen?.(kind, length) === false
     let requestId: RequestId | null = null
     if (flags !== 0) {
       if (at + REQUEST_ID_BYTES > bytes.length) throw cutOff()
@@ -117,16 +120,18 @@ export function decodeCommands(
       }
       const client = clients[number]
       if (client === undefined) throw new KvError('Corrupt', 'a log entry has an invalid client index')
-      requestId = {
-        client,
-        sequence: readWideFrom(bytes, at),
-        seen: readWideFrom(bytes, at + 8),
-        isRetry: (flags & RETRY) !== 0,
+      if (!isSkipped) {
+        requestId = {
+          client,
+          sequence: readWideFrom(bytes, at),
+          seen: readWideFrom(bytes, at + 8),
+          isRetry: (flags & RETRY) !== 0,
+        }
       }
       at += 16
     }
     if (at + length > bytes.length) throw cutOff()
-    each(kind, data.subarray(at, at + length), requestId)
+    if (!isSkipped) each(kind, data.subarray(at, at + length), requestId)
     at += length
   }
 }

@@ -3,7 +3,7 @@ import { KvError, type Timers } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
 import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/internal'
-import { keyBytes } from '@base-kv/storage/internal'
+import { type Key, keyBytes } from '@base-kv/storage/internal'
 import { firstKey, type KvLimits, locked, outside } from '../kv-commands.ts'
 import type { TurnRole } from '../locks/queue-policies.ts'
 import { holds, justBefore, type Span, toKey } from '../spans.ts'
@@ -39,8 +39,12 @@ export interface Command {
   claim(body: Uint8Array, span: Span): CommandClaim | null
   /** What it may write, judged before it is applied. */
   writes(body: Uint8Array): readonly Written[]
-  /** How many stored values it reads. */
+  /** How many stored values of any size it reads. */
   reads(body: Uint8Array): number
+  /** The keys that `apply` may read, so that they can be loaded first. Absent if there are none. */
+  readKeys?(body: Uint8Array): readonly Key[]
+  /** The keys that it may delete. `apply` reads those that are watched. */
+  deletedKeys?(body: Uint8Array): readonly string[]
   /** The body to log, with what only the leader knows. */
   complete(body: Uint8Array, leader: Leader): Uint8Array
   /** Its effect from level 2 on. Deterministic: it depends only on the body and the replicated state. */
@@ -125,6 +129,9 @@ export function claimFirstKey(body: Uint8Array): CommandClaim | null {
   const key = firstKey(body)
   return key instanceof KvError ? null : { writes: [toKey(key)], reads: NO_KEYS }
 }
+
+/** For a body with its key in field 1. */
+export const onlyFirstKey = (body: Uint8Array): readonly string[] => claimFirstKey(body)?.writes ?? NO_KEYS
 
 export function refuseWrite({ state, span }: Applying, key: string): KvError | null {
   if (!holds(span, key)) return outside()

@@ -12,6 +12,7 @@ import {
   claimFirstKey,
   type Command,
   leaderTime,
+  onlyFirstKey,
   refuseWrite,
   withTime,
   writesFirstKey,
@@ -36,6 +37,7 @@ export const counterCommands: readonly Command[] = [
     claim: claimFirstKey,
     writes: (body) => writesFirstKey(body, LONGEST_INTEGER),
     reads: () => 1,
+    readKeys: onlyFirstKey,
     complete(body, leader) {
       const ttlMs = ttlMsOf(body)
       return ttlMs > 0 ? withTime(body, leader.timeMs(ttlMs > MONOTONIC_TTL_MAX_MS)) : body

@@ -4,7 +4,15 @@ import { v1 } from '@base-kv/protocol/internal'
 import { checkKey, checkValue, EMPTY, KvCommand, type KvLimits, type Sized } from '../kv-commands.ts'
 import { putSizes, readKey, readPut } from '../request-readers.ts'
 import { toKey } from '../spans.ts'
-import { type Applying, claimFirstKey, type Command, LEVEL_1, refuseWrite, writesFirstKey } from './command.ts'
+import {
+  type Applying,
+  claimFirstKey,
+  type Command,
+  LEVEL_1,
+  onlyFirstKey,
+  refuseWrite,
+  writesFirstKey,
+} from './command.ts'
 
 const ONE_KEY = {
   ...LEVEL_1,
@@ -36,6 +44,7 @@ export const keyCommands: readonly Command[] = [
     freesSpace: () => true,
     check: (body) => checkKey(v1.DeleteRequest.decode(body).key),
     reads: () => 0,
+    deletedKeys: onlyFirstKey,
     apply: (body, range) => write(range, toKey(v1.DeleteRequest.decode(body).key), null),
   },
   {
@@ -45,6 +54,7 @@ export const keyCommands: readonly Command[] = [
     freesSpace: () => false,
     check: (body, limits) => checkPut(v1.CompareAndSetRequest.decode(body), limits),
     reads: () => 1,
+    readKeys: onlyFirstKey,
     apply(body, range) {
       const { key: bytes, expect, value } = v1.CompareAndSetRequest.decode(body)
       const key = toKey(bytes)

@@ -22,6 +22,7 @@ const REMOVAL = {
   ...FROM_NODE,
   check: (body) => checkKeysAt(keysOf(body)),
   writes: (body) => keysOf(body).map(({ key }) => ({ key: toKey(key), value: null })),
+  readKeys: (body) => keysOf(body).map(({ key }) => toKey(key)),
 } satisfies Partial<Command>
 
 export const lifetimeCommands: readonly Command[] = [
@@ -43,6 +44,7 @@ export const lifetimeCommands: readonly Command[] = [
     // A renewal changes no value.
     writes: () => [],
     reads: () => 0,
+    readKeys: (body) => [v1.KeyAt.decode(body).key],
     complete: (body, leader) => withTime(body, leader.timeMs(true)),
     apply(body, { state, pairs, span }) {
       const request = v1.KeyAt.decode(body)

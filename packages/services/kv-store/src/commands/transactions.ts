@@ -15,6 +15,8 @@ import {
   bothBranches,
   claimOf,
   decodeTxn,
+  deletedKeys,
+  evaluatedKeys,
   hasLongTtl,
   keysOf,
   level4FeatureOf,
@@ -27,7 +29,9 @@ import { type Command, leaderTime, LEVEL_1, LEVEL_2, type RequestDeps, withTime,
 const batchOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.batch, body)
 const txnOf = (body: Uint8Array): RoutedTxn => decodeTxn(KvCommand.txn, body)
 
-const atomic = (decode: typeof txnOf): Pick<Command, 'traits' | 'freesSpace' | 'admit' | 'claim' | 'writes'> => ({
+const atomic = (
+  decode: typeof txnOf,
+): Pick<Command, 'traits' | 'freesSpace' | 'admit' | 'claim' | 'writes' | 'deletedKeys'> => ({
   traits: ['atomic'],
   freesSpace: (body) => onlyDeletes(() => decode(body)),
   admit(body, leader) {
@@ -36,6 +40,7 @@ const atomic = (decode: typeof txnOf): Pick<Command, 'traits' | 'freesSpace' | '
   },
   claim: (body) => claimOf(decode(body).txn),
   writes: (body) => bothBranches(decode(body).txn),
+  deletedKeys: (body) => deletedKeys(decode(body).txn),
 })
 
 export const transactionCommands: readonly Command[] = [
@@ -67,6 +72,7 @@ export const transactionCommands: readonly Command[] = [
     },
     level4Feature: (body) => level4FeatureOf(txnOf(body).txn),
     reads: (body) => valuesRead(txnOf(body).txn),
+    readKeys: (body) => evaluatedKeys(txnOf(body).txn),
     // Also fails a transaction that would skip the queue for a lock or a turn.
     complete(body, leader) {
       const { txn, yieldsAt, turn } = txnOf(body)

@@ -5,7 +5,7 @@ import { featureLevels } from '@base-kv/range/internal'
 import { KvCommand } from '../kv-commands.ts'
 import { abort, decide, finish, forget, prepare, preparedPart } from '../txn/txn-apply.ts'
 import { amendIntent, decodeDecision, decodeIntent, encodeIntent } from '../txn/txn-table.ts'
-import { bothBranches, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
+import { bothBranches, deletedKeys, evaluatedKeys, hasLongTtl, onlyDeletes, valuesRead } from '../txn/txn.ts'
 import { prepareClaim } from '../txn/wait-queue.ts'
 import { type Command, decodes, FROM_NODE, LEVEL_2, yieldedTurn } from './command.ts'
 
@@ -29,6 +29,9 @@ const PREPARE = {
   },
   writes: (body) => bothBranches(decodeIntent(body).txn),
   reads: (body) => valuesRead(decodeIntent(body).txn),
+  readKeys: (body) => evaluatedKeys(decodeIntent(body).txn),
+  // The decision deletes them, and then finds them in the page cache.
+  deletedKeys: (body) => deletedKeys(decodeIntent(body).txn),
   // Also leaves out the keys of later ranges.
   complete(body, leader) {
     const { id, txn: rest, turn } = decodeIntent(body)

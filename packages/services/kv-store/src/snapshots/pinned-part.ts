@@ -2,7 +2,7 @@
 import { type Clock, limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { DetachedRecords } from '@base-kv/range/internal'
-import { keyBytes, type Pair, type PairMeta, type RangeView } from '@base-kv/storage/internal'
+import { getMany, keyBytes, type Values, type Pair, type PairMeta, type RangeView } from '@base-kv/storage/internal'
 import { type Checkpoint, requestedBy } from '../expiry/write-times.ts'
 import type { KvReplica, KvReplicaDeps } from '../kv-replica.ts'
 import { clip, compareText, firstIndex, holds, type Span, successor, toBoundary, toKey, toSpan } from '../spans.ts'
@@ -106,11 +106,14 @@ export class PinnedPart {
   }
 
   /** A point read costs a fraction of an iterator. */
-  #onlyKey(span: Span, keysOnly: boolean): Uint8Array {
+  #onlyKey(span: Span, keysOnly: boolean): Answer {
     const key = keyBytes(span.start)
-    const stored = this.view.get('user', key)
-    const pairs = this.#overlay(stored ? [[key, stored]] : [], span, false)
-    return v1.ScanPage.encode({ items: pairs.map(([, value]) => (keysOnly ? { key } : { key, value })) }).finish()
+    const encode = ([stored]: Values): Uint8Array => {
+      const pairs = this.#overlay(stored ? [[key, stored]] : [], span, false)
+      return v1.ScanPage.encode({ items: pairs.map(([, value]) => (keysOnly ? { key } : { key, value })) }).finish()
+    }
+    const values = getMany(this.view, [key])
+    return values instanceof Promise ? values.then(encode) : encode(values)
   }
 
   /** @param stored all pairs of the view in `span`, in the order of the scan */

@@ -169,6 +169,13 @@ export const claimOf = (txn: Txn): Claim => ({ writes: writtenKeys(txn), reads: 
 export const valuesRead = (txn: Txn): number =>
   bothBranches(txn).reduce((sum, { delta }) => sum + Number(delta !== undefined), txn.checks.length + txn.gets.length)
 
+/** The keys whose stored values it needs: those that it checks, gets or adds to. */
+export const evaluatedKeys = (txn: Txn): string[] =>
+  readKeys(txn).concat(bothBranches(txn).flatMap(({ key, delta }) => (delta === undefined ? [] : key)))
+
+export const deletedKeys = (txn: Txn): string[] =>
+  bothBranches(txn).flatMap(({ key, value, delta }) => (value || delta !== undefined ? [] : key))
+
 export function level4FeatureOf(txn: Txn): string | null {
   if (txn.spans.length > 0) return 'a scan or span check in a transaction'
   return bothBranches(txn).some(({ delta }) => delta !== undefined) ? 'an increment in a transaction or batch' : null
