@@ -23,5 +23,6 @@ export async function loadCases(): Promise<readonly Case[]> {
     ...(await import('./failover.ts')).failover,
     ...(await import('./regions.ts')).regions,
     ...(await import('./bad-day.ts')).badDay,
+    ...(await import('./larger-than-memory.ts')).largerThanMemory,
   ]
 }

@@ -21,6 +21,10 @@ export class LocalClock {
     return localMs / this.rate
   }
 
+  localMsOf(worldMs: number): number {
+    return worldMs * this.rate
+  }
+
   setRate(rate: number): void {
     this.anchorLocalMs = this.nowMs
     this.anchorWorldMs = this.world.now

@@ -52,6 +52,8 @@ export function drawNodesPlan(seed: number, prng: Prng, lostMajorityShare: numbe
   const limits = drawLimits(seed, { keepsQueues: true })
   const plan = { ...long, limits, faults: new Set([...long.faults, ...backlogs.filter(() => prng.chance(0.3))]) }
   const losesMajority = prng.chance(lostMajorityShare)
+  // That episode inspects the survivors' keys synchronously.
+  if (losesMajority) plan.missMs = 0
   const stores = prng.pick(losesMajority ? [3, 3, 5, 5, 6] : [3, 3, 3, 4, 4, 5, 5, 6])
   const machines = prng.pick([0, 2, 2, 3])
   const machineNames = machines > 0 ? Array.from({ length: stores }, (_, at) => `box${at % machines}`) : []

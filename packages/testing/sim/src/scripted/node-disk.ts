@@ -59,6 +59,11 @@ export class NodeDisk {
     this.#machine.syncDelayMs = delayMs
   }
 
+  /** A get of applied data takes this long, unless its key is among the latest `cachedKeys` that were read. Zero ends that. */
+  slowReads(missMs: number, cachedKeys = 256): void {
+    Object.assign(this.#machine, { missMs, cachedKeys })
+  }
+
   /** Compaction is behind, and allows this many bytes per second. Infinity ends that. */
   limitWrites(bytesPerSecond: number): void {
     this.#machine.writeLimit = bytesPerSecond

@@ -16,6 +16,15 @@ export class AppendingCoprocessor extends KvCoprocessor {
     return kind === APPEND ? null : super.check(kind, body)
   }
 
+  override mayRead(kind: number): boolean {
+    return kind === APPEND || super.mayRead(kind)
+  }
+
+  override rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
+    if (kind === APPEND) state.get(v1.PutRequest.decode(body).key)
+    else super.rehearse(kind, body, state)
+  }
+
   override mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     if (kind !== APPEND) return super.mutate(kind, body, state)
     const { key, value } = v1.PutRequest.decode(body)

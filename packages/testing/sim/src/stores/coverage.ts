@@ -110,7 +110,7 @@ export const nodeSituations = [
 ] as const
 
 /** Counted, but too rare to expect in a short search. */
-type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway'
+type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway' | 'readAhead'
 
 /** Beside the changes that runs with faults make too. */
 type PlannedChange = 'join' | 'decommission' | 'upgrade'

@@ -16,6 +16,7 @@ import {
   valueOf,
 } from '@base-kv/storage/internal'
 import type { Prng } from '../prng.ts'
+import type { SlowGets } from './slow-gets.ts'
 import type { StorageCall } from './storage-failures.ts'
 import type { TableReads } from './table-reads.ts'
 
@@ -28,6 +29,8 @@ export interface DatabaseDeps {
   readMs(): number
   /** Null for a database that is never large. */
   readonly tables: TableReads | null
+  /** Null for a database whose gets are always cached. */
+  readonly gets: SlowGets | null
   /** Whether this write should fail. */
   fails(): boolean
   /**
@@ -129,8 +132,12 @@ export class SimDatabase {
   open(deps: DatabaseDeps): Engine & LogEngine {
     const before = (call: StorageCall): void => void (this.readsAtOnce || deps.beforeCall(call))
     const slowTables = (): TableReads | null => (deps.tables?.takeTime && !this.readsAtOnce ? deps.tables : null)
+    const timed = (get: Engine['get']): Pick<Engine, 'get' | 'load'> => {
+      const slow = deps.gets?.of(get)
+      return slow ? { ...slow, get: (key) => (this.readsAtOnce ? get(key) : slow.get(key)) } : { get }
+    }
     return {
-      get: (key) => (before('get'), valueOf(this.#pairs, key)),
+      ...timed((key) => (before('get'), valueOf(this.#pairs, key))),
       entries: (logId, wanted) => (before('entries'), entriesOf(this.#pairs, logId, wanted)),
       batch: () =>
         new PairsBatch((changes, sync) => {
@@ -141,7 +148,8 @@ export class SimDatabase {
         before('readView')
         this.#isShared = true
         const read = (run: () => void): void => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run))
-        return new FailingView(this.#pairs, read, before, slowTables)
+        const view = new FailingView(this.#pairs, read, before, slowTables)
+        return Object.assign(view, timed(view.get.bind(view)))
       },
       compactRange: async () => before('compactRange'),
       approximateSize: async (start, end) => (before('approximateSize'), sizeBetween(this.#pairs, start, end)),
@@ -172,6 +180,7 @@ export class SimDatabase {
         return
       }
       if (!flight.undo) this.#apply(changes)
+      deps.gets?.wrote(changes)
       this.#inFlight = null
       if (deps.effect()) resolve()
     }

@@ -22,6 +22,7 @@ import type { Prng } from '../prng.ts'
 import { actAs, type Actor, runAs } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
 import { SimDatabase } from './database.ts'
+import { SlowGets } from './slow-gets.ts'
 import { exitIfInjected, type StorageCall, StorageFailures } from './storage-failures.ts'
 import { idOf } from './store-names.ts'
 import type { SharedWorld } from './shared-world.ts'
@@ -108,6 +109,9 @@ export class Machine implements StoreFiles {
   snapshotPartMs = 0
   /** The tables of its first store take as long to scan or verify as if they had this size. */
   tableBytes = 0
+  /** A get of its applied data takes this long, unless the key is among the latest `cachedKeys` that were read. */
+  missMs: number
+  cachedKeys = 0
   wallSkewMs: number
   effectsUntilCrash = 0
   /** Its event loop is blocked until then. */
@@ -123,6 +127,7 @@ export class Machine implements StoreFiles {
     this.deps = deps
     this.store = idOf(number, 0)
     this.syncMs = world.plan.syncMs
+    this.missMs = world.plan.missMs ?? 0
     this.wallSkewMs = deps.prng.between(-1000, 1000)
   }
 
@@ -261,6 +266,11 @@ export class Machine implements StoreFiles {
     })
   }
 
+  /** How far the running event has advanced beyond the simulation's time, by work that blocked. */
+  get aheadMs(): number {
+    return this.blockedUntilMs === null ? 0 : Math.max(0, this.blockedUntilMs - this.world.heap.now)
+  }
+
   hold(run: () => void): void {
     this.#held.push(run)
   }
@@ -283,6 +293,7 @@ export class Process implements Actor {
   readonly timers: Timers
   readonly random: Prng
   readonly log: Log
+  readonly #gets: SlowGets
 
   constructor(machine: Machine, host: string) {
     this.machine = machine
@@ -291,13 +302,24 @@ export class Process implements Actor {
     this.random = machine.deps.prng.fork()
     this.log = this.#makeLog()
     this.clock = {
-      monotonicMs: () => machine.clock.nowMs,
-      wallMs: () => BEGINNING_MS + machine.world.heap.now + machine.wallSkewMs,
+      monotonicMs: () => machine.clock.nowMs + machine.clock.localMsOf(machine.aheadMs),
+      wallMs: () => BEGINNING_MS + machine.world.heap.now + machine.aheadMs + machine.wallSkewMs,
     }
+    this.#gets = new SlowGets({
+      missMs: () =>
+        machine.missMs === 0 || machine.world.plan.isSteady ? machine.missMs : this.random.gap(machine.missMs),
+      cachedKeys: () => machine.cachedKeys,
+      nowMs: () => machine.world.heap.now,
+      block: (durationMs) => this.isAlive && machine.block(durationMs),
+      later: (delayMs, run) => {
+        machine.world.coverage.add('readAhead')
+        this.later(machine.aheadMs + delayMs, run)
+      },
+    })
     this.timers = {
       after: (delayMs, run) => {
         let isDue = true
-        const event = this.later(machine.clock.worldMsOf(delayMs), () => {
+        const event = this.later(machine.aheadMs + machine.clock.worldMsOf(delayMs), () => {
           if (isDue) run()
         })
         return () => {
@@ -402,7 +424,10 @@ export class Process implements Actor {
       return Math.min(passing, machine.writeLimit)
     }
     const opened = await openStorageOver(
-      { log: this.#engine(files.log, 1), data: { ...this.#engine(files.data, plan.dataSlowness), writeLimit } },
+      {
+        log: this.#engine(files.log, 1, null),
+        data: { ...this.#engine(files.data, plan.dataSlowness, this.#gets), writeLimit },
+      },
       {
         ...options,
         cluster: 'sim',
@@ -436,7 +461,7 @@ export class Process implements Actor {
     return opened
   }
 
-  #engine(database: SimDatabase, slowness: number): ReturnType<SimDatabase['open']> {
+  #engine(database: SimDatabase, slowness: number, gets: SlowGets | null): ReturnType<SimDatabase['open']> {
     const { machine } = this
     const hungUntilMs = () => Math.max(machine.hungUntilMs, database === machine.data ? machine.dataStalledUntilMs : 0)
     return database.open({
@@ -448,6 +473,7 @@ export class Process implements Actor {
         Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
       tables: database === machine.data ? new TableReads(machine, (delayMs, run) => this.later(delayMs, run)) : null,
+      gets,
       fails: () => {
         if (--machine.writesUntilFailure >= 0) return machine.isFull
         machine.writesUntilFailure = Infinity

@@ -41,6 +41,8 @@ export interface Plan extends LinkOptions {
   readonly replicaCheckMs: number | null
   /** The stores limit the rate of writes from time to time. */
   readonly hasCompactionDebt?: boolean
+  /** The mean duration of a get that misses the write buffer. Default: 0. */
+  readonly missMs?: number
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
@@ -111,6 +113,7 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     pollMs: 0.05,
     // No mutant has one of these seeds.
     hasCompactionDebt: seed > 90 && seed % 10 === 3,
+    missMs: seed > 90 && seed % 10 === 1 ? 4 : 0,
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
     keepsDisks: false,

@@ -66,18 +66,22 @@ export class Prober {
     for (const { up, number } of machines) {
       const range = up?.store?.rangeOf(key)
       if (!up || !range?.isLeader) continue
-      range.read('linearizable', (refusal) => {
-        if (refusal || !up.isAlive) return
-        let answer: Uint8Array
-        try {
-          answer = range.query(KvQuery.get, body) as Uint8Array
-        } catch {
-          return
-        }
+      const record = (answer: Uint8Array): void => {
         coverage.add(++answers === 1 ? 'probeAnswered' : 'probedTwice')
         const found = answer.length === 0 ? null : Buffer.from(v1.GetReply.decode(answer).value ?? []).toString()
         if (book.isList(placeOf(name))) lists.read(name, found ?? '', floor)
         else registers.push({ key: name, client: `probe of ${number}`, kind: 'get', found, beginMs, endMs: heap.now })
+      }
+      range.read('linearizable', (refusal) => {
+        if (refusal || !up.isAlive) return
+        let answer: Uint8Array | Promise<Uint8Array>
+        try {
+          answer = range.query(KvQuery.get, body)
+        } catch {
+          return
+        }
+        if (answer instanceof Promise) void answer.then(record, () => {})
+        else record(answer)
       })
     }
   }

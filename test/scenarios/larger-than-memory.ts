@@ -1,0 +1,125 @@
+/**
+ * The data exceeds the nodes' memory, and a read that misses the cache takes 1 ms. The bystander makes small puts and holds a
+ * lock that it must renew. A leader change is a failure.
+ */
+import { openBrokerState } from '@base-kv/broker-state/internal'
+import { type CurrentClient, decodeText } from '@base-kv/client/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
+import {
+  Calls,
+  type Case,
+  connect,
+  figuresOf,
+  type Measured,
+  padded,
+  simulated,
+  sleep,
+  smallPuts,
+  startCluster,
+  times,
+} from './scenario.ts'
+
+const KEYS = 10_000
+const DEVICES = 1_000
+const MISS_MS = 1
+const BURSTS = 3
+const PAUSE_MS = 600
+/** Until the write buffers have been flushed and dropped. */
+const COOLING_MS = 3_000
+const BYSTANDER_MS_MAX = 250
+
+const keyOf = (at: number): string => `data/${padded(at)}`
+const randomIndex = (): number => Math.floor(Math.random() * KEYS)
+
+const termsOf = (cluster: NodeCluster): number =>
+  cluster.nodes
+    .flatMap(({ daemon }) => [...daemon.stores.values()].flatMap((store) => [...store.ranges]))
+    .reduce((sum, range) => sum + range.describe().term, 0)
+
+/** @param step makes one burst of calls, and returns how many operations it has completed */
+async function measure(cluster: NodeCluster, unit: string, step: () => Promise<number>): Promise<Measured> {
+  await sleep(COOLING_MS)
+  const other = await connect(cluster)
+  const lock = await other.lock('lock', { ttlMs: 2_000 })
+  for (const { disk } of cluster.nodes) disk.slowReads(MISS_MS)
+  const terms = termsOf(cluster)
+  const [application, bystander] = [new Calls(), smallPuts(other, 20)]
+  let [done, busyMs] = [0, 0]
+  for (let burst = 0; burst < BURSTS; burst++, await sleep(PAUSE_MS)) {
+    const startMs = performance.now()
+    await application.measure('the application', async () => void (done += await step()))
+    busyMs += performance.now() - startMs
+  }
+  await bystander.stop()
+  if (lock.signal.aborted) bystander.fail('the lock was lost')
+  if (termsOf(cluster) > terms) bystander.fail('a range held an election')
+  return { ...figuresOf(application, bystander), rate: (1_000 * done) / busyMs, unit, slowestMsMax: BYSTANDER_MS_MAX }
+}
+
+/** Runs `callers` calls at once. Each key's value is its name. */
+async function onKeys(
+  unit: string,
+  callers: number,
+  call: (client: CurrentClient) => Promise<boolean>,
+): Promise<Measured> {
+  const cluster = await startCluster()
+  const client = await connect(cluster)
+  for (let from = 0; from < KEYS; from += 1_000)
+    await client.batch(times(1_000, (at) => ({ put: { key: keyOf(from + at), value: keyOf(from + at) } })))
+  return measure(cluster, unit, async () => {
+    if ((await Promise.all(times(callers, () => call(client)))).includes(false)) throw new Error('a value is wrong')
+    return callers
+  })
+}
+
+const gets = (): Promise<Measured> =>
+  onKeys('gets/s', 2_000, async (client) => {
+    const key = keyOf(randomIndex())
+    return decodeText(await client.get(key)) === key
+  })
+
+const conditionalWrites = (): Promise<Measured> =>
+  onKeys('writes/s', 1_000, async (client) => {
+    const key = keyOf(randomIndex())
+    return (await client.compareAndSet(key, { expect: key, value: key })).succeeded
+  })
+
+const largeTransactions = (): Promise<Measured> =>
+  onKeys('transactions/s', 1, async (client) => {
+    const keys = times(256, () => keyOf(randomIndex()))
+    return (await client.txn({ checks: keys.map((key) => ({ key, value: key })) })).succeeded
+  })
+
+/** Messages fan out to devices that are offline, and then all of those take their backlog at once. */
+async function backlogs(): Promise<Measured> {
+  const cluster = await startCluster(3, { settings: { stores: ['kv.store', 'inbox.store'] } })
+  const { inboxes } = openBrokerState({ endpoints: cluster.nodes.map(({ address }) => address) }, cluster.clientDeps)
+  const devices = times(DEVICES, (at) => ({ tenant: 'site', client: `device-${at}` }))
+  const subscriptions = [{ filter: 'commands', qos: 1 }]
+  await Promise.all(
+    devices.map((one) => inboxes.subscribe({ ...one, subscriptions, create: true, expirySeconds: 600 })),
+  )
+  const targets = devices.map(({ client }) => ({ client, filter: 'commands', messages: [0, 1] }))
+  const publish = async (): Promise<void> => {
+    const messages = times(2, () => ({ qos: 1, packet: Buffer.from('command') }))
+    const { results } = await inboxes.insert({ tenant: 'site', messages, targets })
+    if (results?.some((result) => result !== v1.InboxResult.INBOX_DONE)) throw new Error('a message was refused')
+  }
+  await publish()
+  let from = 0
+  return measure(cluster, 'messages/s', async () => {
+    await publish()
+    const pages = await Promise.all(devices.map((one) => inboxes.deliver({ ...one, from, limit: 2 })))
+    if (pages.some(({ deliveries }) => deliveries.length !== 2)) throw new Error('a message is missing')
+    from = pages[0]!.next
+    return 2 * DEVICES
+  })
+}
+
+export const largerThanMemory: Case[] = [
+  simulated('larger-than-memory/gets', gets),
+  simulated('larger-than-memory/conditional-writes', conditionalWrites),
+  simulated('larger-than-memory/transactions', largeTransactions),
+  simulated('larger-than-memory/mqtt-backlogs', backlogs),
+]
