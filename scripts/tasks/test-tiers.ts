@@ -45,6 +45,7 @@ export const slowUnitFiles: readonly string[] = [
     'load-splits',
     'lost-leader',
     'slow-disks',
+    'slow-reads',
     'stuck-leader',
     'two-clusters',
     'write-pacing',
