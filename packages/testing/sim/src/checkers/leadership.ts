@@ -86,11 +86,11 @@ export class Leadership {
     if (gapMs >= timeout / 2 || index !== this.configIndex) this.watchFromMs = nowMs
     this.configIndex = index
     if (machine.commit < machine.lastIndex || disk.busySinceMs !== null) this.workMs = nowMs
-    // A leader that is stuck asks its followers nothing for three timeouts.
-    const silenceMs = nowMs - this.workMs < 6 * timeout ? 3 * timeout : 0
-    if (nowMs - this.watchFromMs < 3 * timeout + silenceMs) return
+    // A leader that is stuck asks its followers nothing for three timeouts, and then starts a new CheckQuorum window.
+    const silenceMs = nowMs - this.workMs < 8 * timeout ? 4 * timeout : 0
+    if (nowMs - this.watchFromMs < 4 * timeout + silenceMs) return
     const alive = (member: Member): boolean =>
-      sameMember(member, self) || (this.heardMs.get(memberKey(member)) ?? 0) >= nowMs - 2.5 * timeout - silenceMs
+      sameMember(member, self) || (this.heardMs.get(memberKey(member)) ?? 0) >= nowMs - 3.5 * timeout - silenceMs
     must(
       'check quorum',
       quorumOf(config, alive),
