@@ -228,6 +228,14 @@ export class Core {
     return timeoutMs * (this.options.silenceFactor?.() ?? 1)
   }
 
+  /**
+   * The CheckQuorum window: how long a leader continues without responses from a quorum. It equals the longest election timeout
+   * of a follower, because the silence includes short stalls of both sides. It affects only liveness: a lease ends much earlier.
+   */
+  get checkQuorumMs(): number {
+    return this.stretched(2 * this.options.electionTimeoutMs)
+  }
+
   /** Age of the log's sync in flight; 0 if there is none. Votes and acknowledgements wait only for this. */
   get logStalledMs(): number {
     return this.nowMs - (this.diskBusySinceMs ?? this.nowMs)

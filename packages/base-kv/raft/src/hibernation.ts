@@ -79,8 +79,9 @@ function canHibernate(core: Core, leading: LeaderState): boolean {
   return true
 }
 
+/** With a shorter window than that of CheckQuorum, a leader that has lost its quorum would hibernate instead of stepping down. */
 function isActive(core: Core, leading: LeaderState, respondedMs: number): boolean {
-  return core.nowMs - Math.max(respondedMs, leading.checkQuorumFromMs) < core.options.electionTimeoutMs
+  return core.nowMs - Math.max(respondedMs, leading.checkQuorumFromMs) < core.checkQuorumMs
 }
 
 /**

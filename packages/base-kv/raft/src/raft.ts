@@ -309,7 +309,7 @@ class Raft implements RaftMachine {
     }
     const quorumContactMs = quorumValue(leading, (peer) => (peer.self ? nowMs : peer.respondedMs))
     const silentMs = nowMs - Math.max(quorumContactMs, leading.checkQuorumFromMs)
-    if (silentMs >= core.stretched(core.options.electionTimeoutMs)) {
+    if (silentMs >= core.checkQuorumMs) {
       becomeFollower(core, core.term, null)
       return
     }

@@ -138,7 +138,7 @@ export const electionsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'raft.ts',
-        find: 'if (silentMs >= core.stretched(core.options.electionTimeoutMs)) {',
+        find: 'if (silentMs >= core.checkQuorumMs) {',
         replace: 'if (nowMs < 0) {',
       },
     ],
