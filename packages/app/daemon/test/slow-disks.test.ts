@@ -156,6 +156,10 @@ test.each(['log', 'data'] as const)('a leader whose %s database hangs gives way 
   using _ = leader.disk.hold(which)
   for (let i = 0; i < 40; i++) await c.client.put(`key${i}`, Buffer.alloc(500_000))
   expect(await c.leader()).not.toBe(leader)
+  expect(leader.lines.find(({ message }) => message === 'follows')).toMatchObject({
+    level: 'warn',
+    fields: { reason: 'slowDisk' },
+  })
 })
 
 test('if every link drops large messages, the probes do not stop small writes', async () => {

@@ -192,6 +192,7 @@ test('a hung leader does not wait for a hung voter before it gives way', async (
   const beganMs = c.clock.monotonicMs()
   await c.client.put('key', 'value', { timeoutMs: 30_000 })
   expect(c.clock.monotonicMs() - beganMs).toBeLessThan(9_000)
+  await until('the leader logs why it stepped down', () => leader.logged('"reason":"stuck"'))
 })
 
 /** n1 leads the left range of a merge, and n2 the right one. Their link breaks as soon as n2 has logged the freeze. */

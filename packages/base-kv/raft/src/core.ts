@@ -9,6 +9,7 @@ import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
 import { Persistence } from './persistence.ts'
 import type { PeerProgress } from './progress.ts'
+import type { RecentStalls } from './step-down.ts'
 import {
   type Config,
   type LogReader,
@@ -19,6 +20,7 @@ import {
   type RaftStart,
   type Role,
   type SnapshotMeta,
+  type StepDown,
 } from './types.ts'
 
 export interface Transfer {
@@ -47,6 +49,7 @@ export interface LeaderState {
   heartbeatDueMs: number
   /** Start of the CheckQuorum window. Reset on election, after a process pause or a silence, and on waking from hibernation. */
   checkQuorumFromMs: number
+  readonly stalls: RecentStalls
   /** The index up to which the leader had finished its entries at `progressMs`; see stuck-leader.ts. */
   doneIndex: number
   progressMs: number
@@ -126,6 +129,7 @@ export class Core {
   noticeUpTo: number
 
   leading: LeaderState | null = null
+  lastStepDown: StepDown | null = null
   /**
    * Votes for this replica in the current term; null unless it is a candidate, or was one and has only started a pre-vote
    * since. Votes from slow disks may arrive that late.

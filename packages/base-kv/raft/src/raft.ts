@@ -19,6 +19,7 @@ import { isFasterVoter, shouldGiveWay } from './slow-disk.ts'
 import { isForSpareVoter } from './spare-voters.ts'
 import { publicCommit, statusOf } from './status.ts'
 import { step } from './step.ts'
+import { noteStall } from './step-down.ts'
 import { giveWayIfStuck } from './stuck-leader.ts'
 import { abortLateTransfer, handOver, transferLeader } from './transfer.ts'
 import {
@@ -38,6 +39,7 @@ import {
   type Role,
   type SharedHeartbeat,
   type SnapshotMeta,
+  type StepDown,
   type TransferResult,
 } from './types.ts'
 
@@ -80,10 +82,15 @@ class Raft implements RaftMachine {
     return this.core.log.last as LogIndex
   }
 
+  get lastStepDown(): StepDown | null {
+    return this.core.lastStepDown
+  }
+
   tick(nowMs: number, mayCampaign = true, hasWork = false): void {
     const { core } = this
     core.begin(nowMs)
     if (hasWork) wakeUp(core, true)
+    if (core.leading) noteStall(core, core.leading)
     const paused = core.pauses.wasPaused(core.nowMs)
     if (core.hibernating) return
     // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
@@ -288,7 +295,7 @@ class Raft implements RaftMachine {
   stepDown(nowMs: number): void {
     const { core } = this
     core.begin(nowMs)
-    if (core.leading) becomeFollower(core, core.term, null)
+    if (core.leading) becomeFollower(core, core.term, null, 'requested')
   }
 
   status(nowMs: number): RaftStatus {
@@ -304,13 +311,13 @@ class Raft implements RaftMachine {
     // next tick, so until then they may seem faster than they are.
     const hasStaleReports = hasWork && nowMs - leading.leaseFromMs < 3 * core.options.heartbeatIntervalMs
     if (!hasStaleReports && shouldGiveWay(core, leading)) {
-      handOver(core, leading, (peer) => isFasterVoter(core, peer))
+      handOver(core, leading, 'slowDisk', (peer) => isFasterVoter(core, peer))
       return
     }
     const quorumContactMs = quorumValue(leading, (peer) => (peer.self ? nowMs : peer.respondedMs))
     const silentMs = nowMs - Math.max(quorumContactMs, leading.checkQuorumFromMs)
     if (silentMs >= core.checkQuorumMs) {
-      becomeFollower(core, core.term, null)
+      becomeFollower(core, core.term, null, 'noQuorum')
       return
     }
     abortLateTransfer(core, leading)

@@ -82,7 +82,7 @@ function updateLeader(core: Core, leading: LeaderState): void {
   continueTransfer(core, leading)
   leading.dirty = false
   // A removed leader steps down last, after sending the followers the commit index that covers its removal.
-  if (isRemovalCommitted(core)) handOver(core, leading)
+  if (isRemovalCommitted(core)) handOver(core, leading, 'removed')
 }
 
 function takeHardState(core: Core): HardState {

@@ -8,11 +8,16 @@ import { configMembers, configVoters, hasMember, isVoter, sameMember } from './c
 import type { Core, LeaderState } from './core.ts'
 import { newPeer, type PeerProgress } from './progress.ts'
 import { jointVoteResult, type VoteResult } from './quorum.ts'
-import { EntryType, type Member, MessageType } from './types.ts'
+import { describeStepDown, RecentStalls } from './step-down.ts'
+import { EntryType, type Member, MessageType, type StepDownReason } from './types.ts'
 
-/** Becomes a follower, aborts pending reads and adopts `term` if it is newer. `leader` is its leader, if known. */
-export function becomeFollower(core: Core, term: number, leader: Member | null): void {
+/**
+ * Becomes a follower, aborts pending reads and adopts `term` if it is newer. `leader` is its leader, if known.
+ * @param reason why a leader steps down within its term
+ */
+export function becomeFollower(core: Core, term: number, leader: Member | null, reason?: StepDownReason): void {
   if (core.leading) {
+    core.lastStepDown = describeStepDown(core, core.leading, reason)
     for (const read of core.leading.readsInRound) core.out.aborted.push(read.request)
     core.out.aborted.push(...core.leading.readsWaiting)
     core.leading = null
@@ -110,6 +115,7 @@ export function becomeLeader(core: Core): void {
     termStart: core.log.last + 1,
     heartbeatDueMs: nowMs + core.options.heartbeatIntervalMs,
     checkQuorumFromMs: nowMs,
+    stalls: new RecentStalls(core.checkQuorumMs),
     doneIndex: 0,
     progressMs: nowMs,
     silentUntilMs: Number.NEGATIVE_INFINITY,
@@ -129,6 +135,8 @@ export function becomeLeader(core: Core): void {
     dirty: true,
   }
   core.leading = leading
+  // The range of a split can be elected before its first tick, and must notice a pause that follows at once.
+  core.pauses.restart(nowMs)
   updatePeers(core, leading)
   appendAsLeader(core, leading, EntryType.noop, new Uint8Array(0))
 }

@@ -10,7 +10,7 @@ import type { PeerProgress } from './progress.ts'
 import { sendCommit } from './replication.ts'
 import { becomeFollower } from './roles.ts'
 import { isHung, isQuorum, timeForSyncsMs, wouldGiveWay } from './slow-disk.ts'
-import { MessageType, type TransferResult } from './types.ts'
+import { MessageType, type StepDownReason, type TransferResult } from './types.ts'
 
 /** Maximum lag of a target. With proposals rejected, it catches up within a round trip or two. */
 const LAG_ENTRIES_MAX = 4096
@@ -65,13 +65,14 @@ export function abortLateTransfer(core: Core, leading: LeaderState): void {
 export function handOver(
   core: Core,
   leading: LeaderState,
+  reason: StepDownReason,
   isEligible: (peer: PeerProgress) => boolean = () => true,
 ): void {
   const [best] = [...leading.peers.values()]
     .filter((peer) => !peer.self && peer.voter && peer.match >= core.commit && isEligible(peer))
     .sort((a, b) => b.match - a.match || (a.syncMs ?? 0) - (b.syncMs ?? 0))
   if (best) sendTimeoutNow(core, leading, best)
-  becomeFollower(core, core.term, null)
+  becomeFollower(core, core.term, null, reason)
 }
 
 function sendTimeoutNow(core: Core, leading: LeaderState, peer: PeerProgress): void {

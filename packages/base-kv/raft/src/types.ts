@@ -193,6 +193,25 @@ export interface RaftOptions {
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 
+/**
+ * Why a leader stepped down.
+ *
+ * - transfer: the voter that it had asked to take over started an election.
+ * - removed: a committed configuration no longer has it as a voter.
+ * - requested: the driver called `stepDown`.
+ * - noQuorum: no quorum responded within the CheckQuorum window.
+ * - slowDisk: it gave way to voters with faster disks (slow-disk.ts).
+ * - stuck: it made no progress, and let the others elect a successor (stuck-leader.ts).
+ * - newerTerm: the others started an election of their own accord.
+ */
+export type StepDownReason = 'transfer' | 'removed' | 'requested' | 'noQuorum' | 'slowDisk' | 'stuck' | 'newerTerm'
+
+export interface StepDown {
+  readonly reason: StepDownReason
+  /** The longest recent gap between two of the leader's ticks. Without a stall, that is the interval between ticks. */
+  readonly stallMs: number
+}
+
 /** The work that the driver must perform for the inputs since the previous `ready` call. */
 export interface Ready {
   /** Changed hard state; must be durable, with `entries`, before `persisted(persistId)`. */
@@ -389,6 +408,11 @@ export interface RaftMachine {
   /** The latest configuration in the log, committed or not. The object is reused until it changes. */
   readonly config: Config
   readonly lastIndex: LogIndex
+  /**
+   * How this replica's latest leadership ended; null if none has.
+   * @internal
+   */
+  readonly lastStepDown: StepDown | null
 }
 
 interface InOrderAppend {

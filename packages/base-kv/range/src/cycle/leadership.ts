@@ -1,6 +1,7 @@
 /** Tracks the replica's Raft role and reacts when it gains or loses leadership. */
+import { assert } from '@base-kv/base/internal'
 import type { Failover } from '@base-kv/landscape/internal'
-import { MessageType } from '@base-kv/raft/internal'
+import { MessageType, type StepDownReason } from '@base-kv/raft/internal'
 import type { ReplicaContext } from '../replica-context.ts'
 import { RangeCommand } from '../log/command-batch.ts'
 
@@ -11,6 +12,8 @@ const LEADERS: ReadonlySet<MessageType> = new Set([
   MessageType.snapshotOffer,
   MessageType.sleep,
 ])
+
+const PLANNED: ReadonlySet<StepDownReason> = new Set(['transfer', 'removed', 'requested'])
 
 export class Leadership {
   readonly #context: ReplicaContext
@@ -55,7 +58,7 @@ export class Leadership {
 
   /** Called when the Raft core reports a status change. */
   notice(): void {
-    const { raft, machine, proposals, logger } = this.#context
+    const { raft, machine, proposals } = this.#context
     const now = this.#context.nowMs()
     const leads = raft.role === 'leader'
     if (this.#hibernating) this.#wokeMs = now
@@ -69,8 +72,7 @@ export class Leadership {
       this.#failover = isFailover ? { ms, wasIdle: this.#wokeMs > this.#leaderContactMs } : null
       if (leads) this.#context.host.counters.electionsWon++
       else this.#leaderContactMs = now
-      const leader = raft.leader?.store ?? null
-      logger.info(leads ? 'leads' : 'follows', { range: this.#context.id, term: raft.term, leader })
+      this.#logRole(leads)
     }
     this.#wasLeader = leads
     this.#hasKnownLeader ||= raft.leader !== null
@@ -84,5 +86,14 @@ export class Leadership {
     if (host.levels.delaysBootstrap(handle)) return
     this.#confirmAskedTerm = raft.term
     this.#context.proposeRangeCommand(RangeCommand.confirmEpoch, new Uint8Array(0))
+  }
+
+  #logRole(leads: boolean): void {
+    const { id, raft, leader, logger } = this.#context
+    const fields = { range: id, term: raft.term, leader }
+    if (leads) return logger.info('leads', fields)
+    assert(raft.lastStepDown !== null, 'a former leader has stepped down')
+    const { reason, stallMs } = raft.lastStepDown
+    logger[PLANNED.has(reason) ? 'info' : 'warn']('follows', { ...fields, reason, stallMs: Math.round(stallMs) })
   }
 }
