@@ -57,6 +57,10 @@ export class StoreContext implements SchedulerHost {
       electionTimeoutMs: this.electionTimeoutMs,
       tickMs: options.tickMs,
       reachable: () => this.reachable(),
+      soon: (run) =>
+        deps.soon(() => {
+          if (!this.closed) run()
+        }),
     })
   }
 

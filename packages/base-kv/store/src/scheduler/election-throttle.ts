@@ -34,7 +34,11 @@ export class ElectionThrottle {
     if (range.driver.isElectionDue) (this.#isPreferred(range) ? this.#preferred : this.#others).add(range)
   }
 
-  /** Starts queued elections. Call it after each round of ticks. */
+  get hasWaiting(): boolean {
+    return this.#preferred.hasWaiting || this.#others.hasWaiting
+  }
+
+  /** Starts the queued elections that are still due. Call it after each round of ticks that leaves some waiting. */
   endRound(nowMs: number): void {
     this.#preferred.advance(nowMs)
     this.#others.advance(nowMs)
@@ -63,6 +67,10 @@ class ElectionQueue {
     this.#size = size
   }
 
+  get hasWaiting(): boolean {
+    return this.#waiting.size > 0
+  }
+
   add(range: Range): void {
     this.#waiting.add(range)
   }
@@ -79,7 +87,7 @@ class ElectionQueue {
     for (const range of this.#waiting) {
       if (this.#running.size >= this.#size) return
       this.#waiting.delete(range)
-      // Another replica may have been elected meanwhile.
+      // The leader may have been heard, or another replica elected, meanwhile.
       if (!range.driver.isElectionDue) continue
       range.driver.tick()
       this.#running.set(range, nowMs)

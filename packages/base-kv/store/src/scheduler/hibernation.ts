@@ -24,18 +24,22 @@ export interface HibernationOptions {
   readonly tickMs: number
   /** The other stores of the service that this one is connected with. */
   reachable(): Iterable<StoreId>
+  /** Runs after the event loop has read the messages that have arrived, unless the store has closed. */
+  soon(run: () => void): void
 }
 
 export class Hibernation {
   readonly #scanIntervalMs: number
   readonly #parts: number
   readonly #reachable: () => Iterable<StoreId>
+  readonly #soon: (run: () => void) => void
   readonly #ticking = new Set<Range>()
   readonly #elections: ElectionThrottle
   /** When the hibernating replicas are scanned next. */
   nextScanMs = Number.NEGATIVE_INFINITY
 
-  constructor({ store, electionTimeoutMs, tickMs, reachable }: HibernationOptions) {
+  constructor({ store, electionTimeoutMs, tickMs, reachable, soon }: HibernationOptions) {
+    this.#soon = soon
     this.#reachable = reachable
     this.#parts = Math.min(PARTS_MAX, Math.max(1, Math.floor(electionTimeoutMs / 2 / tickMs)))
     this.#scanIntervalMs = SCAN_ELECTION_TIMEOUTS * electionTimeoutMs
@@ -79,7 +83,8 @@ export class Hibernation {
       this.#ticking.add(range)
       this.#elections.tick(range)
     }
-    this.#elections.endRound(nowMs)
+    // After a stall of the event loop, timers run first, and the leaders' heartbeats are still unread.
+    if (this.#elections.hasWaiting) this.#soon(() => this.#elections.endRound(nowMs))
     if (nowMs < this.nextScanMs) return
     this.nextScanMs = nowMs + this.#scanIntervalMs
     const reachable = new Set(this.#reachable())
