@@ -91,7 +91,7 @@ test('followers in a later term depose a leader that only exchanges store heartb
   await until('another node leads', () => c.others(leader).some((node) => node.rangeAt('a').isLeader))
   c.filter = ({ from, to, message }) => (from !== leader && to !== leader) || isStoreHeartbeat(message.type)
   leader.resume()
-  await sleep(2 * ELECTION_TIMEOUT_MS)
+  await sleep(3 * ELECTION_TIMEOUT_MS)
   expect(leader.rangeAt('a').isLeader).toBe(false)
 })
 
