@@ -7,6 +7,7 @@ import {
   globSync,
   mkdirSync,
   readdirSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -99,6 +100,16 @@ if (!hasCompiler) process.stderr.write('skipped, the patched LevelDB: there is n
     expect(await build(prefix())).toEqual({ code, output: expect.stringContaining(message) })
     expect(installedFiles()).toEqual(stockFiles)
     expect(readdirSync(at('tmp'))).toEqual([])
+  })
+
+  test("without Node.js's headers the build takes those of koffi, and otherwise says what is missing", async () => {
+    cpSync(process.execPath, at('bare/bin/node'))
+    const bare = `npm_config_nodedir= PATH=${at('bare/bin')}:$PATH ${compilerThat('echo "$@" >&2; exit 1')}`
+    expect((await build(bare)).output).toContain('node-api-headers/include')
+    renameSync(at('node_modules/koffi'), at('koffi'))
+    const result = await build(bare)
+    renameSync(at('koffi'), at('node_modules/koffi'))
+    expect(result).toEqual({ code: 78, output: expect.stringContaining("cannot find Node.js's header") })
   })
 
   test('a read-only installation is refused before the compilation', async () => {

@@ -28,7 +28,7 @@ const CRC_FLAGS: Readonly<Record<string, readonly string[]>> = {
   x64: ['-msse4.2', '-DLEVELDB_PLATFORM_POSIX_SSE'],
   arm64: ['-march=armv8-a+crc'],
 }
-/** A compiler takes up to about 200 MB. */
+/** Bounds the memory that the compilers take beside running nodes. */
 const JOBS_MAX = 4
 const OUTPUT_LINES_MAX = 20
 
