@@ -2,6 +2,7 @@
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { EveryCall } from '../../packages/testing/sim/src/planned/every-call.ts'
 import { Operator } from '../../packages/testing/sim/src/planned/operator.ts'
+import { deposedLeaders, ShortPauses } from '../../packages/testing/sim/src/planned/short-pauses.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { chargeForRequestTables } from '../../packages/testing/sim/src/scripted/table-cost.ts'
 import { requestTableOf } from '../../packages/testing/sim/src/stores/limits.ts'
@@ -45,6 +46,7 @@ async function measure(
     () => script({ cluster, operator, change, busyChange }),
   )
   await load.stop()
+  for (const deposed of deposedLeaders(cluster)) changes.fail(deposed)
   return { ...figuresOf(changes, load.calls), rate, unit: 'changes/s' }
 }
 
@@ -74,12 +76,24 @@ async function rollingRestart({ cluster, operator, change }: Site): Promise<void
   for (const node of cluster.nodes) await change(() => operator.restart(node, { drains: false }))
 }
 
+async function transfersWithPauses({ cluster, operator, change }: Site): Promise<void> {
+  const pauses = new ShortPauses(cluster)
+  for (let round = 0; round < 3; round++) {
+    for (const key of ['a', ...KEYS]) {
+      await change(() => operator.transfer(key))
+      await sleep(1_000)
+    }
+  }
+  await pauses.stop()
+}
+
 export const planned: Case[] = [
   simulated('planned/splits', () => measure(splits)),
   simulated('planned/merges', () => measure(merges(8))),
   simulated('planned/merges-on-slow-nodes', () => measure(merges(16), { coreShare: 0.05 })),
   simulated('planned/moves', () => measure(eachRange(2, 'move'), { nodes: 5 })),
   simulated('planned/transfers', () => measure(eachRange(3, 'transfer'))),
+  simulated('planned/short-pauses', () => measure(transfersWithPauses)),
   simulated('planned/rolling-restart', () => measure(rollingRestart)),
   simulated('planned/upgrade', () =>
     measure(({ operator, change }) => change(() => operator.upgrade()), { level: LATEST_LEVEL - 1 }),

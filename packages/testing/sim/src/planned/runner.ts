@@ -1,4 +1,4 @@
-/** `--planned`: random planned changes to a healthy cluster with small limits. No fault excuses a failed call here. */
+/** `--planned`: random planned changes to a healthy cluster with small limits and short pauses. Nothing excuses a failed call or a deposed leader here. */
 import { assert } from '@base-kv/base/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { must } from '../checkers/violation.ts'
@@ -11,8 +11,11 @@ import type { Runner } from '../stores/commands.ts'
 import { drawPartSizes, requestTableOf } from '../stores/limits.ts'
 import { EveryCall, LETTERS } from './every-call.ts'
 import { Operator, startAtLevel } from './operator.ts'
+import { deposedLeaders, ShortPauses } from './short-pauses.ts'
 
 const CHANGES = 12
+/** One seed in this many has short pauses. */
+const PAUSED_EVERY = 3
 
 type Change = (operator: Operator, cluster: NodeCluster) => Promise<void>
 
@@ -40,7 +43,7 @@ const FREQUENT = ['split', 'merge', 'move', 'transfer'] as const
 const DRAWN = [...FREQUENT, ...FREQUENT, 'split', 'merge', 'restart', 'restart', 'join', 'decommission'] as const
 
 /** @returns the number of calls */
-async function play(): Promise<number> {
+async function play(hasPauses: boolean): Promise<number> {
   const { random } = currentSimulation().guest
   const tableWrites = random.pick([400, 800])
   const isUpgraded = random.chance(0.2)
@@ -49,11 +52,12 @@ async function play(): Promise<number> {
     syncMs: random.pick([0.5, 2, 8]),
     limits: {
       ...drawPartSizes(random),
-      ...requestTableOf(tableWrites),
+      // A small table would forget writes as old as the one that a pause has delayed, which a real one takes much longer to do.
+      ...(!hasPauses && requestTableOf(tableWrites)),
       ...(random.chance(0.5) && { watchHistoryBytes: 128 * 1_024 }),
     },
   })
-  const coreShare = random.pick([1, 1, 0.2, 0.05])
+  const coreShare = hasPauses ? 1 : random.pick([1, 1, 0.2, 0.05])
   using _cost = chargeForRequestTables(coreShare)
   const { coverage, trace } = cluster.stage.world
   const load = new EveryCall(cluster, { callers: random.integer(1, 2), pauseMs: random.pick([30, 100]) })
@@ -64,6 +68,7 @@ async function play(): Promise<number> {
   const names: (keyof typeof changes)[] = Array.from({ length: CHANGES }, () => random.pick(DRAWN))
   if (isUpgraded) names[random.below(CHANGES)] = 'upgrade'
   for (let left = random.integer(1, 4); left > 0; left--) await changes.split(operator, cluster)
+  const pauses = hasPauses ? new ShortPauses(cluster) : null
   const failures: string[] = []
   const merges: number[] = []
   const noteFailures = (change: string): void => {
@@ -73,7 +78,7 @@ async function play(): Promise<number> {
     failures.push(...load.calls.failures.splice(0).map((failure) => `${when}: ${failure}`))
   }
   for (const name of names) {
-    for (const letter of random.shuffled(Array.from(LETTERS)).slice(0, random.pick([0, 0, 1, 3])))
+    for (const letter of random.shuffled(Array.from(LETTERS)).slice(0, hasPauses ? 0 : random.pick([0, 0, 1, 3])))
       await load.age(letter, random.below(2 * tableWrites), tableWrites / 16)
     trace.add('change', name)
     coverage.add(name)
@@ -83,10 +88,12 @@ async function play(): Promise<number> {
     await sleep(random.gap(100))
     noteFailures(name)
   }
-  await load.stop()
+  await Promise.all([pauses?.stop(), load.stop()])
   noteFailures('the last change')
   await cluster.stage.replicas.compare(cluster.stage.world.machines)
   must('no call fails', failures.length === 0, () => [...new Set(failures)].join('\n'))
+  const deposed = deposedLeaders(cluster)
+  must('no leader is deposed', deposed.length === 0, () => deposed.join('\n'))
   return load.calls.succeeded
 }
 
@@ -95,10 +102,12 @@ export const plannedRunner = (): Runner => ({
   wanted: Object.keys(changes) as (keyof typeof changes)[],
   async run(seed, write) {
     const simulation = new Simulation(seed, write)
-    const { operations, violation } = await simulation.run(play).then(
-      (calls) => ({ operations: calls, violation: null }),
-      (thrown: unknown) => ({ operations: 0, violation: explain(thrown, simulation.heap.now) }),
-    )
+    const { operations, violation } = await simulation
+      .run(() => play(seed % PAUSED_EVERY === 0))
+      .then(
+        (calls) => ({ operations: calls, violation: null }),
+        (thrown: unknown) => ({ operations: 0, violation: explain(thrown, simulation.heap.now) }),
+      )
     const [stage] = simulation.stages
     assert(stage !== undefined, 'a run starts a cluster')
     return { ...stage.outcome(violation), seed, operations }
