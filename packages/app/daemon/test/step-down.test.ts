@@ -1,6 +1,7 @@
 /** A leader survives short stalls. When it does step down, it logs why. */
 import { expect } from '@jest/globals'
 import {
+  changeReplicas,
   type ClusterNode,
   lead,
   noBalancers,
@@ -86,4 +87,10 @@ test('a transfer logs no warning, and neither an earlier stall nor hibernation c
   const stepDown = await nextStepDown(leader, seen)
   expect(stepDown).toMatchObject({ level: 'info', reason: 'transfer' })
   expect(stepDown.stallMs).toBeLessThan(100)
+})
+
+test('a leader that removes itself logs no warning', async () => {
+  const { c, leader } = await startAwake()
+  await changeReplicas(c, c.others(leader))
+  expect(await nextStepDown(leader, 0)).toMatchObject({ level: 'info', reason: 'removed' })
 })
