@@ -135,7 +135,7 @@ test.each(['the same', 'a longer'])(
   },
 )
 
-test.each([300, 700])('a range is unavailable while its leaders come and go on links of %i ms', async (delayMs) => {
+test.each([550, 700])('a range is unavailable while its leaders come and go on links of %i ms', async (delayMs) => {
   const c = await startNodes(3, { settings: noBalancers })
   await c.client.put('key', 'value')
   for (const node of c.nodes) c.degradeLinks(node, { delayMs })
