@@ -17,6 +17,20 @@ export const stateMutants: readonly Mutant[] = [
     seed: 3,
   },
   {
+    id: 'read-ahead-hides-write',
+    bug: 'a value that was read ahead is used although its key has been written since',
+    among: 'stores',
+    edits: [
+      {
+        package: 'storage',
+        file: 'data/buffered-range.ts',
+        find: 'if (!buffer.isBlank) {',
+        replace: 'if (!buffer.isBlank && !this.#loaded?.find(slot, key)) {',
+      },
+    ],
+    seed: 111,
+  },
+  {
     id: 'applied-without-data',
     bug: 'a flush writes how much is applied, and leaves deletes out',
     among: 'stores',
