@@ -60,6 +60,8 @@ export class ReadAdmission {
   /** Served round-robin, so one client's backlog does not delay the others. */
   readonly #queues = new Map<ReadConsumer, Queue>()
   #waiting = 0
+  /** A read that has waited is being started, and may ask for admission again. */
+  #isResuming = false
   /** The used share of the slice. */
   #sliceUsed = 0
   #unfinished = new Map<string, number>()
@@ -72,6 +74,14 @@ export class ReadAdmission {
   }
 
   admits(read: AdmittedRead): boolean {
+    if (!this.#mayRun(read)) return false
+    if (this.#waiting === 0 || this.#isResuming) return true
+    // Otherwise a steady flow of new reads would take all the room, and the waiting ones would starve.
+    const [first] = this.#queues.get(consumerOf(read))?.reads ?? []
+    return !first || !this.#mayRun(first.read)
+  }
+
+  #mayRun(read: AdmittedRead): boolean {
     if (this.#sliceUsed >= 1) return false
     if (this.#unfinished.size > 0 && (this.#unfinished.get(kindOf(read)) ?? 0) >= UNFINISHED_MAX) return false
     return consumerOf(read).hasRoomFor?.(limits.requestBytesMax) ?? true
@@ -172,7 +182,7 @@ export class ReadAdmission {
     let count = 0
     for (const one of queue.reads) {
       const isAbandoned = consumer.cancelled === true || (one.read.deadline?.remainingMs() ?? 1) <= 0
-      if (!isAbandoned && this.admits(one.read)) {
+      if (!isAbandoned && this.#mayRun(one.read)) {
         queue.movedAtMs = nowMs
         this.#release(queue, one, null)
       } else if (isAbandoned || nowMs - queue.movedAtMs >= (consumer.stallTimeoutMs ?? WAIT_MS_MAX)) {
@@ -186,6 +196,11 @@ export class ReadAdmission {
   #release(queue: Queue, one: Waiting, error: KvError | null): void {
     queue.reads.delete(one)
     this.#waiting--
-    one.resume(error)
+    this.#isResuming = true
+    try {
+      one.resume(error)
+    } finally {
+      this.#isResuming = false
+    }
   }
 }

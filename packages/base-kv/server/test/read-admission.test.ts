@@ -99,6 +99,34 @@ test('the place of a finished query goes to the clients that wait, alternately',
   expect(started.slice(64)).toEqual(['greedy', 'other', 'greedy', 'other', 'greedy'])
 })
 
+test('new reads do not take the room that earlier reads of their consumer wait for', () => {
+  const { admission } = setUp()
+  let room = 0
+  const request = { store: 'kv.store', kind: 1, consumer: { hasRoomFor: () => room > 0 } }
+  const ran: number[] = []
+  /** As the gateway does, it asks again after a wait. */
+  const read = (number: number) => {
+    if (!admission.admits(request)) return admission.wait(request, () => read(number))
+    room--
+    ran.push(number)
+  }
+  read(0)
+  read(1)
+  for (let number = 2; number < 6; number++) {
+    room = 1
+    read(number)
+    jest.advanceTimersByTime(10)
+  }
+  expect(ran).toEqual([0, 1, 2, 3])
+})
+
+test('a read passes those of its consumer that wait for queries of another kind', () => {
+  const { read } = setUp()
+  const consumer = {}
+  read(200, consumer, new Promise(() => {}), 2)
+  expect(read(1, consumer).ran).toBe(1)
+})
+
 test('closing answers the reads that wait', () => {
   const { admission, read } = setUp()
   const outcome = read(10, {})

@@ -20,7 +20,7 @@ export interface DatabaseOptions {
   readonly compression: boolean
   /** Size of the tables that compactions write: 1 to 80 MiB (LevelDB multiplies it by 25 in 32 bits), by default 8 MiB. */
   readonly tableBytes?: number
-  /** How many tables stay open; default 1,000. Each keeps its index and filter in memory, about 50 KiB. */
+  /** How many tables stay open; default 1,000. Each keeps its index and filter in memory (docs/adr/0016-tables-are-not-mapped.md). */
   readonly openTablesMax?: number
   /** Default `log`. */
   readonly thread?: CompactionThread
