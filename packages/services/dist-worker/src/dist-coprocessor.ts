@@ -137,7 +137,7 @@ export class DistCoprocessor implements Coprocessor {
         if (bad) throw bad
         return matchTopics(request, state, {
           cache: this.#cache,
-          shapes: this.#shapes.known,
+          shapes: this.#shapes,
           highFanOut: this.#highFanOut,
         })
       }

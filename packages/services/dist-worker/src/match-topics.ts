@@ -37,8 +37,8 @@ type View = ReturnType<RangeReader['readView']>
 /** A replica's in-memory indexes. */
 export interface Memory {
   readonly cache: MatchCache
-  /** null until the first sweep has finished. */
-  readonly shapes: FilterShapes | null
+  /** Each sweep replaces `known`, so do not keep it across a wait. It is null until the first sweep has finished. */
+  readonly shapes: { readonly known: FilterShapes | null }
   readonly highFanOut: HighFanOutFilters
 }
 
@@ -119,7 +119,7 @@ interface Asked {
 type Routes = readonly Route[] | null
 
 const candidatesOf = ({ shapes }: Memory, { tenant, path }: Asked): readonly PathText[] | null =>
-  shapes?.candidates(tenant, path, FILTERS_READ) ?? matchingFilters(path, FILTERS_READ)
+  shapes.known?.candidates(tenant, path, FILTERS_READ) ?? matchingFilters(path, FILTERS_READ)
 
 /** `read`, after any wait for the disk. */
 function load(state: RangeReader, memory: Memory, asked: Asked): Routes | Promise<Routes> {
