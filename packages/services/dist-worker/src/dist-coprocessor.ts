@@ -109,6 +109,10 @@ export class DistCoprocessor implements Coprocessor {
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
+    return this.#apply(kind, body, state)
+  }
+
+  #apply(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     if (!KNOWN.has(kind)) throw unknownCommand(kind)
     const records: ChangedRecord[] = []
     const changed = (record: ChangedRecord): void => void records.push(record)
@@ -124,9 +128,9 @@ export class DistCoprocessor implements Coprocessor {
     return true
   }
 
-  /** Commands affect nothing but the state and their hooks. */
+  /** Commands affect nothing but the state and their hooks, which need not hold for the `mutate` of a subclass. */
   rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
-    this.mutate(kind, body, state)
+    this.#apply(kind, body, state)
   }
 
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {

@@ -224,6 +224,10 @@ export class InboxCoprocessor implements Coprocessor {
   }
 
   mutate(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
+    return this.#apply(kind, body, state)
+  }
+
+  #apply(kind: number, body: Uint8Array, state: RangeWriter): Uint8Array | KvError {
     if (kind === InboxCommand.insert || kind === InboxCommand.insertOnce) {
       const once = kind === InboxCommand.insertOnce ? v1.InsertOnceRequest.decode(body) : null
       const reply = insert(v1.RawInsertRequest.decode(once?.insert ?? body), state, this.#reports, once?.ids)
@@ -238,9 +242,9 @@ export class InboxCoprocessor implements Coprocessor {
     return true
   }
 
-  /** Commands affect nothing but the state and their hooks. */
+  /** Commands affect nothing but the state and their hooks, which need not hold for the `mutate` of a subclass. */
   rehearse(kind: number, body: Uint8Array, state: RangeWriter): void {
-    this.mutate(kind, body, state)
+    this.#apply(kind, body, state)
   }
 
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
