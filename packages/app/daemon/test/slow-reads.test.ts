@@ -128,6 +128,25 @@ test('queries of many sessions', async () => {
   expect(found.map(({ session }) => session?.broker)).toEqual(keys)
 })
 
+test('gets that overload a disk do not queue up ahead of the reads of another store', async () => {
+  const { c, state } = await startService('dist.worker')
+  const many = Array.from({ length: 2_000 }, (_, at) => `key/${at}`)
+  await c.client.batch(many.map((key) => ({ put: { key, value: '1' } })))
+  const add = (filter: string, receiver: string) => state.routes.add({ tenant: 't', routes: [{ filter, receiver }] })
+  await Promise.all(keys.map((filter) => add(filter, 'a')))
+  await sleep(3_000)
+  for (const { disk } of c.nodes) disk.slowReads(50, 0)
+  const gets = Promise.all(many.map((key) => c.client.get(key)))
+  let slowestMs = 0
+  for (const filter of keys.slice(0, 20)) {
+    const startMs = performance.now()
+    await add(filter, 'b')
+    slowestMs = Math.max(slowestMs, performance.now() - startMs)
+  }
+  await gets
+  expect(slowestMs).toBeLessThan(800)
+})
+
 async function startWithRoutes() {
   const { c, state } = await startService('dist.worker')
   const add = (receiver: string) =>

@@ -117,6 +117,14 @@ export class Range extends RangeAliases {
     return this.#parts.reads.query(kind, body)
   }
 
+  /**
+   * Whether queries wait for the disk.
+   * @internal
+   */
+  get areReadsSlow(): boolean {
+    return this.#context.machine.data?.areReadsSlow ?? false
+  }
+
   describe(): ReplicaDescriptor {
     const { machine, storage } = this.#context
     const { applied, state, data, requests, service } = machine

@@ -487,6 +487,7 @@ export class Gateway {
             if (counts) counts.reads++
             reply(null, response)
           },
+          range.areReadsSlow,
         )
       }
     }
@@ -580,10 +581,11 @@ function answerQuery(
   request: GatewayRequest,
   reads: ReadAdmission,
   reply: GatewayReply,
+  areReadsSlow = false,
 ): void {
   let answer: Uint8Array | Promise<Uint8Array>
   try {
-    answer = reads.run(request, query)
+    answer = reads.run(request, query, areReadsSlow)
   } catch (thrown) {
     reply(toKvError(thrown))
     return

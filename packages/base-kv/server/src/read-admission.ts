@@ -13,6 +13,8 @@ const SLICE_MS = 50
 const UNFINISHED_MAX = 64
 /** After this time a query no longer counts as unfinished: it may be a long poll. */
 const UNFINISHED_PERIOD_MS = 100
+/** The same while queries wait for a disk, whose queue would otherwise grow without bound. */
+const DISK_PERIOD_MS = 2_000
 const POLL_MS = 5
 const WAITING_MAX = 64 * 1024
 /** Beyond that there is a reserve for consumers with few waiting reads, so that large backlogs do not shut them out. */
@@ -66,6 +68,7 @@ export class ReadAdmission {
   #sliceUsed = 0
   #unfinished = new Map<string, number>()
   #unfinishedSinceMs = 0
+  #periodMs = UNFINISHED_PERIOD_MS
   #cancelTimer: (() => void) | null = null
 
   constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
@@ -101,22 +104,31 @@ export class ReadAdmission {
 
   /**
    * Runs or starts an admitted query, and accounts for it.
+   * @param areReadsSlow whether it waits for the disk, unless it answers at once
    * @throws what `query` throws
    */
-  run(read: AdmittedRead, query: () => Uint8Array | Promise<Uint8Array>): Uint8Array | Promise<Uint8Array> {
+  run(
+    read: AdmittedRead,
+    query: () => Uint8Array | Promise<Uint8Array>,
+    areReadsSlow = false,
+  ): Uint8Array | Promise<Uint8Array> {
     const startMs = this.#clock.monotonicMs()
     const answer = query()
     const isPending = answer instanceof Promise
     this.#spend((this.#clock.monotonicMs() - startMs) / SLICE_MS + (isPending ? 0 : answer.length / SLICE_BYTES))
-    if (isPending) this.#track(read, answer)
+    if (isPending) this.#track(read, answer, areReadsSlow)
     return answer
   }
 
-  #track(read: AdmittedRead, answer: Promise<Uint8Array>): void {
+  #track(read: AdmittedRead, answer: Promise<Uint8Array>, areReadsSlow: boolean): void {
     if (answer instanceof IdleAnswer || idleAnswers.has(answer)) return
     const unfinished = this.#unfinished
     const kind = kindOf(read)
-    if (unfinished.size === 0) this.#unfinishedSinceMs = this.#clock.monotonicMs()
+    if (unfinished.size === 0) {
+      this.#unfinishedSinceMs = this.#clock.monotonicMs()
+      this.#periodMs = UNFINISHED_PERIOD_MS
+    }
+    if (areReadsSlow) this.#periodMs = DISK_PERIOD_MS
     unfinished.set(kind, (unfinished.get(kind) ?? 0) + 1)
     const finish = (bytes: number): void => {
       const left = (unfinished.get(kind) ?? 1) - 1
@@ -154,7 +166,7 @@ export class ReadAdmission {
     const nowMs = this.#clock.monotonicMs()
     this.#cancelTimer = null
     this.#sliceUsed = 0
-    if (nowMs - this.#unfinishedSinceMs >= UNFINISHED_PERIOD_MS) this.#unfinished = new Map()
+    if (nowMs - this.#unfinishedSinceMs >= this.#periodMs) this.#unfinished = new Map()
     const waitingBefore = this.#waiting
     for (const [consumer, queue] of [...this.#queues]) {
       if (this.#sliceUsed >= 1) break
