@@ -12,8 +12,10 @@ export interface PointSource<Key> {
   load?(key: Key): Promise<Value>
 }
 
-/** Gets are slow if they take longer than this on average, because a read on the thread pool then costs the event loop less. */
+/** Gets are slow if they wait longer than this on average, because a read on the thread pool then costs the event loop less. */
 const GET_MS = 0.06
+/** A cached get can take this long on an idle or slow machine, and so does not count as waiting. */
+const CACHED_MS_MAX = 0.15
 /** Copying a large value takes time, wherever it was read. */
 const BYTE_MS = 2e-6
 /** A get counts as at most this long, because the operating system or the garbage collector may have interrupted it. */
@@ -67,11 +69,12 @@ export class PointReads {
     const value = source.get(key)
     const endMs = this.#nowMs()
     const tookMs = endMs - startMs
-    const excessMs = Math.min(tookMs - (value?.length ?? 0) * BYTE_MS, COUNTED_MS_MAX) - GET_MS
+    const hasWaited = tookMs > CACHED_MS_MAX + (value?.length ?? 0) * BYTE_MS
+    const excessMs = (hasWaited ? Math.min(tookMs, COUNTED_MS_MAX) : 0) - GET_MS
     // While reads are slow, other gets may be fast only because their keys were read ahead.
-    if (excessMs > 0 || isProbe || !this.areSlow)
-      this.#excessMs = Math.min(Math.max(0, this.#excessMs + Math.max(excessMs, -GET_MS)), 2 * EXCESS_MS)
-    if (this.areSlow && (isProbe || excessMs > 0)) this.#probeAtMs = endMs + Math.max(tookMs, GET_MS) / PROBE_SHARE
+    if (hasWaited || isProbe || !this.areSlow)
+      this.#excessMs = Math.min(Math.max(0, this.#excessMs + excessMs), 2 * EXCESS_MS)
+    if (this.areSlow && (isProbe || hasWaited)) this.#probeAtMs = endMs + Math.max(tookMs, GET_MS) / PROBE_SHARE
     return value
   }
 }

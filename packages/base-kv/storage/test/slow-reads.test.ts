@@ -1,4 +1,5 @@
 /** Gets that wait for the disk: when they move to the thread pool, and that this changes no result. */
+import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { memoryEngine, openStorageOver } from '../src/internal.ts'
@@ -6,6 +7,7 @@ import { openLevelDatabase } from '../src/level-engine.ts'
 import { DeletedSpans } from '../src/level/deleted-spans.ts'
 import { LevelDatabase } from '../src/level/level-database.ts'
 import { PoolReads } from '../src/level/pool-reads.ts'
+import { SnapshotGate } from '../src/level/snapshot-gate.ts'
 import { PointReads } from '../src/point-reads.ts'
 import { applied, bytes, deps, newReplica, R1, temporaryFolder, text } from './fixtures.ts'
 
@@ -28,6 +30,7 @@ function timedSource(valueBytes = 10) {
 describe('the choice of the thread', () => {
   test('cached gets stay on the event loop, also when the process is interrupted or the values are large', () => {
     expect(timedSource().each(times(10_000, (at) => (at % 100 === 0 ? 80 : 0.015)))).toBeNull()
+    expect(timedSource().each(times(10_000, () => 0.1))).toBeNull()
     expect(timedSource(2 ** 20).each(times(1_000, () => 1))).toBeNull()
   })
 
@@ -140,6 +143,32 @@ describe('values that were read ahead', () => {
     const found = ahead.use(() => ['k47', 'k48', 'k49', 'absent'].map((key) => text(store.data.get('user', key))))
     expect(found).toEqual(['old', 'new', undefined, 'new'])
   })
+})
+
+test('loads that wait for a write during a manual compaction take no threads from other databases', async () => {
+  await using folder = await temporaryFolder()
+  const open = (name: string) =>
+    LevelDatabase.open({
+      directory: join(folder.path, name),
+      writeBufferBytes: 2 ** 20,
+      cacheBytes: 0,
+      compression: false,
+    })
+  const [stalled, other] = [await open('stalled'), await open('other')]
+  const stall = Promise.withResolvers<void>()
+  const { compact, write } = SnapshotGate.prototype
+  jest.spyOn(SnapshotGate.prototype, 'compact').mockImplementation(function (run) {
+    return compact.call(this, () => stall.promise.then(run))
+  })
+  jest.spyOn(SnapshotGate.prototype, 'write').mockImplementation(function (run) {
+    return write.call(this, () => stall.promise.then(run))
+  })
+  const work = [stalled.flushMemtable(), stalled.batch().write({ sync: false })]
+  const loads = times(200, (at) => stalled.load(bytes(`k${at}`)))
+  expect(await other.load(bytes('k'))).toBeUndefined()
+  stall.resolve()
+  await Promise.all([...work, ...loads])
+  await Promise.all([stalled.close(), other.close()])
 })
 
 describe('a write to LevelDB', () => {

@@ -82,7 +82,7 @@ export class ApplyReadAhead {
   }
 
   *#keysToLoad(entry: Entry, data: RangeData, values: ReadAhead): Generator<readonly string[], void> {
-    if (!data.areReadsSlow) yield* this.#sample(entry, data)
+    if (!data.areReadsSlow) yield* this.#sample(entry, data, values)
     if (!data.areReadsSlow) return
     let unfinished: Rehearsal[] = []
     for (const next of this.#queue.upcoming(ENTRIES_AT_ONCE)) {
@@ -99,13 +99,13 @@ export class ApplyReadAhead {
   }
 
   /** Makes some of the entry's reads in advance, which shows whether they are slow. */
-  *#sample(entry: Entry, data: RangeData): Generator<readonly string[], void> {
+  *#sample(entry: Entry, data: RangeData, values: ReadAhead): Generator<readonly string[], void> {
     const { rehearsals, skipped } = this.#rehearsals(entry, SAMPLE_BYTES)
     const named = rehearsals.flatMap((rehearsal) => rehearsal.run(() => null))
     if (named.length > 0) yield named
     if (named.length + skipped < MANY_KEYS) return
     // The named keys, such as busy sessions, may be in memory, while the keys that they lead to are not.
-    const peek: Peek = (key) => (data.areReadsSlow ? null : data.getStored('user', key))
+    const peek: Peek = (key) => (data.areReadsSlow ? null : values.use(() => data.getStored('user', key)))
     const chosen = rehearsals.slice(0, DEEP_COMMANDS)
     for (const rehearsal of chosen) rehearsal.run(peek, DEEP_READS / chosen.length)
   }

@@ -153,7 +153,8 @@ export class LevelDatabase {
    * @throws KvError Corrupt, StorageFailed
    */
   load(key: Uint8Array, fillCache = true): Promise<Uint8Array | undefined> {
-    return poolReads.load(fillCache ? this.#getMany : this.#getManyUncached, key)
+    // The gate comes first, so that a read which waits there takes no thread from other databases.
+    return this.#gate.read(() => poolReads.load(fillCache ? this.#getMany : this.#getManyUncached, key))
   }
 
   /**
@@ -228,9 +229,7 @@ export class LevelDatabase {
 
   async #readMany(keys: Uint8Array[], fillCache: boolean): ReturnType<GetMany> {
     try {
-      return await this.#gate.read(() =>
-        fillCache ? this.#handle.getMany(keys) : this.#handle.getMany(keys, UNCACHED),
-      )
+      return await (fillCache ? this.#handle.getMany(keys) : this.#handle.getMany(keys, UNCACHED))
     } catch (thrown) {
       throw this.#readError(thrown)
     }
