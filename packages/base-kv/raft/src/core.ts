@@ -9,7 +9,7 @@ import { LogView } from './log-view.ts'
 import { checkOptions, defaultRaftOptions } from './options.ts'
 import { Persistence } from './persistence.ts'
 import type { PeerProgress } from './progress.ts'
-import type { RecentStalls } from './step-down.ts'
+import type { RecentStalls } from './recent-stalls.ts'
 import {
   type Config,
   type LogReader,

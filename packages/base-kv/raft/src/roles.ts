@@ -8,7 +8,8 @@ import { configMembers, configVoters, hasMember, isVoter, sameMember } from './c
 import type { Core, LeaderState } from './core.ts'
 import { newPeer, type PeerProgress } from './progress.ts'
 import { jointVoteResult, type VoteResult } from './quorum.ts'
-import { describeStepDown, RecentStalls } from './step-down.ts'
+import { RecentStalls } from './recent-stalls.ts'
+import { describeStepDown } from './step-down.ts'
 import { EntryType, type Member, MessageType, type StepDownReason } from './types.ts'
 
 /**

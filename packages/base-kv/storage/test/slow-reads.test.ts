@@ -87,7 +87,10 @@ describe('values that were read ahead', () => {
     const get = engine.get.bind(engine)
     const loads = Promise.withResolvers<void>()
     engine.get = (key) => (state.gets++, state.nowMs++, get(key))
-    engine.load = async (key) => (await Promise.all([get(key), loads.promise]))[0]
+    engine.load = (key) => {
+      const value = get(key)
+      return loads.promise.then(() => value)
+    }
     const clock = { ...deps.clock, monotonicMs: () => state.nowMs }
     const options = { cluster: 'test', onPoison() {} }
     const storage = await openStorageOver({ log: memoryEngine(), data: engine }, options, { ...deps, clock })
