@@ -36,9 +36,9 @@ test('the busiest store keeps a large memtable until another store becomes busie
 })
 
 test.each([
-  { storageMib: 36, nodeMib: 256, tables: 256 },
-  { storageMib: 320, nodeMib: 4_096, tables: 4_096 },
-  { storageMib: 16, nodeMib: 4_096, tables: 4_096 },
+  { storageMib: 36, nodeMib: 256, tables: 128 },
+  { storageMib: 320, nodeMib: 4_096, tables: 2_048 },
+  { storageMib: 16, nodeMib: 4_096, tables: 2_048 },
   { storageMib: 320, nodeMib: 1_000_000, tables: 50_000 },
   { storageMib: 320, nodeMib: 512, tables: 1_000 },
   { storageMib: 4_096, nodeMib: 0, tables: 1_000 },

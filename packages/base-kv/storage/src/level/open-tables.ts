@@ -3,8 +3,8 @@
  * that number: LevelDB itself keeps descriptors only up to a fifth of that limit, and opens the other files for each read.
  */
 
-/** The index and filter of a table take about an eighth of this. */
-const NODE_BYTES_PER_TABLE = 1024 * 1024
+/** The index and filter of a table usually take a sixteenth of this, and half with very small or very compressible pairs. */
+const NODE_BYTES_PER_TABLE = 2 * 1024 * 1024
 /** LevelDB ignores a higher `max_open_files`. */
 const TABLES_MAX = 50_000
 
