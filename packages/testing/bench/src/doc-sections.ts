@@ -6,6 +6,8 @@ import type { ElasticResults } from './capped/elastic-suite.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { type DataResults, dataTable } from './data/comparisons.ts'
+import { diskDetailTables, diskRateTable, diskSetting } from './disk/disk-report.ts'
+import type { DiskResults } from './disk/disk-suite.ts'
 import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
 import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
@@ -103,6 +105,15 @@ const fillTables = ({ rows }: FillResults): Table[] => [
 
 const comparisonTables = (results: DataResults): Table[] => [withoutTargets(dataTable(results))]
 
+/** The manual describes only the current release. */
+const withoutBaseline = (results: DiskResults): DiskResults => ({
+  ...results,
+  systems: results.systems.filter(({ role }) => role !== 'baseline'),
+})
+
+const diskMethod = (results: DiskResults): string =>
+  `${schedule(results)}, on ${diskSetting(results)}. base-kv ran the ${results.systems[0]?.leveldb} LevelDB binary`
+
 interface Section {
   /** The name of its result file. */
   readonly file: string
@@ -140,6 +151,8 @@ const resultSections: Readonly<Record<string, Section>> = {
   'growth-one-range': section('growth-one-range', growthTables),
   'fill-one': section('growth-fill-1', fillTables),
   'fill-three': section('growth-fill-3', fillTables),
+  disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
+  'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
   elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),
   data: section('data', comparisonTables),

@@ -95,7 +95,7 @@ export const diskDetailTables = (results: DiskResults): Table[] => [
   systemTable(results),
 ]
 
-const diskSetting = ({ nodes, limitBytes, dataBytes }: DiskResults): string =>
+export const diskSetting = ({ nodes, limitBytes, dataBytes }: DiskResults): string =>
   `${nodes} ${nodes === 1 ? 'node' : 'nodes'} per system, with ${(dataBytes / 1e9).toFixed(2)} GB of data ` +
   `under a limit of ${count(limitBytes / 2 ** 20)} MiB`
 
