@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { typeBreaks } from '../harness/released-types.ts'
-import { buildRelease, hasRelease, releaseOf, RELEASES } from '../harness/released.ts'
+import { buildRelease, hasRelease, isMixedWith, releaseOf, RELEASES } from '../harness/released.ts'
 
 /** Differences between 0.1.0 and every later release. Remove an entry when it is repaired, and add none. */
 const LEVEL_1_DIFFERENCES = [
@@ -30,7 +30,7 @@ const [BEFORE_BREAKS, WITH_BREAKS] = [releaseOf('0.2.0').commit, releaseOf('0.3.
 /** It passed messages of a type that it did not export to `Store.receive`, which takes only protobuf messages again. */
 const REPAIRS = [/[sS]tore\.receive\(#0\)\[\]\./]
 
-for (const { version, commit } of RELEASES) {
+for (const { version, commit } of RELEASES.filter(isMixedWith)) {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
 
@@ -68,17 +68,18 @@ for (const { version, commit } of RELEASES) {
   })
 }
 
-;(hasRelease(WITH_BREAKS) ? test : test.skip)(
-  'the comparison finds what 0.3.0 broke',
-  async () => {
-    const [before, after] = [await buildRelease(BEFORE_BREAKS), await buildRelease(WITH_BREAKS)]
-    const entryPoints = ['client', 'store'].map((name) => `packages/base-kv/${name}/dist/index.js`)
-    expect(typeBreaks(before, entryPoints, after)).toEqual(
-      expect.arrayContaining([
-        'openClient() no longer accepts a Client',
-        'an override of Store.receive may get #0 without toStore',
-      ]),
-    )
-  },
-  600_000,
-)
+if (isMixedWith(releaseOf('0.3.0')))
+  (hasRelease(WITH_BREAKS) ? test : test.skip)(
+    'the comparison finds what 0.3.0 broke',
+    async () => {
+      const [before, after] = [await buildRelease(BEFORE_BREAKS), await buildRelease(WITH_BREAKS)]
+      const entryPoints = ['client', 'store'].map((name) => `packages/base-kv/${name}/dist/index.js`)
+      expect(typeBreaks(before, entryPoints, after)).toEqual(
+        expect.arrayContaining([
+          'openClient() no longer accepts a Client',
+          'an override of Store.receive may get #0 without toStore',
+        ]),
+      )
+    },
+    600_000,
+  )

@@ -5,7 +5,7 @@ import type { Command, Option } from 'commander'
 import { program } from '../../packages/app/cli/src/program.ts'
 import { runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, releaseOf, releasesSince } from '../harness/released.ts'
+import { buildRelease, hasRelease, isMixedWith, releaseOf, releasesSince } from '../harness/released.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The parsed flags of 0.2.0 that now reach a command under another name. */
@@ -39,7 +39,7 @@ function parse(root: Command, line: readonly string[]): { args: unknown[]; flags
   return { args: chosen.processedArgs.flat(), flags: chosen.opts() }
 }
 
-for (const { version, commit } of releasesSince('0.2.0')) {
+for (const { version, commit } of releasesSince('0.2.0').filter(isMixedWith)) {
   ;(hasRelease(commit) ? test : test.skip)(
     `every command and option of ${version} is parsed as before`,
     async () => {
@@ -77,38 +77,39 @@ for (const { version, commit } of releasesSince('0.2.0')) {
   )
 }
 
-;(hasRelease(releaseOf('0.2.0').commit) ? describe : describe.skip)('the CLI of 0.2.0', () => {
-  let checkout: string
-  beforeAll(async () => void (checkout = await buildRelease(releaseOf('0.2.0').commit)), 600_000)
+if (isMixedWith(releaseOf('0.2.0')))
+  (hasRelease(releaseOf('0.2.0').commit) ? describe : describe.skip)('the CLI of 0.2.0', () => {
+    let checkout: string
+    beforeAll(async () => void (checkout = await buildRelease(releaseOf('0.2.0').commit)), 600_000)
 
-  test('renamed commands and options give the same output and exit code', async () => {
-    const env = { BASE_KV_STORES: 'kv.store,dist.worker,inbox.store,retain.store' }
-    await using cluster = await TestCluster.start({ nodes: 1, env })
-    using folder = temporaryFolder()
-    await cluster.kv.put('a', '1')
-    for (const [line, exitCode] of [
-      ['inbox list', 0],
-      ['inbox show phone', 3],
-      ['inbox del phone', 3],
-      ['sub match home/lamp', 0],
-      ['retain list', 0],
-      ['retain get home/lamp', 3],
-      ['retain del home/lamp', 3],
-      ['--store kv.store get a', 0],
-      ['get a --store inbox.store', 2],
-      ['range recover --store n9 --accept-data-loss', 3],
-      [`restore ${folder.path}`, 78],
-      [`mqtt start --tls 127.0.0.1:1 --cert ${folder.path}/absent --key ${folder.path}/absent`, 78],
-    ] as const) {
-      const run = async (options: { checkout?: string }) => {
-        const all = { env: { BASE_KV_ENDPOINTS: cluster.endpoints.join() }, ...options }
-        const { code, stdout, stderr } = await runCli(line.split(' '), all)
-        // A hint names the current form of a command.
-        return { line, code, stdout, error: stderr.split(';')[0] }
+    test('renamed commands and options give the same output and exit code', async () => {
+      const env = { BASE_KV_STORES: 'kv.store,dist.worker,inbox.store,retain.store' }
+      await using cluster = await TestCluster.start({ nodes: 1, env })
+      using folder = temporaryFolder()
+      await cluster.kv.put('a', '1')
+      for (const [line, exitCode] of [
+        ['inbox list', 0],
+        ['inbox show phone', 3],
+        ['inbox del phone', 3],
+        ['sub match home/lamp', 0],
+        ['retain list', 0],
+        ['retain get home/lamp', 3],
+        ['retain del home/lamp', 3],
+        ['--store kv.store get a', 0],
+        ['get a --store inbox.store', 2],
+        ['range recover --store n9 --accept-data-loss', 3],
+        [`restore ${folder.path}`, 78],
+        [`mqtt start --tls 127.0.0.1:1 --cert ${folder.path}/absent --key ${folder.path}/absent`, 78],
+      ] as const) {
+        const run = async (options: { checkout?: string }) => {
+          const all = { env: { BASE_KV_ENDPOINTS: cluster.endpoints.join() }, ...options }
+          const { code, stdout, stderr } = await runCli(line.split(' '), all)
+          // A hint names the current form of a command.
+          return { line, code, stdout, error: stderr.split(';')[0] }
+        }
+        const before = await run({ checkout })
+        expect(await run({})).toEqual({ ...before, code: exitCode })
+        expect(before.code).toBe(exitCode)
       }
-      const before = await run({ checkout })
-      expect(await run({})).toEqual({ ...before, code: exitCode })
-      expect(before.code).toBe(exitCode)
-    }
+    })
   })
-})

@@ -40,7 +40,7 @@ export function releaseOf(version: string): Release {
 /** The release of this version and all later ones. */
 export const releasesSince = (version: string): Release[] => RELEASES.slice(RELEASES.indexOf(releaseOf(version)))
 
-/** Whether this run mixes nodes or brokers of the release with today's. CI does so only for the previous release. */
+/** Whether this run builds the release, to mix or compare it with today's. CI does so only for the previous release. */
 export const isMixedWith = (release: Release): boolean => process.env.TEST_TIER !== 'ci' || release === PREVIOUS_RELEASE
 
 /** False in a shallow clone or a source archive. */
