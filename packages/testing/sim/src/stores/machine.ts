@@ -313,13 +313,13 @@ export class Process implements Actor {
       block: (durationMs) => this.isAlive && machine.block(durationMs),
       later: (delayMs, run) => {
         machine.world.coverage.add('readAhead')
-        this.later(machine.aheadMs + delayMs, run)
+        this.#afterWork(delayMs, run)
       },
     })
     this.timers = {
       after: (delayMs, run) => {
         let isDue = true
-        const event = this.later(machine.aheadMs + machine.clock.worldMsOf(delayMs), () => {
+        const event = this.#afterWork(machine.clock.worldMsOf(delayMs), () => {
           if (isDue) run()
         })
         return () => {
@@ -359,6 +359,11 @@ export class Process implements Actor {
   /** Schedules `run`, unless this process has ended by then. A paused machine runs it when it resumes. */
   later(delayMs: number, run: () => void): Event {
     return this.machine.world.heap.after(delayMs, () => this.enter(run))
+  }
+
+  /** Like `later`, but counts from the end of the work that blocks. Without a delay, `run` queues up behind the events that have waited. */
+  #afterWork(delayMs: number, run: () => void): Event {
+    return this.later(delayMs > 0 ? this.machine.aheadMs + delayMs : 0, run)
   }
 
   enter(run: () => void): void {
