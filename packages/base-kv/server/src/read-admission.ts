@@ -46,6 +46,8 @@ interface Waiting {
 interface Queue {
   readonly reads: Set<Waiting>
   movedAtMs: number
+  /** One of its reads found no room at the consumer. */
+  hasLackedRoom?: boolean
 }
 
 const INTERNAL: ReadConsumer = {}
@@ -80,7 +82,8 @@ export class ReadAdmission {
     if (!this.#mayRun(read)) return false
     if (this.#waiting === 0 || this.#isResuming) return true
     // Otherwise a steady flow of new reads would take all the room, and the waiting ones would starve.
-    const [first] = this.#queues.get(consumerOf(read))?.reads ?? []
+    const queue = this.#queues.get(consumerOf(read))
+    const [first] = queue?.hasLackedRoom ? queue.reads : []
     return !first || !this.#mayRun(first.read)
   }
 
@@ -95,9 +98,10 @@ export class ReadAdmission {
     const consumer = consumerOf(read)
     const isModest = (this.#queues.get(consumer)?.reads.size ?? 0) < MODEST_MAX
     if (this.#waiting >= WAITING_MAX + (isModest ? MODEST_RESERVE : 0)) return resume(overloaded())
-    const queue = this.#queues.get(consumer) ?? { reads: new Set(), movedAtMs: this.#clock.monotonicMs() }
+    const queue: Queue = this.#queues.get(consumer) ?? { reads: new Set(), movedAtMs: this.#clock.monotonicMs() }
     this.#queues.set(consumer, queue)
     queue.reads.add({ read, resume })
+    queue.hasLackedRoom ||= consumer.hasRoomFor?.(limits.requestBytesMax) === false
     this.#waiting++
     this.#schedule(0)
   }
@@ -135,8 +139,8 @@ export class ReadAdmission {
       if (left === 0) unfinished.delete(kind)
       else unfinished.set(kind, left)
       this.#spend(bytes / SLICE_BYTES)
-      // Its place goes to a waiting read, not to the next that arrives.
-      if (left === UNFINISHED_MAX - 1) this.#serveNext(kind)
+      // The disk should not idle until the next slice, and the place should go to a read that has waited.
+      if (areReadsSlow && left === UNFINISHED_MAX - 1) this.#serveNext(kind)
     }
     answer.then(
       ({ length }) => finish(length),

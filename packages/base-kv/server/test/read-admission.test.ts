@@ -76,7 +76,7 @@ test('reads that take long yield to the event loop, however small their answers 
   expect(admission.admits(request)).toBe(true)
 })
 
-test('the place of a finished query goes to the clients that wait, alternately', async () => {
+test('the place of a query that has waited for the disk goes to the clients that wait, alternately', async () => {
   const { admission } = setUp()
   const started: string[] = []
   const answers: PromiseWithResolvers<Uint8Array>[] = []
@@ -85,7 +85,7 @@ test('the place of a finished query goes to the clients that wait, alternately',
     const run = () => {
       started.push(name)
       answers.push(Promise.withResolvers())
-      void admission.run(request, () => answers.at(-1)!.promise)
+      void admission.run(request, () => answers.at(-1)!.promise, true)
     }
     for (let i = 0; i < count; i++) {
       if (admission.admits(request)) run()
