@@ -266,9 +266,10 @@ export class Machine implements StoreFiles {
     })
   }
 
-  /** How far the running event has advanced beyond the simulation's time, by work that blocked. */
+  /** How far the running event has advanced beyond the simulation's time. Only a machine with slow gets, which it times, sees that. */
   get aheadMs(): number {
-    return this.blockedUntilMs === null ? 0 : Math.max(0, this.blockedUntilMs - this.world.heap.now)
+    if (this.blockedUntilMs === null || this.missMs === 0) return 0
+    return Math.max(0, this.blockedUntilMs - this.world.heap.now)
   }
 
   hold(run: () => void): void {
