@@ -15,6 +15,7 @@ import { type ClientTlsOptions, openChannel, type TokenFunction, tokenOptions } 
 import { checkFilter, checkTopic, passingTopicLimits } from '@base-kv/topics/internal'
 import mqemitter from 'mqemitter'
 import { JoinedNode, type JoinedNodeEvents } from './joined-node.ts'
+import { withOwnBuffers } from './own-buffers.ts'
 
 type Message = mqemitter.Message
 type Listener = (message: Message, done: () => void) => void
@@ -398,7 +399,7 @@ export class ClusterEmitter {
     this.#seenNumbers.set(name, numbers)
     const [oldest] = this.#seenNumbers.keys()
     if (this.#seenNumbers.size > DEDUP_SENDERS && oldest !== undefined) this.#seenNumbers.delete(oldest)
-    this.#local.emit(deserialize(payload) as Message)
+    this.#local.emit(withOwnBuffers(deserialize(payload) as Message))
   }
 
   // ---- topics with other separators and wildcards ------------------------------------------------------------------------
