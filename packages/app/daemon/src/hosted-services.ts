@@ -3,7 +3,7 @@ import type { RestorePlanner } from '@base-kv/backup/internal'
 import { type Clock, KvError } from '@base-kv/base/internal'
 import { realTimers, type serviceSections } from '@base-kv/config/internal'
 import { DistCoprocessor, distService } from '@base-kv/dist-worker/internal'
-import { type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store/internal'
+import { type Backlogs, type DroppedMessages, InboxCoprocessor, inboxService } from '@base-kv/inbox-store/internal'
 import { KvCoprocessor, type KvRuntime, kvService, planRestore } from '@base-kv/kv-store/internal'
 import type { Coprocessor } from '@base-kv/range/internal'
 import { RetainCoprocessor, retainService } from '@base-kv/retain-store/internal'
@@ -18,6 +18,11 @@ export interface ServiceDeps {
   readonly dropped: DroppedMessages
   /** Called by `inbox.store` when a full queue drops its oldest message. */
   readonly droppedOldest?: (tenant: string, client: string, count: number) => void
+  /**
+   * Shared by the replicas of `inbox.store`.
+   * @internal
+   */
+  readonly backlogs?: Backlogs
   /** Shared by the replicas of `kv.store`. */
   readonly kv: KvRuntime
 }

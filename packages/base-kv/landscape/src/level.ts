@@ -6,7 +6,7 @@
 /** The level that every release supports. */
 export const FIRST_LEVEL = 1
 /** The highest level that this release supports. */
-export const LATEST_LEVEL = 4
+export const LATEST_LEVEL = 5
 
 /** The level from which each feature is available. A released row never changes, because replicas would diverge. */
 export const featureLevels = {
@@ -43,6 +43,9 @@ export const featureLevels = {
   idempotencyKeysPerUser: 4,
   /** inbox.store: a queued message no longer expires once its delivery has begun. */
   noExpiryInDelivery: 4,
+
+  /** inbox.store: a queue can hold a backlog beyond `queueMax`, and a cursor marks its messages as sent. */
+  backlogs: 5,
 } as const
 
 /** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */

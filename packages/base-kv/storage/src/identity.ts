@@ -15,7 +15,9 @@ const LEVEL_2_FORMAT = 2
 export const LEVEL_3_FORMAT = 4
 /** The format of a store at feature level 4. */
 const LEVEL_4_FORMAT = 5
-const LATEST_FORMAT = LEVEL_4_FORMAT
+/** The format of a store at feature level 5. */
+const LEVEL_5_FORMAT = 6
+const LATEST_FORMAT = LEVEL_5_FORMAT
 const FILE = 'identity.json'
 
 export function newIdentity(cluster: string, clock: Clock, logEngine: LogEngineName = 'journal'): StoreIdentity {
@@ -61,7 +63,7 @@ export const withLevel = (identity: StoreIdentity, level: number): StoreIdentity
   ...identity,
   formatVersion: Math.max(
     identity.formatVersion,
-    level >= 4 ? LEVEL_4_FORMAT : level === 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT,
+    level >= 5 ? LEVEL_5_FORMAT : level === 4 ? LEVEL_4_FORMAT : level === 3 ? LEVEL_3_FORMAT : LEVEL_2_FORMAT,
   ),
   level,
 })

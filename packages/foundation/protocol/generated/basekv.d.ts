@@ -7536,6 +7536,9 @@ export namespace basekv {
             /** Session endedMs. */
             endedMs: number;
 
+            /** Session allowsBacklog. */
+            allowsBacklog: boolean;
+
             /**
              * Encodes the specified Session message. Does not implicitly {@link basekv.v1.Session.verify|verify} messages.
              * @param message Session message or plain object to encode
@@ -7598,6 +7601,9 @@ export namespace basekv {
 
                 /** Session endedMs */
                 endedMs?: (number|null);
+
+                /** Session allowsBacklog */
+                allowsBacklog?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7869,6 +7875,9 @@ export namespace basekv {
             /** AttachRequest rewrites. */
             rewrites: boolean;
 
+            /** AttachRequest allowsBacklog. */
+            allowsBacklog: boolean;
+
             /** AttachRequest callerMs. */
             callerMs: number;
 
@@ -7928,6 +7937,9 @@ export namespace basekv {
 
                 /** AttachRequest rewrites */
                 rewrites?: (boolean|null);
+
+                /** AttachRequest allowsBacklog */
+                allowsBacklog?: (boolean|null);
 
                 /** AttachRequest callerMs */
                 callerMs?: (number|null);
@@ -8586,6 +8598,9 @@ export namespace basekv {
             /** InsertTarget filter. */
             filter: string;
 
+            /** InsertTarget hasAlternative. */
+            hasAlternative: boolean;
+
             /**
              * Encodes the specified InsertTarget message. Does not implicitly {@link basekv.v1.InsertTarget.verify|verify} messages.
              * @param message InsertTarget message or plain object to encode
@@ -8618,6 +8633,9 @@ export namespace basekv {
 
                 /** InsertTarget filter */
                 filter?: (string|null);
+
+                /** InsertTarget hasAlternative */
+                hasAlternative?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -8925,6 +8943,9 @@ export namespace basekv {
             /** FetchReply nowMs. */
             nowMs: number;
 
+            /** FetchReply queueEnd. */
+            queueEnd?: (number|null);
+
             /**
              * Encodes the specified FetchReply message. Does not implicitly {@link basekv.v1.FetchReply.verify|verify} messages.
              * @param message FetchReply message or plain object to encode
@@ -8960,6 +8981,9 @@ export namespace basekv {
 
                 /** FetchReply nowMs */
                 nowMs?: (number|null);
+
+                /** FetchReply queueEnd */
+                queueEnd?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13799,6 +13823,9 @@ export namespace basekv {
             /** RawInsertRequest expirySeconds. */
             expirySeconds: number;
 
+            /** RawInsertRequest backlogBytesMax. */
+            backlogBytesMax: number;
+
             /** RawInsertRequest callerMs. */
             callerMs: number;
 
@@ -13850,6 +13877,9 @@ export namespace basekv {
                 /** RawInsertRequest expirySeconds */
                 expirySeconds?: (number|null);
 
+                /** RawInsertRequest backlogBytesMax */
+                backlogBytesMax?: (number|null);
+
                 /** RawInsertRequest callerMs */
                 callerMs?: (number|null);
 
@@ -13862,6 +13892,75 @@ export namespace basekv {
 
             /** Shape of a RawInsertRequest. */
             type $Shape = basekv.v1.RawInsertRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RawInsertReply.
+         * @deprecated Use basekv.v1.RawInsertReply.$Properties instead.
+         */
+        interface IRawInsertReply extends basekv.v1.RawInsertReply.$Properties {
+        }
+
+        /** Represents a RawInsertReply. */
+        class RawInsertReply {
+
+            /**
+             * Constructs a new RawInsertReply.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.RawInsertReply.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RawInsertReply results. */
+            results: basekv.v1.InboxResult[];
+
+            /** RawInsertReply incarnations. */
+            incarnations: number[];
+
+            /** RawInsertReply sequences. */
+            sequences: number[];
+
+            /**
+             * Encodes the specified RawInsertReply message. Does not implicitly {@link basekv.v1.RawInsertReply.verify|verify} messages.
+             * @param message RawInsertReply message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.RawInsertReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RawInsertReply message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.RawInsertReply & basekv.v1.RawInsertReply.$Shape} RawInsertReply
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.RawInsertReply & basekv.v1.RawInsertReply.$Shape;
+        }
+
+        namespace RawInsertReply {
+
+            /** Properties of a RawInsertReply. */
+            interface $Properties {
+
+                /** RawInsertReply results */
+                results?: (basekv.v1.InboxResult[]|null);
+
+                /** RawInsertReply incarnations */
+                incarnations?: (number[]|null);
+
+                /** RawInsertReply sequences */
+                sequences?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RawInsertReply. */
+            type $Shape = basekv.v1.RawInsertReply.$Properties;
         }
 
         /**
@@ -14483,6 +14582,9 @@ export namespace basekv {
             /** DeliverRequest nowMs. */
             nowMs: number;
 
+            /** DeliverRequest knownEnd. */
+            knownEnd: number;
+
             /** DeliverRequest callerMs. */
             callerMs: number;
 
@@ -14536,6 +14638,9 @@ export namespace basekv {
 
                 /** DeliverRequest nowMs */
                 nowMs?: (number|null);
+
+                /** DeliverRequest knownEnd */
+                knownEnd?: (number|null);
 
                 /** DeliverRequest callerMs */
                 callerMs?: (number|null);

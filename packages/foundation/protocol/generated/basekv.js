@@ -11535,6 +11535,7 @@ export const basekv = $root.basekv = (() => {
             Session.prototype.qos0 = null;
             Session.prototype.qos12 = null;
             Session.prototype.endedMs = 0;
+            Session.prototype.allowsBacklog = false;
 
             Session.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11569,6 +11570,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.Queue.encode(message.qos12, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs") && (typeof message.endedMs === "object" ? message.endedMs.low || message.endedMs.high : message.endedMs !== 0))
                     writer.uint32(104).uint64(message.endedMs);
+                if (message.allowsBacklog != null && $Object.hasOwnProperty.call(message, "allowsBacklog") && message.allowsBacklog !== false)
+                    writer.uint32(112).bool(message.allowsBacklog);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11708,6 +11711,15 @@ export const basekv = $root.basekv = (() => {
                                 message.endedMs = value;
                             else
                                 delete message.endedMs;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.allowsBacklog = value;
+                            else
+                                delete message.allowsBacklog;
                             continue;
                         }
                     }
@@ -12076,6 +12088,7 @@ export const basekv = $root.basekv = (() => {
             AttachRequest.prototype.nowMs = 0;
             AttachRequest.prototype.expiresAttached = false;
             AttachRequest.prototype.rewrites = false;
+            AttachRequest.prototype.allowsBacklog = false;
             AttachRequest.prototype.callerMs = 0;
             AttachRequest.prototype.defaults = null;
 
@@ -12106,6 +12119,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(72).bool(message.expiresAttached);
                 if (message.rewrites != null && $Object.hasOwnProperty.call(message, "rewrites") && message.rewrites !== false)
                     writer.uint32(80).bool(message.rewrites);
+                if (message.allowsBacklog != null && $Object.hasOwnProperty.call(message, "allowsBacklog") && message.allowsBacklog !== false)
+                    writer.uint32(88).bool(message.allowsBacklog);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.defaults != null && $Object.hasOwnProperty.call(message, "defaults"))
@@ -12231,6 +12246,15 @@ export const basekv = $root.basekv = (() => {
                                 message.rewrites = value;
                             else
                                 delete message.rewrites;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.allowsBacklog = value;
+                            else
+                                delete message.allowsBacklog;
                             continue;
                         }
                     case 14: {
@@ -13283,6 +13307,7 @@ export const basekv = $root.basekv = (() => {
             InsertTarget.prototype.client = "";
             InsertTarget.prototype.messages = $util.emptyArray;
             InsertTarget.prototype.filter = "";
+            InsertTarget.prototype.hasAlternative = false;
 
             InsertTarget.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13297,6 +13322,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(18).uint32s(message.messages);
                 if (message.filter != null && $Object.hasOwnProperty.call(message, "filter") && message.filter !== "")
                     writer.uint32(26).string(message.filter);
+                if (message.hasAlternative != null && $Object.hasOwnProperty.call(message, "hasAlternative") && message.hasAlternative !== false)
+                    writer.uint32(32).bool(message.hasAlternative);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13360,6 +13387,15 @@ export const basekv = $root.basekv = (() => {
                                 message.filter = value;
                             else
                                 delete message.filter;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasAlternative = value;
+                            else
+                                delete message.hasAlternative;
                             continue;
                         }
                     }
@@ -13842,6 +13878,15 @@ export const basekv = $root.basekv = (() => {
             FetchReply.prototype.messages = $util.emptyArray;
             FetchReply.prototype.isEnd = false;
             FetchReply.prototype.nowMs = 0;
+            FetchReply.prototype.queueEnd = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FetchReply.prototype, "_queueEnd", {
+                get: $util.oneOfGetter($oneOfFields = ["queueEnd"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             FetchReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13859,6 +13904,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(24).bool(message.isEnd);
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(32).uint64(message.nowMs);
+                if (message.queueEnd != null && $Object.hasOwnProperty.call(message, "queueEnd"))
+                    writer.uint32(40).uint64(message.queueEnd);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13925,6 +13972,13 @@ export const basekv = $root.basekv = (() => {
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.queueEnd = toNumber(reader.uint64());
+                            message._queueEnd = "queueEnd";
                             continue;
                         }
                     }
@@ -21413,6 +21467,7 @@ export const basekv = $root.basekv = (() => {
             RawInsertRequest.prototype.queueMax = 0;
             RawInsertRequest.prototype.nowMs = 0;
             RawInsertRequest.prototype.expirySeconds = 0;
+            RawInsertRequest.prototype.backlogBytesMax = 0;
             RawInsertRequest.prototype.callerMs = 0;
             RawInsertRequest.prototype.defaults = null;
 
@@ -21439,6 +21494,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(48).uint64(message.nowMs);
                 if (message.expirySeconds != null && $Object.hasOwnProperty.call(message, "expirySeconds") && message.expirySeconds !== 0)
                     writer.uint32(56).uint32(message.expirySeconds);
+                if (message.backlogBytesMax != null && $Object.hasOwnProperty.call(message, "backlogBytesMax") && (typeof message.backlogBytesMax === "object" ? message.backlogBytesMax.low || message.backlogBytesMax.high : message.backlogBytesMax !== 0))
+                    writer.uint32(104).uint64(message.backlogBytesMax);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.defaults != null && $Object.hasOwnProperty.call(message, "defaults"))
@@ -21537,6 +21594,15 @@ export const basekv = $root.basekv = (() => {
                                 delete message.expirySeconds;
                             continue;
                         }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.backlogBytesMax = value;
+                            else
+                                delete message.backlogBytesMax;
+                            continue;
+                        }
                     case 14: {
                             if (wireType !== 0)
                                 break;
@@ -21570,6 +21636,130 @@ export const basekv = $root.basekv = (() => {
             };
 
             return RawInsertRequest;
+        })();
+
+        v1.RawInsertReply = (function() {
+
+            const RawInsertReply = function (properties) {
+                this.results = [];
+                this.incarnations = [];
+                this.sequences = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RawInsertReply.prototype.results = $util.emptyArray;
+            RawInsertReply.prototype.incarnations = $util.emptyArray;
+            RawInsertReply.prototype.sequences = $util.emptyArray;
+
+            RawInsertReply.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.results != null && message.results.length)
+                    writer.uint32(10).int32s(message.results);
+                if (message.incarnations != null && message.incarnations.length)
+                    writer.uint32(18).doubles(message.incarnations);
+                if (message.sequences != null && message.sequences.length)
+                    writer.uint32(26).doubles(message.sequences);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RawInsertReply.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.RawInsertReply();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.results && message.results.length))
+                                    message.results = [];
+                                reader.int32s(message.results);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.results && message.results.length))
+                                message.results = [];
+                            message.results.push(reader.int32());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.incarnations && message.incarnations.length))
+                                    message.incarnations = [];
+                                reader.doubles(message.incarnations);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.incarnations && message.incarnations.length))
+                                message.incarnations = [];
+                            message.incarnations.push(reader.double());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.sequences && message.sequences.length))
+                                    message.sequences = [];
+                                reader.doubles(message.sequences);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.sequences && message.sequences.length))
+                                message.sequences = [];
+                            message.sequences.push(reader.double());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RawInsertReply;
         })();
 
         v1.MessageHead = (function() {
@@ -22446,6 +22636,7 @@ export const basekv = $root.basekv = (() => {
             DeliverRequest.prototype.from = 0;
             DeliverRequest.prototype.limit = 0;
             DeliverRequest.prototype.nowMs = 0;
+            DeliverRequest.prototype.knownEnd = 0;
             DeliverRequest.prototype.callerMs = 0;
 
             DeliverRequest.encode = function (message, writer, _depth) {
@@ -22473,6 +22664,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(64).uint32(message.limit);
                 if (message.nowMs != null && $Object.hasOwnProperty.call(message, "nowMs") && (typeof message.nowMs === "object" ? message.nowMs.low || message.nowMs.high : message.nowMs !== 0))
                     writer.uint32(72).uint64(message.nowMs);
+                if (message.knownEnd != null && $Object.hasOwnProperty.call(message, "knownEnd") && (typeof message.knownEnd === "object" ? message.knownEnd.low || message.knownEnd.high : message.knownEnd !== 0))
+                    writer.uint32(80).uint64(message.knownEnd);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
                     writer.uint32(112).uint64(message.callerMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -22594,6 +22787,15 @@ export const basekv = $root.basekv = (() => {
                                 message.nowMs = value;
                             else
                                 delete message.nowMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.knownEnd = value;
+                            else
+                                delete message.knownEnd;
                             continue;
                         }
                     case 14: {

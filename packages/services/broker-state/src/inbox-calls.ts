@@ -61,6 +61,9 @@ export const deliveryCalls = {
 /** Queued messages get packet identifiers up to this one, unless it is taken. Brokers use the rest. */
 export const QUEUED_ID_MAX = 32_767
 
+/** The packet identifier of a queued message, unless an earlier message still has it. */
+export const usualIdOf = (sequence: number): number => (sequence % QUEUED_ID_MAX) + 1
+
 /** Multi-client and internal commands. */
 export const InboxCommand = { insert: 6, clear: 14, expire: 15, insertOnce: 16 } as const
 /** Queries about all clients of a tenant. */

@@ -48,6 +48,14 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
   readonly targets?: InsertTarget[] | null
 }
 
+/** What became of one target's messages. */
+export interface Inserted {
+  readonly result: v1.InboxResult
+  /** Of the session. It is 0 if the range has not reported where the first message was queued. */
+  readonly incarnation: number
+  readonly sequence: number
+}
+
 /** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
 export const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof KvError && (thrown.code === 'Unimplemented' || thrown.reason === 'unknownKind')
@@ -104,21 +112,33 @@ export class Inboxes {
   }
 
   /** Enqueues messages. Targets with an `id` are deduplicated by ranges at feature level 2. */
-  async insert({ targets, ...request }: InsertRequest): Promise<v1.InsertReply.$Properties> {
+  async insert(request: InsertRequest): Promise<v1.InsertReply.$Properties> {
+    return { results: (await this.enqueue(request)).map(({ result }) => result) }
+  }
+
+  /**
+   * Like `insert`, with the positions of the messages.
+   * @internal
+   */
+  async enqueue({ targets, ...request }: InsertRequest): Promise<Inserted[]> {
     const messages = (request.messages ?? []).map((message) => v1.QueuedMessage.encode(message).finish())
     const nowMs = request.nowMs || this.#caller.wallMs()
-    const results = await inParts(targets ?? [], {
+    return inParts(targets ?? [], {
       keyOf: ({ client }) => entityKey(request.tenant ?? '', nameText(client ?? '')),
       boundaryOf: (key) => this.#caller.boundaryOf(key),
       send: async (key, part) => {
         const wanted = part.length === targets?.length ? { messages, targets } : withReferencedMessages(messages, part)
         const body = v1.RawInsertRequest.encode({ ...request, nowMs, ...wanted }).finish()
-        return v1.InsertReply.decode(await this.#insertPart(key, body, part)).results
+        const { results, incarnations, sequences } = v1.RawInsertReply.decode(await this.#insertPart(key, body, part))
+        return results.map((result, at) => ({
+          result,
+          incarnation: incarnations[at] ?? 0,
+          sequence: sequences[at] ?? 0,
+        }))
       },
-      isElsewhere: (result) => result === v1.InboxResult.INBOX_ELSEWHERE,
+      isElsewhere: ({ result }) => result === v1.InboxResult.INBOX_ELSEWHERE,
       bytesOf: (target) => insertedBytes(messages, target),
     })
-    return { results }
   }
 
   async #insertPart(key: Uint8Array, insert: Uint8Array, targets: readonly InsertTarget[]): Promise<Uint8Array> {

@@ -1,4 +1,5 @@
 /** Client library for MQTT broker state: routes, sessions and retained messages. */
+export * from './backlog.ts'
 export * from './in-parts.ts'
 export * from './inbox-calls.ts'
 export * from './inboxes.ts'

@@ -28,6 +28,12 @@ export class Deduplicator {
     return recordToken(seen, id)
   }
 
+  /** Undoes `record` for a message that the session has refused. */
+  forget(session: SessionKeys, { publisher, token }: PublishId): void {
+    const seen = this.#load(session.seenTokens(bucketOf(publisher))).get(publisher)
+    if (seen) seen.tokens = seen.tokens.filter((one) => one !== token)
+  }
+
   save(): void {
     for (const [key, bucket] of this.#buckets) {
       const publishers = [...bucket].slice(-BUCKET_PUBLISHERS).map(([publisher, seen]) => ({ publisher, ...seen }))

@@ -15,6 +15,7 @@ export interface Fetched {
   readonly messages: readonly StoredMessage[]
   readonly isEnd: boolean
   readonly nowMs: number
+  readonly queueEnd?: number
 }
 
 /** Tags of `FetchReply.messages` and `QueuedMessage.sequence`. */

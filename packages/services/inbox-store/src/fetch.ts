@@ -4,7 +4,7 @@ import type { RangeReader } from '@base-kv/range/internal'
 import { stateLimits } from '@base-kv/topics/internal'
 import type { Fetched, StoredMessage } from './fetch-reply.ts'
 import { type ClientKeys, numberAtEnd } from './inbox-keys.ts'
-import { isPastExpiry } from './message-queue.ts'
+import { isPastExpiry, markSent } from './message-queue.ts'
 import { isStale, liveSession, type RequestTime } from './session.ts'
 
 const FETCH_MESSAGES = 100
@@ -22,7 +22,10 @@ export async function fetch(
   const contents = keys.contentsOf(session.version.incarnation)
   const { start: first, next, expiresMs } = session[qos0 ? 'qos0' : 'qos12']
   // Clamped, because a key cannot hold a number above 2^53.
-  const from = after == null ? first : Math.min(after + 1, next)
+  const from = after == null ? first : Math.min(Math.max(after + 1, first), next)
+  const done = { result: v1.InboxResult.INBOX_DONE, ...emptyPage, queueEnd: next }
+  if (from === next) return done
+  const sentEnd = qos0 ? 0 : session.sentEnd
   await using view = state.readView()
   await using pages = view.scan('user', {
     ...contents.messagesFrom(qos0, from),
@@ -33,8 +36,15 @@ export async function fetch(
     : () => false
   for (let page = await pages.next(); page.length > 0; page = await pages.next()) {
     const messages: StoredMessage[] = []
-    for (const [key, stored] of page) if (!isExpired(stored)) messages.push({ sequence: numberAtEnd(key), stored })
-    if (messages.length > 0) return { result: v1.InboxResult.INBOX_DONE, messages, isEnd: false, nowMs }
+    for (const [key, stored] of page) {
+      const sequence = numberAtEnd(key)
+      if (sequence < sentEnd) messages.push({ sequence, stored: asSent(stored, sequence) })
+      else if (!isExpired(stored)) messages.push({ sequence, stored })
+    }
+    if (messages.length > 0) return { ...done, messages, isEnd: false }
   }
-  return { result: v1.InboxResult.INBOX_DONE, ...emptyPage }
+  return done
 }
+
+const asSent = (stored: Uint8Array, sequence: number): Uint8Array =>
+  v1.QueuedMessage.encode(markSent(v1.QueuedMessage.decode(stored), sequence)).finish()

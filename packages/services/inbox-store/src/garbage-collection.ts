@@ -5,6 +5,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader, RangeWriter } from '@base-kv/range/internal'
 import type { Pair, RangeView } from '@base-kv/storage/internal'
 import { nameOf, readEntityKey, stateLimits, textOfBytes } from '@base-kv/topics/internal'
+import type { RangeBacklogs } from './backlogs.ts'
 import { ClientKeys, numberAtEnd } from './inbox-keys.ts'
 import { clientsFrom, type FoundClient, recordsOf } from './inbox-queries.ts'
 import { isPastExpiry } from './message-queue.ts'
@@ -15,7 +16,11 @@ const STEP_CLIENTS = 200
 /** Keys deleted by one command. */
 const CLEAR_KEYS = 1_000
 
-export async function findGarbage({ from, nowMs }: v1.SweepRequest, state: RangeReader): Promise<Uint8Array> {
+export async function findGarbage(
+  { from, nowMs }: v1.SweepRequest,
+  state: RangeReader,
+  backlogs: RangeBacklogs,
+): Promise<Uint8Array> {
   const commands: v1.SweepCommand.$Properties[] = []
   const routes: v1.ChangeRoutesRequest.$Properties[] = []
   let next: Uint8Array | null = null
@@ -23,7 +28,7 @@ export async function findGarbage({ from, nowMs }: v1.SweepRequest, state: Range
   await using view = state.readView()
   for await (const found of clientsFrom(view, from, null)) {
     const { entity } = found
-    const garbage = await garbageOf(found, view, nowMs)
+    const garbage = await garbageOf(found, view, nowMs, backlogs)
     if (garbage) commands.push({ key: entity, kind: garbage.kind, body: garbage.body })
     if (garbage?.routes) routes.push(garbage.routes)
     if (++examined < STEP_CLIENTS) continue
@@ -39,7 +44,12 @@ interface Garbage {
   readonly routes?: v1.ChangeRoutesRequest.$Properties | null
 }
 
-async function garbageOf(found: FoundClient, view: RangeView, nowMs: number): Promise<Garbage | null> {
+async function garbageOf(
+  found: FoundClient,
+  view: RangeView,
+  nowMs: number,
+  backlogs: RangeBacklogs,
+): Promise<Garbage | null> {
   const { entity, pairs } = found
   const get = recordsOf(found)
   const text = textOfBytes(entity)
@@ -47,6 +57,7 @@ async function garbageOf(found: FoundClient, view: RangeView, nowMs: number): Pr
   const { tenant, path } = readEntityKey(text)
   const client = nameOf(path)
   const session = readSession(keys, { get })
+  backlogs.note(keys.session, session)
   // A client with a will is connected, even if the session for its incoming packets has expired. Ending that session
   // would delete the will.
   const hasWill = () => get(keys.will) !== undefined
@@ -104,7 +115,7 @@ async function expiredMessages(
   const { start, expiresMs } = isQos0 ? session.qos0 : session.qos12
   if (!isPastExpiry(expiresMs, nowMs)) return []
   const contents = keys.contentsOf(session.version.incarnation)
-  const page = await firstPage(view, contents.messagesFrom(isQos0, start))
+  const page = await firstPage(view, contents.messagesFrom(isQos0, isQos0 ? start : Math.max(start, session.sentEnd)))
   return page.flatMap(([key, value]) =>
     isPastExpiry(v1.MessageHead.decode(value).expiresMs, nowMs) ? [numberAtEnd(key)] : [],
   )

@@ -17,6 +17,7 @@ import {
   featureLevels,
   type RangeReader,
   type RangeWriter,
+  type ResetRange,
   unknownCommand,
   whenLoaded,
 } from '@base-kv/range/internal'
@@ -41,6 +42,7 @@ import {
   tenantKey,
   type TopicLimits,
 } from '@base-kv/topics/internal'
+import { Backlogs, RangeBacklogs } from './backlogs.ts'
 import { deliver } from './deliver.ts'
 import { fetchReply } from './fetch-reply.ts'
 import { fetch } from './fetch.ts'
@@ -54,12 +56,13 @@ import {
   type DropReports,
   expire,
   insert,
+  type InsertDeps,
   update,
 } from './message-commands.ts'
 import { attach, detach, end, subscribe, unsubscribe } from './owner-commands.ts'
 import { deleteIncoming, putIncoming, putWill, takeWill } from './packet-commands.ts'
 import { receive } from './receive.ts'
-import type { InboxDefaults } from './session.ts'
+import { hasBacklogs, type InboxDefaults, readSession } from './session.ts'
 
 const { itemsMax, insertBytesMax } = stateLimits
 
@@ -70,10 +73,10 @@ type ClientRequest = { readonly tenant: string; readonly client: string; readonl
 
 interface Command {
   check(body: Uint8Array, limits: TopicLimits): KvError | null
-  mutate(body: Uint8Array, state: RangeWriter): Uint8Array | KvError
+  mutate(body: Uint8Array, state: RangeWriter, backlogs: RangeBacklogs): Uint8Array | KvError
 }
 
-type Query = (body: Uint8Array, state: RangeReader, clock: Clock) => Promise<Uint8Array>
+type Query = (body: Uint8Array, state: RangeReader, clock: Clock, backlogs: RangeBacklogs) => Promise<Uint8Array>
 
 /** Commands that drain or remove sessions. `update` is a step of delivering a queued message. */
 const FREES_SPACE: ReadonlySet<number> = new Set([
@@ -123,10 +126,10 @@ const queries = new Map<number, Query>([
   [InboxQuery.listSessions, tenantQuery(v1.ListSessionsRequest, v1.ListSessionsReply, listSessions)],
   [
     SWEEP,
-    async (body, state) => {
+    async (body, state, _clock, backlogs) => {
       const request = queryMessage(v1.SweepRequest, body)
       if (!contains(state.boundary, request.from)) throw outsideRange()
-      return findGarbage(request, state)
+      return findGarbage(request, state, backlogs)
     },
   ],
 ])
@@ -167,24 +170,41 @@ export interface InboxDeps {
   /** Counters shared by all ranges that this node leads. */
   readonly dropped?: DroppedMessages
   readonly droppedOldest?: DropReports['droppedOldest']
+  /**
+   * Shared by all replicas on this node. Without it, only `backlogLimits` apply.
+   * @internal
+   */
+  readonly backlogs?: Backlogs
 }
 
 export class InboxCoprocessor implements Coprocessor {
   readonly #limits: TopicLimits
   readonly #defaults: Uint8Array
   readonly #clock: Clock
-  readonly #reports: DropReports
+  readonly #backlogs: Backlogs
+  readonly #reports: InsertDeps
   #insert: CheckedInsert = { callerMs: 0, bytes: 0 }
 
   constructor(
     { topics, queueMax, subscriptionsMax, incomingMax }: InboxOptions,
-    { clock, dropped = { oldest: 0, newest: 0 }, droppedOldest = () => {} }: InboxDeps,
+    { clock, dropped = { oldest: 0, newest: 0 }, droppedOldest = () => {}, backlogs = new Backlogs() }: InboxDeps,
   ) {
     this.#limits = topics
     // `defaults` has the same field number in every request that carries it.
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
     this.#clock = clock
-    this.#reports = { dropped, droppedOldest }
+    this.#backlogs = backlogs
+    this.#reports = { dropped, droppedOldest, backlogs: new RangeBacklogs(backlogs) }
+  }
+
+  /** @internal */
+  reset(boundary: Boundary, { occasion }: ResetRange): void {
+    this.#reports.backlogs.keepOnly(occasion === 'snapshot' ? null : boundary)
+  }
+
+  /** @internal */
+  close(): void {
+    this.#reports.backlogs.keepOnly(null)
   }
 
   freesSpace(kind: number, body: Uint8Array): boolean {
@@ -207,11 +227,14 @@ export class InboxCoprocessor implements Coprocessor {
     return found ? found.check(body, this.#limits) : unknownKind('inbox.store', 'command', kind)
   }
 
-  complete(kind: number, body: Uint8Array): Uint8Array {
-    if (kind === InboxCommand.insert) return this.#completeInsert(body)
+  complete(kind: number, body: Uint8Array, level = 1): Uint8Array {
+    if (kind === InboxCommand.insert) return this.#completeInsert(body, level)
     if (kind === InboxCommand.insertOnce) {
       const request = v1.InsertOnceRequest.decode(body)
-      return v1.InsertOnceRequest.encode({ ids: request.ids, insert: this.#completeInsert(request.insert) }).finish()
+      return v1.InsertOnceRequest.encode({
+        ids: request.ids,
+        insert: this.#completeInsert(request.insert, level),
+      }).finish()
     }
     const codec = timed.get(kind)
     if (!codec) return body
@@ -231,10 +254,10 @@ export class InboxCoprocessor implements Coprocessor {
     if (kind === InboxCommand.insert || kind === InboxCommand.insertOnce) {
       const once = kind === InboxCommand.insertOnce ? v1.InsertOnceRequest.decode(body) : null
       const reply = insert(v1.RawInsertRequest.decode(once?.insert ?? body), state, this.#reports, once?.ids)
-      return reply instanceof KvError ? reply : v1.InsertReply.encode(reply).finish()
+      return reply instanceof KvError ? reply : v1.RawInsertReply.encode(reply).finish()
     }
     const found = commands.get(kind)
-    if (found) return found.mutate(body, state)
+    if (found) return found.mutate(body, state, this.#reports.backlogs)
     throw unknownCommand(kind)
   }
 
@@ -250,7 +273,7 @@ export class InboxCoprocessor implements Coprocessor {
   async query(kind: number, body: Uint8Array, state: RangeReader): Promise<Uint8Array> {
     const found = queries.get(kind)
     if (!found) throw unknownKind('inbox.store', 'query', kind)
-    return found(body, state, this.#clock)
+    return found(body, state, this.#clock, this.#reports.backlogs)
   }
 
   /** Every broker lists the wills and sessions periodically, to find those of dead brokers. */
@@ -284,9 +307,10 @@ export class InboxCoprocessor implements Coprocessor {
     return checkInsert(request) ?? checkCopies(this.#insert)
   }
 
-  #completeInsert(body: Uint8Array): Uint8Array {
+  #completeInsert(body: Uint8Array, level: number): Uint8Array {
     const { callerMs } = this.#insert
-    const always = v1.RawInsertRequest.encode(twoClocks(callerMs, this.#clock)).finish()
+    const backlogBytesMax = hasBacklogs({ level }) ? this.#backlogs.allowanceBytes : null
+    const always = v1.RawInsertRequest.encode({ ...twoClocks(callerMs, this.#clock), backlogBytesMax }).finish()
     return withDefaults(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), {
       defaults: this.#defaults,
       always,
@@ -311,11 +335,13 @@ function clientCommand<Request extends ClientRequest, Reply>(
       const request = readMessage(decoder, body)
       return request instanceof KvError ? request : (checkClient(request) ?? checkFields(request, limits))
     },
-    mutate(body, state) {
+    mutate(body, state, backlogs) {
       const request = decoder.decode(body)
       const keys = ClientKeys.of(request.tenant, request.client)
       if (!contains(state.boundary, keys.entity)) return outsideRange()
-      return reply.encode(run(request, keys, state)).finish()
+      const encoded = reply.encode(run(request, keys, state)).finish()
+      if (backlogs.has(keys.session)) backlogs.noteAfterCommit(keys.session, readSession(keys, state), state)
+      return encoded
     },
   }
   return [kind, command]

@@ -4,13 +4,14 @@ import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { outsideRange } from '@base-kv/serving/internal'
 import { pathOf, textOfBytes } from '@base-kv/topics/internal'
+import type { RangeBacklogs } from './backlogs.ts'
 import { Deduplicator } from './deduplicator.ts'
 import { ClientKeys } from './inbox-keys.ts'
 import { type EncodedMessage, MessageQueue, parseHead } from './message-queue.ts'
 import { OpenSession, openSession } from './open-session.ts'
 import { createSession } from './owner-commands.ts'
 import { encodeSession } from './session-record.ts'
-import { isStale, liveSession, type Session, touch } from './session.ts'
+import { hasBacklogs, isStale, liveSession, type Session, touch } from './session.ts'
 
 /** The most messages that one commit removes. */
 const COMMIT_STEP = 1_000
@@ -29,6 +30,10 @@ export interface DropReports {
   readonly droppedOldest: (tenant: string, client: string, count: number) => void
 }
 
+export interface InsertDeps extends DropReports {
+  readonly backlogs: RangeBacklogs
+}
+
 /**
  * Stores the messages without re-encoding them. Only the leader reports dropped messages.
  * @returns BadVersion if the first target is outside the range
@@ -36,22 +41,34 @@ export interface DropReports {
 export function insert(
   request: v1.RawInsertRequest,
   state: RangeWriter,
-  { dropped, droppedOldest }: DropReports,
+  { dropped, droppedOldest, backlogs }: InsertDeps,
   ids: readonly v1.PublishId.$Properties[] = [],
-): v1.InsertReply.$Properties | KvError {
+): v1.RawInsertReply.$Properties | KvError {
   const counts: DroppedMessages = { oldest: 0, newest: 0 }
   const parsed = request.messages.map(parseHead)
   const lostOldest = new Map<string, number>()
-  const insertion = { request, parsed, state, dropped: counts, lostOldest, seen: new Deduplicator(state) }
+  const seen = new Deduplicator(state)
+  const insertion: Insertion = {
+    request,
+    parsed,
+    state,
+    dropped: counts,
+    lostOldest,
+    seen,
+    long: new Map(),
+    places: null,
+  }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
   for (const target of request.targets) {
     const keys = ClientKeys.of(request.tenant, target.client ?? '')
     const isLocal = isInRange(keys.session)
     if (!isLocal && results.length === 0) return outsideRange()
-    results.push(isLocal ? insertOne(target, keys, insertion, ids[results.length]) : INBOX_ELSEWHERE)
+    const at = results.length
+    results.push(isLocal ? insertOne(at, keys, insertion, ids[at]) : INBOX_ELSEWHERE)
   }
-  insertion.seen.save()
+  seen.save()
+  for (const [key, session] of insertion.long) backlogs.noteAfterCommit(key, session, state)
   if (counts.oldest + counts.newest > 0) {
     state.afterCommit(({ isLeader }) => {
       if (!isLeader) return
@@ -60,7 +77,7 @@ export function insert(
       for (const [client, count] of lostOldest) droppedOldest(request.tenant, client, count)
     })
   }
-  return { results }
+  return { results, ...insertion.places }
 }
 
 interface Insertion {
@@ -71,35 +88,48 @@ interface Insertion {
   /** The number of oldest messages that were dropped, by client. */
   readonly lostOldest: Map<string, number>
   readonly seen: Deduplicator
+  /** The sessions that have a backlog, by their keys. */
+  readonly long: Map<string, Session>
+  /** See `RawInsertReply`. */
+  places: { readonly incarnations: number[]; readonly sequences: number[] } | null
 }
 
 const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dropped
 
 function insertOne(
-  { client, messages, filter }: v1.InsertTarget.$Properties,
+  index: number,
   keys: ClientKeys,
-  { request, parsed, state, dropped, lostOldest, seen }: Insertion,
-  id: v1.PublishId.$Properties | undefined,
+  insertion: Insertion,
+  given: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
-  const { nowMs, create } = request
+  const { request, parsed, state, dropped, lostOldest, seen } = insertion
+  const { create, targets } = request
+  const { client, messages, filter, hasAlternative } = targets[index] ?? {}
   const open =
     openSession(keys, state, request) ?? (create ? new OpenSession(createSession(request, keys, state), keys) : null)
   if (open === null) return NO_SESSION
   const { session, contents } = open
   // The route has outlived its subscription.
   if (filter && state.get(contents.subscription(pathOf(filter))) === undefined) return ABSENT
-  if (
-    id?.publisher &&
-    !seen.record(contents, { publisher: id.publisher, token: id.token ?? 0, floor: id.floor ?? 0 })
-  ) {
-    return INBOX_DONE
-  }
+  const id = given?.publisher ? { publisher: given.publisher, token: given.token ?? 0, floor: given.floor ?? 0 } : null
+  if (id && !seen.record(contents, id)) return INBOX_DONE
   const before = droppedOf(session)
+  const sequence = session.qos12.next
+  const isKept = Boolean(hasAlternative) && hasBacklogs(state)
   let result: v1.InboxResult = INBOX_DONE
   for (const at of messages ?? []) {
     const one = parsed[at]
-    if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, nowMs)) result = LIMIT_REACHED
+    if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, request, isKept)) result = LIMIT_REACHED
   }
+  if (session.qos12.next === sequence) {
+    // Otherwise a retransmission would be answered as if the queue had the message.
+    if (id && result === LIMIT_REACHED && hasBacklogs(state)) seen.forget(contents, id)
+  } else if (session.allowsBacklog) {
+    const places = (insertion.places ??= { incarnations: targets.map(() => 0), sequences: targets.map(() => 0) })
+    places.incarnations[index] = session.version.incarnation
+    places.sequences[index] = sequence
+  }
+  if (session.qos12.count > session.queueMax) insertion.long.set(keys.session, session)
   const count = droppedOf(session) - before
   dropped[session.dropOldest ? 'oldest' : 'newest'] += count
   if (session.dropOldest && count > 0) lostOldest.set(client ?? '', (lostOldest.get(client ?? '') ?? 0) + count)
@@ -122,7 +152,7 @@ export function update(
   state: RangeWriter,
 ): v1.MessageReply.$Properties {
   const { broker, brokerCounter, packet, ownId } = request
-  return withQueue(request, { keys, state }, (queue) => {
+  return withQueue(request, { keys, state }, (queue, session) => {
     const message = broker ? queue.find(broker, brokerCounter) : queue.findById(request.messageId)
     const messageId = ownId ? queue.freeId(request.messageId, message?.sequence) : request.messageId
     if (messageId === null) return { result: LIMIT_REACHED }
@@ -130,6 +160,8 @@ export function update(
     queue.assignId(message, messageId)
     if (packet != null) message.packet = packet
     queue.replace(message)
+    // It holds the size of the queue.
+    if (hasBacklogs(state)) state.put(keys.session, encodeSession(session))
     return { result: INBOX_DONE, message }
   })
 }

@@ -2,15 +2,18 @@
  * A session has two queues: one for QoS 0 and one for QoS 1 and 2. Each message is a separate record, so messages can
  * be removed in any order. The second queue is also indexed by origin and by packet identifier.
  */
+import { acceptsBacklog, backlogLimits, QUEUED_ID_MAX, usualIdOf } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { byteText, textOfBytes } from '@base-kv/topics/internal'
 import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
-import type { Queue, Session } from './session.ts'
+import { hasBacklogs, type Queue, type Session } from './session.ts'
 
 /** How many of its oldest messages a full queue checks for expiry. */
 const EXPIRED_STEP = 1_000
+/** The same for a backlog that is longer than that. Its check is incomplete, and so is repeated for every new message. */
+const BACKLOG_EXPIRED_STEP = 16
 /** How many unused sequence numbers one removal skips to advance the start of the queue. */
 const GAP_STEP = 1_000
 
@@ -33,12 +36,25 @@ export interface EncodedMessage {
   readonly encoded: Uint8Array
 }
 
+/** A message that was read from a queue. */
+type ReadMessage = v1.QueuedMessage & { readonly storedBytes: number }
+
 export function parseHead(encoded: Uint8Array): EncodedMessage {
   const { qos, broker, brokerCounter, expiresMs } = v1.MessageHead.decode(encoded)
   const isQos0 = qos === 0
   const origin = isQos0 || broker.length === 0 ? '' : originText(textOfBytes(broker), brokerCounter)
   return { isQos0, origin, expiresMs, encoded }
 }
+
+/** A message below `Session.sentEnd` has a packet identifier, and no longer expires [MQTT-3.3.2-5], [MQTT-4.3.3-7]. */
+export function markSent(message: v1.QueuedMessage, sequence: number): v1.QueuedMessage {
+  message.messageId ??= usualIdOf(sequence)
+  message.expiresMs = 0
+  return message
+}
+
+/** What decides whether a queue has room, besides the session. */
+export type Admission = Pick<v1.RawInsertRequest, 'nowMs' | 'backlogBytesMax'>
 
 export class MessageQueue {
   readonly #session: Session
@@ -57,40 +73,49 @@ export class MessageQueue {
     this.#state = state
   }
 
-  /** @returns false if the queue was full and the new message was dropped */
-  add({ origin, expiresMs, encoded }: EncodedMessage, nowMs: number): boolean {
+  /**
+   * @param hasAlternative a refusal does not lose the message
+   * @returns false if the queue was full and has refused the message
+   */
+  add({ origin, expiresMs, encoded }: EncodedMessage, admission: Admission, hasAlternative: boolean): boolean {
     const queue = this.#queue
-    const { queueMax, dropOldest } = this.#session
-    if (queue.count >= queueMax) this.#dropExpired(nowMs)
-    if (queue.count >= queueMax) {
-      queue.dropped++
+    const { dropOldest } = this.#session
+    if (this.#isFull(admission)) this.#dropExpired(admission.nowMs)
+    if (this.#isFull(admission)) {
+      if (dropOldest || !hasAlternative) queue.dropped++
       if (!dropOldest) return false
       this.#dropFirst()
     }
     const sequence = queue.next++
     queue.count++
+    this.#countBytes(encoded.length)
     if (expiresMs > 0 && (queue.expiresMs === 0 || expiresMs < queue.expiresMs)) queue.expiresMs = expiresMs
     this.#state.put(this.#keys.message(this.#isQos0, sequence), encoded)
     if (!this.#isQos0) this.#origins.add(sequence, origin)
     return true
   }
 
-  get(sequence: number): v1.QueuedMessage | null {
+  get(sequence: number): ReadMessage | null {
     const value = this.#state.get(this.#keys.message(this.#isQos0, sequence))
-    return value === undefined ? null : Object.assign(v1.QueuedMessage.decode(value), { sequence })
+    if (value === undefined) return null
+    const message = Object.assign(v1.QueuedMessage.decode(value), { sequence, storedBytes: value.length })
+    if (!this.#isQos0 && sequence < this.#session.sentEnd) markSent(message, sequence)
+    return message
   }
 
-  replace(message: v1.QueuedMessage): void {
-    const { sequence, ...rest } = message
-    this.#state.put(this.#keys.message(this.#isQos0, sequence), v1.QueuedMessage.encode(rest).finish())
+  replace(message: ReadMessage): void {
+    const { sequence, storedBytes, ...rest } = message
+    const encoded = v1.QueuedMessage.encode(rest).finish()
+    this.#countBytes(encoded.length - storedBytes)
+    this.#state.put(this.#keys.message(this.#isQos0, sequence), encoded)
   }
 
-  remove(message: v1.QueuedMessage): void {
-    const { sequence, messageId } = message
+  remove({ sequence, messageId, storedBytes }: ReadMessage): void {
     const queue = this.#queue
     this.#state.delete(this.#keys.message(this.#isQos0, sequence))
     if (messageId != null) this.#unindexId(messageId, sequence)
     queue.count--
+    this.#countBytes(queue.count === 0 ? -Infinity : -storedBytes)
     if (queue.count === 0) {
       queue.start = queue.next
       queue.expiresMs = 0
@@ -125,7 +150,7 @@ export class MessageQueue {
   }
 
   /** Looks a message up by origin. */
-  find(broker: string, counter: number): v1.QueuedMessage | null {
+  find(broker: string, counter: number): ReadMessage | null {
     for (const sequence of this.#origins.find(originText(byteText(broker), counter))) {
       const message = this.get(sequence)
       if (message?.broker === broker && message.brokerCounter === counter) return message
@@ -134,8 +159,8 @@ export class MessageQueue {
   }
 
   /** The oldest message with this packet identifier. */
-  findById(messageId: number): v1.QueuedMessage | null {
-    const [first] = this.#sequencesWithId(messageId)
+  findById(messageId: number): ReadMessage | null {
+    const [first] = this.#holdersOf(messageId)
     return first === undefined ? null : this.get(first)
   }
 
@@ -147,7 +172,7 @@ export class MessageQueue {
   freeId(preferred: number, sequence?: number): number | null {
     let id = preferred
     for (let left = ID_PROBES; left > 0; left--) {
-      if (this.#sequencesWithId(id).every((one) => one === sequence)) return id
+      if (this.#holdersOf(id).every((one) => one === sequence)) return id
       id = ((id + ID_STRIDE - 1) % ID_MAX) + 1
     }
     return null
@@ -161,6 +186,19 @@ export class MessageQueue {
     this.#state.put(this.#keys.idIndex(messageId), v1.StoredPlaces.encode({ sequences }).finish())
   }
 
+  #isFull({ nowMs, backlogBytesMax }: Admission): boolean {
+    const session = this.#session
+    const { count } = this.#queue
+    if (count < session.queueMax) return false
+    const hasRoom = count < backlogLimits.messagesMax && session.queuedBytes < backlogBytesMax
+    return this.#isQos0 || !hasRoom || !acceptsBacklog(session, nowMs)
+  }
+
+  #countBytes(change: number): void {
+    const session = this.#session
+    if (!this.#isQos0 && hasBacklogs(this.#state)) session.queuedBytes = Math.max(0, session.queuedBytes + change)
+  }
+
   /**
    * Removes an expired message from among the oldest, so that no unexpired one is dropped instead. It removes only one,
    * so a fast clock loses no more messages than the full queue would.
@@ -168,7 +206,8 @@ export class MessageQueue {
   #dropExpired(nowMs: number): void {
     const queue = this.#queue
     if (!isPastExpiry(queue.expiresMs, nowMs)) return
-    const end = Math.min(queue.start + EXPIRED_STEP, queue.next)
+    const isLong = this.#session.allowsBacklog && queue.count > Math.max(EXPIRED_STEP, this.#session.queueMax)
+    const end = Math.min(queue.start + (isLong ? BACKLOG_EXPIRED_STEP : EXPIRED_STEP), queue.next)
     let expiresMs = 0
     for (let sequence = queue.start; sequence < end; sequence++) {
       const message = this.get(sequence)
@@ -191,13 +230,25 @@ export class MessageQueue {
     }
   }
 
+  /** The messages with this identifier, oldest first. Those that only the cursor marks as sent are not in the index. */
+  #holdersOf(messageId: number): readonly number[] {
+    const holders = new Set(this.#sequencesWithId(messageId))
+    const { start } = this.#queue
+    const first = start + ((messageId - usualIdOf(start) + QUEUED_ID_MAX) % QUEUED_ID_MAX)
+    for (let sequence = first; sequence < this.#session.sentEnd; sequence += QUEUED_ID_MAX)
+      if (this.get(sequence)?.messageId === messageId) holders.add(sequence)
+    return [...holders].sort((a, b) => a - b)
+  }
+
   #sequencesWithId(messageId: number): readonly number[] {
     const value = this.#state.get(this.#keys.idIndex(messageId))
     return value === undefined ? [] : v1.StoredPlaces.decode(value).sequences
   }
 
   #unindexId(messageId: number, sequence: number): void {
-    const sequences = this.#sequencesWithId(messageId).filter((one) => one !== sequence)
+    const indexed = this.#sequencesWithId(messageId)
+    if (indexed.length === 0) return
+    const sequences = indexed.filter((one) => one !== sequence)
     const key = this.#keys.idIndex(messageId)
     if (sequences.length === 0) this.#state.delete(key)
     else this.#state.put(key, v1.StoredPlaces.encode({ sequences }).finish())

@@ -7,6 +7,7 @@ import { encodeSession } from './session-record.ts'
 import {
   defaultsOf,
   endedSession,
+  hasBacklogs,
   hasExpired,
   isStale,
   latestMs,
@@ -22,17 +23,17 @@ import {
 const { INBOX_DONE, NO_SESSION, CONFLICT, LIMIT_REACHED } = v1.InboxResult
 
 export function attach(request: v1.AttachRequest, keys: ClientKeys, state: RangeWriter): v1.SessionReply.$Properties {
-  const { nowMs, clean, broker, dropOldest, expirySeconds, queueMax, expiresAttached } = request
+  const { nowMs, clean, broker, dropOldest, expirySeconds, expiresAttached } = request
+  const allowsBacklog = (request.allowsBacklog && hasBacklogs(state)) || null
+  const queueMax = request.queueMax || defaultsOf(request).queueMax
   const live = clean ? null : liveSession(keys, state, request)
-  const session =
-    live ??
-    newSession(readSession(keys, state), { nowMs, expirySeconds, queueMax: queueMax || defaultsOf(request).queueMax })
+  const session = live ?? newSession(readSession(keys, state), { nowMs, expirySeconds, queueMax })
   if (live) {
     session.version.mod++
     session.expirySeconds = expirySeconds
-    if (queueMax > 0) session.queueMax = queueMax
+    if (request.queueMax > 0 || allowsBacklog) session.queueMax = queueMax
   } else state.delete(keys.will)
-  Object.assign(session, { broker, dropOldest, detachedMs: expiresAttached ? latestMs(request) : 0 })
+  Object.assign(session, { broker, dropOldest, allowsBacklog, detachedMs: expiresAttached ? latestMs(request) : 0 })
   state.put(keys.session, encodeSession(session))
   return { result: INBOX_DONE, session }
 }

@@ -40,9 +40,19 @@ export interface Session {
   /** The incomplete page of the index in origins.ts. `originsFrom` is the first stored page. */
   readonly origins: number[]
   originsFrom: number
+  /** See `AttachRequest`. Never false, because a reply must not have the field below feature level 5. */
+  allowsBacklog: true | null
+  /** The size of the QoS 1 and 2 messages, except those that were queued below feature level 5. */
+  queuedBytes: number
+  /** The delivery of all QoS 1 and 2 messages below this sequence number has begun. */
+  sentEnd: number
 }
 
 const FORMAT = 1
+/** Only for a session that uses feature level 5. Two more float64s follow the broker name. */
+const BACKLOG_FORMAT = 2
+const BACKLOG_BYTES = 2 * 8
+const ALLOWS_BACKLOG = 2
 const DROP_OLDEST = 1
 
 /** Layout: format, flags, origin count, four uint32s, seven float64s, two queues, origins, broker name. */
@@ -57,9 +67,10 @@ const scratch = Buffer.alloc(ORIGINS + 4 * 255)
 const view = new DataView(scratch.buffer, scratch.byteOffset, scratch.length)
 
 export function encodeSession(session: Session): Uint8Array {
-  const { version, broker, origins } = session
-  scratch[0] = FORMAT
-  scratch[1] = session.dropOldest ? DROP_OLDEST : 0
+  const { version, broker, origins, allowsBacklog, queuedBytes, sentEnd } = session
+  const isExtended = allowsBacklog || queuedBytes + sentEnd > 0
+  scratch[0] = isExtended ? BACKLOG_FORMAT : FORMAT
+  scratch[1] = (session.dropOldest ? DROP_OLDEST : 0) | (allowsBacklog ? ALLOWS_BACKLOG : 0)
   scratch[2] = origins.length
   view.setUint32(UINTS, session.expirySeconds)
   view.setUint32(UINTS + 4, session.queueMax)
@@ -76,14 +87,21 @@ export function encodeSession(session: Session): Uint8Array {
   encodeQueue(QUEUES + QUEUE_BYTES, session.qos12)
   for (let at = 0; at < origins.length; at++) view.setUint32(ORIGINS + 4 * at, origins[at] as number)
   const name = ORIGINS + 4 * origins.length
-  const record = Buffer.allocUnsafe(name + Buffer.byteLength(broker))
+  const nameEnd = name + Buffer.byteLength(broker)
+  const record = Buffer.allocUnsafe(nameEnd + (isExtended ? BACKLOG_BYTES : 0))
   scratch.copy(record, 0, 0, name)
   record.write(broker, name)
+  if (isExtended) record.writeDoubleBE(sentEnd, record.writeDoubleBE(queuedBytes, nameEnd))
   return record
 }
 
 export function decodeSession(record: Uint8Array): Session {
-  if (record[0] !== FORMAT) throw otherFormat('a session', record[0] ?? 0, FORMAT)
+  const isExtended = record[0] === BACKLOG_FORMAT
+  if (record[0] !== FORMAT && !isExtended) throw otherFormat('a session', record[0] ?? 0, BACKLOG_FORMAT)
+  const nameEnd = record.length - (isExtended ? BACKLOG_BYTES : 0)
+  scratch.set(record.subarray(nameEnd))
+  const [queuedBytes, sentEnd] = isExtended ? [view.getFloat64(0), view.getFloat64(8)] : [0, 0]
+  const flags = record[1] ?? 0
   scratch.set(record.length > scratch.length ? record.subarray(0, scratch.length) : record)
   const origins: number[] = []
   const name = ORIGINS + 4 * (record[2] ?? 0)
@@ -93,9 +111,9 @@ export function decodeSession(record: Uint8Array): Session {
     createdMs: view.getFloat64(FLOATS + 16),
     detachedMs: view.getFloat64(FLOATS + 24),
     expirySeconds: view.getUint32(UINTS),
-    broker: textOf(textOfBytes(record, name)),
+    broker: textOf(textOfBytes(record.subarray(name, nameEnd))),
     queueMax: view.getUint32(UINTS + 4),
-    dropOldest: record[1] === DROP_OLDEST,
+    dropOldest: (flags & DROP_OLDEST) !== 0,
     subscriptions: view.getUint32(UINTS + 8),
     subscriptionsAboveQos0: view.getUint32(UINTS + 12),
     stamp: view.getFloat64(FLOATS + 40),
@@ -104,6 +122,9 @@ export function decodeSession(record: Uint8Array): Session {
     endedMs: view.getFloat64(FLOATS + 32),
     origins,
     originsFrom: view.getFloat64(FLOATS + 48),
+    allowsBacklog: flags & ALLOWS_BACKLOG ? true : null,
+    queuedBytes,
+    sentEnd,
   }
 }
 

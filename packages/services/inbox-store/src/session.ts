@@ -1,6 +1,7 @@
 /** The life cycle of a session: creation, expiry and version checks. */
 import { INCARNATIONS_PER_MS, isSessionExpired } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import { featureLevels, type RangeWriter } from '@base-kv/range/internal'
 import type { ClientKeys } from './inbox-keys.ts'
 import { decodeSession, type Queue, type Session } from './session-record.ts'
 
@@ -32,6 +33,8 @@ export interface State {
   /** @param key in Latin-1 */
   get(key: string): Uint8Array | undefined
 }
+
+export const hasBacklogs = ({ level = 1 }: Pick<RangeWriter, 'level'>): boolean => level >= featureLevels.backlogs
 
 const emptyQueue = (): Queue => ({ start: 0, next: 0, count: 0, dropped: 0, expiresMs: 0 })
 
@@ -98,6 +101,9 @@ export function newSession(before: Session | null, { nowMs, queueMax, expirySeco
     endedMs: 0,
     origins: [],
     originsFrom: 0,
+    allowsBacklog: null,
+    queuedBytes: 0,
+    sentEnd: 0,
   }
 }
 

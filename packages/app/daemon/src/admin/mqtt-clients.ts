@@ -1,6 +1,6 @@
 /** Finds MQTT clients for an operator. A client's stored session, clean or not, names the broker to ask. */
 import { KvError, prefixEnd, type Timers } from '@base-kv/base/internal'
-import { type Inboxes, isCleanSession, subscribedFilter } from '@base-kv/broker-state/internal'
+import { type Inboxes, isCleanSession, queueMaxOf, subscribedFilter } from '@base-kv/broker-state/internal'
 import type { ListedMqttClient, MqttClient, MqttClientPage } from '@base-kv/http/internal'
 import type { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import type { v1 } from '@base-kv/protocol/internal'
@@ -125,7 +125,7 @@ function described(
     filter: subscribedFilter(client, filter ?? ''),
     qos: qos ?? 0,
   }))
-  const { qos12, queueMax } = session
+  const { qos12 } = session
   return {
     client,
     tenant,
@@ -135,7 +135,9 @@ function described(
     connection: connection ? connectionOf(connection) : null,
     subscriptions,
     subscriptionCount: (isClean && connection?.subscriptionCount) || subscriptions.length,
-    queue: isClean ? null : { messages: qos12?.count ?? 0, capacity: queueMax ?? 0, dropped: qos12?.dropped ?? 0 },
+    queue: isClean
+      ? null
+      : { messages: qos12?.count ?? 0, capacity: queueMaxOf(session), dropped: qos12?.dropped ?? 0 },
   }
 }
 

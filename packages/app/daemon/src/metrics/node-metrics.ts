@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { VERSION } from '@base-kv/config/internal'
 import type { MetricFamily } from '@base-kv/http/internal'
-import type { DroppedMessages } from '@base-kv/inbox-store/internal'
+import type { Backlogs, DroppedMessages } from '@base-kv/inbox-store/internal'
 import type { KvRuntime } from '@base-kv/kv-store/internal'
 import type { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
@@ -37,6 +37,7 @@ export interface MetricSources {
   readonly sweepers: ReadonlyMap<string, Sweeper>
   readonly dropped: DroppedMessages
   readonly overflows: QueueOverflows
+  readonly backlogs: Backlogs
   readonly monitor: HealthMonitor
   readonly balancing: Balancing
   readonly grpcErrors: ErrorCounts
@@ -85,6 +86,7 @@ const componentMetrics = ({
   sweepers,
   dropped,
   overflows,
+  backlogs,
 }: MetricSources): MetricFamily[] => [
   ...ofEach(stores, [
     ['base_kv_ranges', 'Replicas on this node', ({ ranges }) => [...ranges].length],
@@ -152,6 +154,16 @@ const componentMetrics = ({
     readings: Object.entries(dropped).map(([which, value]) => ({ labels: { which }, value })),
   },
   overflows.metric(),
+  ...(storages.has('inbox.store')
+    ? [
+        metric('base_kv_inbox_backlog_bytes', 'Size of the MQTT queues that exceed their queueMax', backlogs.bytes),
+        metric(
+          'base_kv_inbox_backlog_room_bytes',
+          'How much more those queues may take of the disk',
+          backlogs.roomBytes,
+        ),
+      ]
+    : []),
   metric('base_kv_live_programs', 'Subscribers of the Live service on this node', live.joined),
   metric('base_kv_live_dropped_total', 'Live messages dropped for slow subscribers', live.dropped),
   {

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { limits, withResolvers } from '@base-kv/base/internal'
 import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers, schema } from '@base-kv/config/internal'
-import type { DroppedMessages } from '@base-kv/inbox-store/internal'
+import { Backlogs, type DroppedMessages } from '@base-kv/inbox-store/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
@@ -23,6 +23,7 @@ export interface Local extends Core {
   readonly storages: ReadonlyMap<string, Storage>
   readonly dropped: DroppedMessages
   readonly overflows: QueueOverflows
+  readonly backlogs: Backlogs
   readonly startedEmpty: boolean
   /** Resolves during the shutdown that follows an eviction. */
   readonly evictionOutcome: Promise<EvictionOutcome>
@@ -35,6 +36,8 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
   const storages = await openStorages(node)
   const dropped = { oldest: 0, newest: 0 }
   const overflows = new QueueOverflows(log)
+  const inboxStorage = storages.get('inbox.store')
+  const backlogs = new Backlogs(inboxStorage && (() => inboxStorage.space))
   for (const [name, storage] of storages) {
     const store = new Store(storeOptions(node, name, core.cpu), {
       storage,
@@ -45,7 +48,13 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
       transport: core.peers,
       soon: (run) => void setImmediate(run),
       makeCoprocessor: () =>
-        serviceOf(name).makeCoprocessor(config, { clock: clusterClock, dropped, droppedOldest: overflows.report, kv }),
+        serviceOf(name).makeCoprocessor(config, {
+          clock: clusterClock,
+          dropped,
+          droppedOldest: overflows.report,
+          backlogs,
+          kv,
+        }),
       knownEpoch: () => identity.epochOf(name),
       gossipedStores: () =>
         (overlay()?.landscape().stores ?? []).flatMap(({ live, descriptor }) =>
@@ -69,7 +78,7 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
   })
   await resetUnboundStores(storages, (service) => identity.epochOf(service) !== null)
   const startedEmpty = [...stores.values()].every((store) => store.ranges.next().done)
-  return { ...core, storages, dropped, overflows, startedEmpty, evictionOutcome: outcome.promise }
+  return { ...core, storages, dropped, overflows, backlogs, startedEmpty, evictionOutcome: outcome.promise }
 }
 
 /** Opens them concurrently, because each waits for the disk several times. */

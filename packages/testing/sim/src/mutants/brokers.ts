@@ -79,7 +79,7 @@ export const brokersMutants: readonly Mutant[] = [
       {
         package: 'inbox-store',
         file: 'message-queue.ts',
-        find: 'if (queue.count >= queueMax) this.#dropExpired(nowMs)',
+        find: 'if (this.#isFull(admission)) this.#dropExpired(admission.nowMs)',
         replace: '',
       },
     ],

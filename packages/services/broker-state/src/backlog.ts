@@ -1,0 +1,31 @@
+/** A backlog is a session's queue while it holds more than `queueMax` messages. */
+import type { v1 } from '@base-kv/protocol/internal'
+
+/** `messagesMax` and `absenceMs` are part of the log format. */
+export const backlogLimits = {
+  messagesMax: 200_000,
+  bytesMax: 128 * 1024 * 1024,
+  /** How long a backlog may still grow after its client has disconnected. */
+  absenceMs: 600_000,
+} as const
+
+/**
+ * Below feature level 5, a broker adds this to the `queueMax` of a session while its client is connected. No setting allows a
+ * higher `queueMax`, so any broker can tell the configured value from the sum.
+ */
+export const QUEUE_MAX_RAISE = 1_000_000
+
+type Session = Pick<v1.Session.$Properties, 'allowsBacklog' | 'detachedMs' | 'dropOldest' | 'queueMax'>
+
+export const isQueueMaxRaised = ({ queueMax }: Session): boolean => (queueMax ?? 0) > QUEUE_MAX_RAISE
+
+/** The session's `queueMax` as it is configured. */
+export const queueMaxOf = (session: Session): number =>
+  (session.queueMax ?? 0) - (isQueueMaxRaised(session) ? QUEUE_MAX_RAISE : 0)
+
+export const isLongAbsent = ({ detachedMs }: Session, nowMs: number): boolean =>
+  Boolean(detachedMs) && nowMs - (detachedMs ?? 0) >= backlogLimits.absenceMs
+
+/** Whether the session's queue accepts messages beyond `queueMax`, within `backlogLimits` and the room on the disk. */
+export const acceptsBacklog = (session: Session, nowMs: number): boolean =>
+  Boolean(session.allowsBacklog) && !session.dropOldest && !isLongAbsent(session, nowMs)

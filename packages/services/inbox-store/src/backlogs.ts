@@ -1,0 +1,73 @@
+/**
+ * Bounds the disk space of all backlogs on a node. A backlog may grow only while it is smaller than the room that is left, so
+ * the longest ones are refused first. The leader writes that size into each insert, and replicas need not agree on it.
+ *
+ * The sizes are kept in memory. After a start, a replica learns of a backlog from the next message for it, and a leader also
+ * from its next sweep.
+ */
+import { type Boundary, contains } from '@base-kv/base/internal'
+import { backlogLimits } from '@base-kv/broker-state/internal'
+import type { RangeWriter } from '@base-kv/range/internal'
+import type { DiskSpace } from '@base-kv/storage/internal'
+import type { Session } from './session.ts'
+
+const DISK_SHARE = 0.1
+/** Backlogs leave this multiple of the free space at which a node rejects writes, because compactions free space late. */
+const LOW_MARK_FACTOR = 1.25
+
+/** Shared by the replicas of a node. */
+export class Backlogs {
+  /** The size of all backlogs. */
+  bytes = 0
+  readonly #space: () => DiskSpace
+
+  constructor(space: () => DiskSpace = () => ({ freeBytes: Infinity, totalBytes: Infinity, low: false })) {
+    this.#space = space
+  }
+
+  /** How much more all backlogs together may take. */
+  get roomBytes(): number {
+    const { freeBytes, totalBytes, lowBelowBytes = 0 } = this.#space()
+    const bytes = Math.min(DISK_SHARE * totalBytes - this.bytes, freeBytes - LOW_MARK_FACTOR * lowBelowBytes)
+    return Math.max(0, Math.floor(bytes))
+  }
+
+  /** The size up to which one backlog may grow now. */
+  get allowanceBytes(): number {
+    return Math.min(backlogLimits.bytesMax, this.roomBytes)
+  }
+}
+
+const backlogBytesOf = (session: Session | null): number =>
+  session && session.qos12.count > session.queueMax ? session.queuedBytes : 0
+
+/** The backlogs of one replica, by the keys of their sessions. */
+export class RangeBacklogs {
+  readonly #all: Backlogs
+  readonly #sizes = new Map<string, number>()
+
+  constructor(all: Backlogs) {
+    this.#all = all
+  }
+
+  has(key: string): boolean {
+    return this.#sizes.has(key)
+  }
+
+  note(key: string, session: Session | null): void {
+    const bytes = backlogBytesOf(session)
+    this.#all.bytes += bytes - (this.#sizes.get(key) ?? 0)
+    if (bytes > 0) this.#sizes.set(key, bytes)
+    else this.#sizes.delete(key)
+  }
+
+  noteAfterCommit(key: string, session: Session | null, state: RangeWriter): void {
+    state.afterCommit(() => this.note(key, session))
+  }
+
+  /** Forgets the backlogs outside the boundary, or all of them. */
+  keepOnly(boundary: Boundary | null): void {
+    for (const key of this.#sizes.keys())
+      if (!boundary || !contains(boundary, Buffer.from(key, 'latin1'))) this.note(key, null)
+  }
+}

@@ -1,0 +1,116 @@
+/** Queues beyond `queueMax`, and the cursor that marks messages as sent. Both need feature level 5. */
+import { expect } from '@jest/globals'
+import { backlogLimits, Inboxes } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { test } from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit/internal'
+import { defaultTopicLimits, entityKey, nameText } from '@base-kv/topics/internal'
+import { startService } from '../../serving/test/service-cluster.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+
+const { INBOX_DONE, LIMIT_REACHED } = v1.InboxResult
+const tenant = 't'
+const c = { tenant, client: 'c' }
+
+async function start(level = 5) {
+  const space = { totalBytes: 1_000_000, freeBytes: 1_000_000, lowBelowBytes: 40_000, low: false }
+  const backlogs = new Backlogs(() => space)
+  const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 2 }
+  const service = await startService('inbox.store', ({ clock }) => new InboxCoprocessor(options, { clock, backlogs }))
+  const { node } = service
+  await node.run(() => node.store.enableLevel(level))
+  await until(`level ${level}`, () => [...node.store.ranges].every((range) => range.level === level))
+  const inboxes = new Inboxes(service.caller)
+  let brokerCounter = 0
+
+  const attach = (client: string, more = {}) => inboxes.attach({ tenant, client, allowsBacklog: true, ...more })
+  /** Adds a message of about 1,000 bytes. */
+  async function add(client: string, fields = {}, target = {}) {
+    const message = { qos: 1, packet: Buffer.alloc(990), broker: 'b', brokerCounter: ++brokerCounter, ...fields }
+    return (await inboxes.enqueue({ tenant, messages: [message], targets: [{ client, messages: [0], ...target }] }))[0]!
+  }
+  /** Adds a message for each client in turn, until all queues refuse. @returns their lengths */
+  async function fill(...clients: string[]) {
+    for (let isAccepted = true; isAccepted;) {
+      isAccepted = false
+      for (const client of clients) if ((await add(client)).result === INBOX_DONE) isAccepted = true
+    }
+    return Promise.all(
+      clients.map(async (client) => (await inboxes.getSession({ tenant, client })).session!.qos12!.count!),
+    )
+  }
+  return { service, inboxes, space, backlogs, attach, add, fill }
+}
+
+test('only a session that asks for it has a backlog, and only at level 5', async () => {
+  const [old, current] = [await start(4), await start()]
+  expect((await old.attach('c')).session).not.toHaveProperty('allowsBacklog', true)
+  expect([await old.add('c'), await old.fill('c')]).toEqual([{ result: INBOX_DONE, incarnation: 0, sequence: 0 }, [2]])
+  await current.attach('plain', { allowsBacklog: false })
+  await current.attach('c')
+  expect(await current.fill('plain', 'c')).toEqual([2, 50])
+})
+
+test('backlogs share a tenth of the disk, and the longest is refused first', async () => {
+  const { service, inboxes, backlogs, attach, add, fill } = await start()
+  const slow = ['a', 'b', 'c', 'x', 'y']
+  for (const client of ['first', 'late', ...slow]) await attach(client)
+  expect(await fill('first')).toEqual([50])
+  expect(await fill(...slow)).toEqual([9, 9, 8, 8, 8])
+  await service.split(entityKey(tenant, nameText('n')))
+  await fill(...slow)
+  expect(backlogs.bytes).toBeLessThan(100_000)
+  expect([(await add('late')).result, (await add('first')).result]).toEqual([INBOX_DONE, LIMIT_REACHED])
+  for (const client of slow) await inboxes.delete({ tenant, client })
+  await inboxes.commit({ tenant, client: 'first', upTo: 47 })
+  expect(backlogs.bytes).toBe(0)
+})
+
+test('backlogs stop before the disk is low, and every queue still takes queueMax', async () => {
+  const { space, attach, fill } = await start()
+  for (const client of ['c', 'd']) await attach(client)
+  space.freeBytes = 60_000
+  expect(await fill('c')).toEqual([10])
+  space.freeBytes = 45_000
+  expect(await fill('d')).toEqual([2])
+})
+
+test('a backlog stops growing ten minutes after its client has left', async () => {
+  const { service, inboxes, attach, add } = await start()
+  await attach('c')
+  await inboxes.detach(c)
+  service.time.nowMs += backlogLimits.absenceMs - 1
+  for (let count = 0; count < 5; count++) expect(await add('c')).toMatchObject({ result: INBOX_DONE, sequence: count })
+  service.time.nowMs++
+  expect((await add('c')).result).toBe(LIMIT_REACHED)
+})
+
+test('a refused QoS 2 message is accepted when it is retransmitted, and counts as dropped only without an alternative', async () => {
+  const { inboxes, attach, add } = await start()
+  await attach('c', { allowsBacklog: false, queueMax: 1 })
+  await add('c')
+  const id = { publisher: 'p', token: 1, floor: 1 }
+  for (const hasAlternative of [true, false])
+    expect((await add('c', {}, { id, hasAlternative })).result).toBe(LIMIT_REACHED)
+  await inboxes.commit({ ...c, upTo: 0 })
+  for (let count = 0; count < 2; count++) await add('c', {}, { id })
+  expect((await inboxes.getSession(c)).session?.qos12).toMatchObject({ count: 1, dropped: 1 })
+})
+
+test('the cursor marks messages for every caller, and passes none that has expired', async () => {
+  const { service, inboxes, attach, add } = await start()
+  await attach('c')
+  const { time } = service
+  for (const ms of [1_000, 5_000, 5_000, 5_000]) await add('c', { expiresMs: time.nowMs + ms })
+  time.nowMs += 2_000
+  const { deliveries } = await inboxes.deliver({ ...c, from: 1, limit: 2, knownEnd: 2 })
+  expect(deliveries?.map(({ messageId, dup, packet }) => [messageId, Boolean(dup), packet?.length ?? 0])).toEqual([
+    [2, false, 0],
+    [3, false, 990],
+  ])
+  time.nowMs += 5_000
+  expect((await inboxes.fetch(c)).messages?.map(({ messageId }) => messageId)).toEqual([2, 3])
+  // As brokers of earlier releases ask.
+  expect((await inboxes.acknowledge({ ...c, messageId: 2 })).result).toBe(INBOX_DONE)
+  expect((await inboxes.deliver({ ...c, limit: 9 })).deliveries).toMatchObject([{ messageId: 3, dup: true }])
+})
