@@ -72,18 +72,21 @@ test.each([
   },
 )
 
-test.each([0, 100])('a broker that dies after delivering a backlog of %i causes no DUP flag', async (count) => {
+test.each([
+  ['dies', 0],
+  ['stops', 100],
+])('a broker that %s after delivering a backlog of %i causes no DUP flag', async (how, count) => {
   const [one, two] = await (await startCluster()).brokers()
   await (await (await one.connect('c')).subscribe('a/b', 1)).disconnect()
   await stream(two, numbers(count))
   await one.connect('c')
   await sleep(1_000)
-  one.kill()
+  await (how === 'dies' ? one.kill() : one.server.close())
   await stream(two, numbers(10))
   expect((await (await two.connect('c')).expect('publish', 10)).filter(({ dup }) => dup)).toEqual([])
 })
 
-test('a connection that drops before CONNACK keeps the exchanges of overflowed messages', async () => {
+test('a connection that drops before CONNACK keeps the exchanges of a backlog', async () => {
   const [one, two] = await (await startCluster()).brokers({ queueMax: 100 })
   const before = await (await one.connect('c', {}, ['publish'])).subscribe('a/b', 1)
   await stream(two, numbers(150))
