@@ -48,7 +48,7 @@ export interface PersistenceOptions<Token extends string | TokenFunction = strin
 > {
   /** Brokers with the same tenant share sessions and messages. Default: "mqtt". */
   readonly tenant?: string
-  /** Capacity of a session's queue, in messages. Default: the cluster's `inboxStoreConfig.queueMax`. */
+  /** Messages that a session's queue always accepts. Default: the cluster's `inboxStoreConfig.queueMax`. */
   readonly queueMax?: number
   /** When a queue is full, drop the oldest message instead of the newest. Default: false. */
   readonly dropOldest?: boolean

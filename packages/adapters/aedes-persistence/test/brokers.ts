@@ -11,7 +11,7 @@ export { publish, subscribe } from '../../../services/mqtt-engine/test/test-clie
 export type Broker = Awaited<ReturnType<Awaited<ReturnType<typeof startServices>>['broker']>>
 
 /** @param level the feature level of the stores */
-export async function startServices(level = 3) {
+export async function startServices(level?: number) {
   const stores = await startMqttStores(level)
 
   async function broker(options: Partial<PersistenceOptions> = {}, aedesOptions: AedesOptions = {}) {

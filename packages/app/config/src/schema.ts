@@ -401,7 +401,7 @@ export const schema: readonly SettingSpec[] = [
     default: inboxDefaults.queueMax,
     about:
       "Maximum number of messages in each of a session's two queues (QoS 0, and QoS 1 and 2), unless the " +
-      'broker sets a limit.',
+      'broker sets a limit. Brokers queue more for a client that is connected or briefly absent.',
     tradeOff: 'A full queue drops messages. Longer queues use more disk and take longer to deliver on reconnect.',
   },
   {

@@ -261,6 +261,7 @@ export class Broker {
     ready.set(Number((await this.#problem()) === null))
     connections.set(this.#admission.connections)
     clients.set(this.#server?.clients ?? 0)
+    this.#metrics.backlog.set(this.#server?.queued ?? 0)
     for (const [certificate, pem] of this.#deps.credentials.chains())
       certificateExpiry.set({ certificate }, Math.min(...parseCertificates(pem).map(expiryMsOf)) / 1_000)
     this.#metrics.filesLoaded.set({ setting: 'issuers' }, Number(this.#tokens.failures().length === 0))

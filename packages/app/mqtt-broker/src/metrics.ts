@@ -38,7 +38,7 @@ export function createMetrics() {
   const overflowsByClient = { queue: new Map([['', 0]]), memory: new Map([['', 0]]) }
   const overflows: prometheus.Counter = new prometheus.Counter({
     name: 'base_kv_mqtt_overflows_total',
-    help: "Messages that found no room in a client's queue or in the broker's memory",
+    help: "Messages that a client lost for lack of room in its queue or in the broker's memory",
     labelNames: ['client', 'limit'],
     registers: [registry],
     collect(): void {
@@ -57,6 +57,7 @@ export function createMetrics() {
     ready: gauge('base_kv_mqtt_ready', '1 if /readyz answers 200'),
     connections: gauge('base_kv_mqtt_connections', 'Open sockets on all listeners'),
     clients: gauge('base_kv_mqtt_clients', 'Connected MQTT clients'),
+    backlog: gauge('base_kv_mqtt_backlog_messages', 'Unsent messages in the queues of the connected clients'),
     filesLoaded: gauge('base_kv_mqtt_files_loaded', '0 while changed files cannot be loaded', ['setting']),
     certificateExpiry: gauge('base_kv_certificate_expiry_timestamp_seconds', 'First expiry in a chain, in Unix time', [
       'certificate',

@@ -101,7 +101,12 @@ export const brokerSchema: readonly SettingSpec[] = [
     "127.0.0.1, with the first listener's port + 390",
   ),
   {
-    ...integer('mqtt.queueMax', [1, 1_000_000], 0, "Capacity of a persistent session's queue, in messages."),
+    ...integer(
+      'mqtt.queueMax',
+      [1, 1_000_000],
+      0,
+      "Messages that a persistent session's queue always accepts. It accepts more while the client is connected or briefly absent, unless `mqtt.dropOldest` is set.",
+    ),
     default: null,
     defaultText: "the cluster's `inboxStoreConfig.queueMax`",
   },

@@ -3,8 +3,8 @@ import { expect } from '@jest/globals'
 import { sleep, test } from '@base-kv/sim/stores'
 import { countInOrder, sendBurst } from './bursts.ts'
 import { lasting, startCluster } from './failing-brokers.ts'
+import { publish } from './servers.ts'
 
-const MIB = 1024 * 1024
 const SESSIONS = {
   'clean MQTT 3': { clean: true },
   'persistent MQTT 3': {},
@@ -34,22 +34,15 @@ test('twelve subscribers, for whom a batch takes several writes, each get a burs
   for (const client of clients) expect(await countInOrder(client)).toBe(2_000)
 })
 
-test('a stalled subscriber leaves half of the pool to others, and returns its share when it leaves', async () => {
-  const one = await (await startCluster()).broker({ queueMax: 1 })
-  const dropped: string[] = []
-  one.events.overflowed = (id, limit) => void (limit === 'memory' && dropped.push(id))
-  const stall = async (id: string, count: number, keptMib: number) => {
-    const client = await (await one.connect(id, {}, ['publish'])).subscribe(id, 1)
-    // It fills the queue, and the others fill the window.
-    await sendBurst(one, { count: 30, bytes: 10, qos: 1, topic: id })
-    await sendBurst(one, { count, bytes: MIB, qos: 1, topic: id })
-    await sleep(100)
-    expect(dropped.splice(0)).toEqual(Array(count - keptMib).fill(id))
-    return client
-  }
-  for (const { socket } of [await stall('first', 170, 16 + 128), await stall('second', 100, 16 + 64)]) socket.destroy()
-  await sleep(100)
-  // The messages that they had kept in memory are lost now.
-  expect(dropped.splice(0)).toHaveLength(16 + 128 + 16 + 64)
-  await stall('third', 170, 16 + 128)
+test.each([1, 2])('a client that never acknowledges one QoS %i message gets 33,000 more', async (qos) => {
+  const [one, two] = await (await startCluster()).brokers()
+  const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', qos)
+  ;(await one.connect('first')).send(publish('stuck', qos))
+  const [stuck] = await client.expect('publish')
+  client.ignores = []
+  client.received.length = 0
+  await sendBurst(one, { count: 33_000, bytes: 10, qos })
+  await sleep(20_000)
+  expect(client.all('publish').filter(({ messageId }) => messageId === stuck?.messageId)).toEqual([])
+  expect([await countInOrder(client), two.errors]).toEqual([33_000, []])
 })

@@ -1,9 +1,11 @@
 /** A subscriber that falls behind costs only itself. bursts.long.test.ts has the real sizes. */
 import { expect } from '@jest/globals'
+import { backlogLimits, QUEUE_MAX_RAISE } from '@base-kv/broker-state/internal'
+import { handOverJobs } from '@base-kv/mqtt-engine/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { createMetrics } from '../src/metrics.ts'
 import { countInOrder, sendBurst } from './bursts.ts'
-import { startCluster } from './failing-brokers.ts'
+import { lasting, startCluster, tenant } from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
 test('a stalled subscriber delays neither its publisher, another subscriber nor a will', async () => {
@@ -26,55 +28,106 @@ test.each(['a/b', '$share/g/a/b'])('a prompt QoS 2 subscriber of %s gets a burst
   expect(await countInOrder(client)).toBe(300)
 })
 
-test.each(['an offline', 'a stalled'])('each overflow of the queue of %s client is reported once', async (what) => {
-  const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
+test.each(['a/b', '$share/g/a/b'])('only what an absent subscriber of %s loses is counted', async (filter) => {
+  const cluster = await startCluster()
+  const [one, two] = [await cluster.broker({ queueMax: 30 }), await cluster.broker({ queueMax: 30 })]
   const reports: string[] = []
   for (const { events } of [one, two]) events.overflowed = (id, limit) => void reports.push(`${id} ${limit}`)
-  const client = await (await two.connect('c', {}, ['publish'])).subscribe('a/b', 1)
-  if (what === 'an offline') await client.disconnect()
-  await sendBurst(one, { count: 40, bytes: 10, qos: 1 })
-  expect(reports).toEqual(Array(10).fill('c queue'))
+  const slow = await (await two.connect('c', {}, ['publish'])).subscribe(filter, 1)
+  await sendBurst(one, { count: 100, bytes: 10, qos: 1 })
+  await slow.disconnect()
+  await sleep(backlogLimits.absenceMs - 5_000)
+  await sendBurst(one, { count: 100, bytes: 10, qos: 1 })
+  expect(reports).toEqual([])
+  await sleep(5_000)
+  await sendBurst(one, { count: 10, bytes: 10, qos: 1 })
+  expect([reports, (await cluster.session('c'))?.qos12?.dropped]).toEqual([Array(10).fill('c queue'), 10])
+  const back = await two.connect('c')
+  await sleep(2_000)
+  expect(back.payloads).toHaveLength(200)
 })
 
-test.each([1, 2])('the QoS %i jobs that wait in memory for a worker go to another when it disconnects', async (qos) => {
-  const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
-  const slow = await (await two.connect('slow', {}, ['publish'])).subscribe('$share/g/a/b', qos)
-  await sendBurst(one, { count: 400, bytes: 10, qos })
-  const other = await (await one.connect('other')).subscribe('$share/g/a/b', qos)
-  await sleep(2_000)
+test('a worker that does not return hands on its jobs beyond queueMax', async () => {
+  const cluster = await startCluster()
+  const one = await cluster.broker({ queueMax: 30 })
+  const slow = await (await one.connect('slow', {}, ['publish'])).subscribe('$share/g/a/b', 2)
+  await sendBurst(one, { count: 400, bytes: 10, qos: 2 })
+  const other = await (await one.connect('other')).subscribe('$share/g/a/b', 2)
   await slow.disconnect()
-  const resumed = await two.connect('slow')
-  await sleep(5_000)
-  const received = [...other.payloads, ...resumed.payloads]
+  await sleep(backlogLimits.absenceMs - 5_000)
+  expect(other.payloads).toEqual([])
+  await sleep(2 * backlogLimits.absenceMs)
+  expect(other.payloads).toHaveLength(370)
+  const back = await one.connect('slow')
+  await sleep(2_000)
+  const received = [...other.payloads, ...back.payloads]
   expect([received.length, new Set(received).size]).toEqual([400, 400])
 })
 
-test('workers that restart one after another lose none of the jobs that wait in memory', async () => {
-  const [one] = await (await startCluster()).brokers({ queueMax: 30 })
+test.each([4, 5])('workers that restart one after another lose no job, at level %i', async (level) => {
+  const [one] = await (await startCluster(level)).brokers({ queueMax: 30 })
   const first = await (await one.connect('first', {}, ['publish'])).subscribe('$share/g/a/b', 1)
   await sendBurst(one, { count: 1_500, bytes: 10, qos: 1 })
   const second = await (await one.connect('second', {}, ['publish'])).subscribe('$share/g/a/b', 1)
-  await sleep(2_000)
   first.socket.destroy()
-  const restarted = [await one.connect('first')]
   second.socket.destroy()
-  await sleep(1_000)
-  restarted.push(await one.connect('second'))
+  const restarted = [await one.connect('first'), await one.connect('second')]
   await sleep(5_000)
   expect(new Set(restarted.flatMap(({ payloads }) => payloads)).size).toBe(1_500)
 })
 
-test.each(['a/b', '$share/g/a/b'])('each message that the only subscriber of %s loses is reported', async (filter) => {
-  const [one, two] = await (await startCluster()).brokers({ queueMax: 30 })
-  let lost = 0
-  two.events.overflowed = (_, limit) => void (lost += Number(limit === 'memory'))
-  const slow = await (await two.connect('slow', {}, ['publish'])).subscribe(filter, 1)
-  await sendBurst(one, { count: 400, bytes: 10, qos: 1 })
-  await sleep(2_000)
-  await slow.disconnect()
-  const received = await countInOrder(await two.connect('slow'))
-  expect(received).toBeLessThan(400)
-  expect(lost).toBe(400 - received)
+test('a job that one queue refuses and another accepts is not counted as dropped', async () => {
+  const cluster = await startCluster()
+  const [one, two] = await cluster.brokers({ queueMax: 10 })
+  for (const id of ['w1', 'w2']) await (await (await one.connect(id)).subscribe('$share/g/a/b', 1)).disconnect()
+  await (await (await one.connect('w1')).subscribe('x', 1)).disconnect()
+  await sleep(backlogLimits.absenceMs)
+  const source = await two.connect('source')
+  source.send(publish('first'), publish('second'))
+  await source.expect('puback', 2)
+  source.send(...Array.from({ length: 9 }, () => publish('other', 1, { topic: 'x' })))
+  await source.expect('puback', 11)
+  // The broker still believes that both queues are almost empty.
+  source.send(...Array.from({ length: 8 }, () => publish('job')))
+  await source.expect('puback', 19)
+  const queues = await Promise.all(['w1', 'w2'].map(async (id) => (await cluster.session(id))?.qos12))
+  expect(queues.map((queue) => [queue?.count, queue?.dropped])).toEqual([
+    [10, 0],
+    [9, 0],
+  ])
+})
+
+test('an operator can pass the jobs of a session on', async () => {
+  const cluster = await startCluster()
+  const one = await cluster.broker()
+  await (await (await one.connect('gone')).subscribe('$share/g/a/b', 1)).disconnect()
+  await sendBurst(one, { count: 600, bytes: 10, qos: 1 })
+  const heir = await (await one.connect('heir')).subscribe('$share/g/a/b', 1)
+  const { state, mq } = cluster.access()
+  await handOverJobs('gone', await state.inboxes.getSession({ tenant, client: 'gone' }), { tenant, state, mq })
+  expect([await countInOrder(heir), (await cluster.session('gone'))?.qos12?.count]).toEqual([600, 0])
+})
+
+test('below level 5, only a connected session has a raised queueMax', async () => {
+  const cluster = await startCluster(4)
+  const [one, two] = await cluster.brokers()
+  const queueMax = async () => (await cluster.session('c'))?.queueMax
+  await one.connect('c', lasting(60))
+  expect(await queueMax()).toBe(QUEUE_MAX_RAISE + 1_000)
+  await (await two.connect('c', lasting(60))).disconnect()
+  await sleep(1_000)
+  expect(await cluster.session('c')).toMatchObject({ queueMax: 1_000, expirySeconds: 60, broker: two.id })
+  expect((await one.connect('c', lasting(60))).received[0]?.sessionPresent).toBe(true)
+  one.kill()
+  await sleep(20_000)
+  expect(await queueMax()).toBe(1_000)
+})
+
+test('a changed queueMax reaches a session when it reconnects', async () => {
+  const cluster = await startCluster()
+  await (await (await cluster.broker({ queueMax: 7 })).connect('c')).disconnect()
+  await (await cluster.broker()).connect('c')
+  expect((await cluster.session('c'))?.queueMax).toBe(1_000)
 })
 
 test('the metric of overflows names at most 1,000 clients', async () => {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit/internal'
 import { exchange, messages, outcome, send, settle } from '../../../services/mqtt-engine/test/exchanges.ts'
 import {
   connect5,
@@ -217,7 +218,7 @@ describe.each([0, 60])('with Session Expiry Interval %i', (expiry) => {
     await settle()
     expect(sub.payloads).toEqual([fitting, 'end'])
     expect(sub.all('publish')[0]).toMatchObject({ length: 98, topic: 'a/b' })
-    expect((await stores.session('sub'))?.qos12?.count ?? 0).toBe(0)
+    await until('the queue is empty', async () => !(await stores.session('sub'))?.qos12?.count)
   })
 
   test('3.3.2-7, 3.3.2-12: a client defines, uses and redefines aliases within one connection', async () => {
@@ -278,7 +279,7 @@ describe.each([0, 60])('with Session Expiry Interval %i', (expiry) => {
     sub.socket.resume()
     expect((await sub.payloadsUpTo('end')).slice(1)).toEqual(['end'])
     await settle()
-    expect((await stores.session('sub'))?.qos12?.count ?? 0).toBe(0)
+    await until('the queue is empty', async () => !(await stores.session('sub'))?.qos12?.count)
   })
 })
 

@@ -21,7 +21,7 @@ export const unavailable = (): Promise<never> => Promise.reject(new Error('the r
 
 export const sleepUntil = (atMs: number): Promise<void> => sleep(Math.max(0, atMs - Date.now()))
 
-export async function startCluster(level = 3) {
+export async function startCluster(level?: number) {
   const services = await startServices(level)
   for (const { time } of [services.inbox, services.dist, services.retain]) {
     Object.defineProperty(time, 'nowMs', { get: () => Date.now() })

@@ -1,6 +1,6 @@
 /** Shared subscriptions as job queues: which member gets a message, and when one is dropped. */
 import { expect } from '@jest/globals'
-import { inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
+import { backlogLimits, inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
@@ -109,7 +109,7 @@ test.each([
   [1, true, 1],
   [20, true, 1],
 ])(
-  'with queueMax %i and dropOldest %s, QoS %i jobs fill all queues before one is dropped',
+  'with queueMax %i and dropOldest %s, QoS %i jobs fill all queues to queueMax before one is dropped or exceeds it',
   async (queueMax, dropOldest, qos) => {
     const { one, two, send, join, joinAndLeave, queues } = await start({ queueMax, dropOldest })
     await joinAndLeave('offline')
@@ -120,7 +120,9 @@ test.each([
     await send(2 * queueMax - 1, qos)
     expect(await queues(...ids)).toEqual(ids.map(() => [queueMax, 0]))
     await send(5, qos)
-    expect((await queues(...ids)).reduce((sum, [, dropped]) => sum + (dropped ?? 0), 0)).toBe(5)
+    const after = await queues(...ids)
+    if (dropOldest) expect(after.reduce((sum, [, dropped]) => sum + (dropped ?? 0), 0)).toBe(5)
+    else expect(after.sort(([a], [b]) => a! - b!)).toEqual([0, 2, 3].map((more) => [queueMax + more, 0]))
   },
 )
 
@@ -128,6 +130,7 @@ test('a job that a full queue refuses goes to another member', async () => {
   const { one, two, send, joinAndLeave } = await start({ queueMax: 10 })
   for (const id of ['w1', 'w2']) await joinAndLeave(id)
   await (await (await one.connect('w1')).subscribe('a/b', 1)).disconnect()
+  await sleep(backlogLimits.absenceMs)
   await send(2)
   // The publisher's broker does not notice that other messages fill this queue.
   const other = await two.connect('other')
@@ -230,9 +233,18 @@ test('$oshare keeps a publisher with its member, also offline, until that is ful
   const other = [...workers.values()].find((worker) => worker !== chosen)!
   expect(chosen.payloads).toEqual(numbers(10).map(String))
   await chosen.disconnect()
+  await sleep(backlogLimits.absenceMs)
   await send(25)
   expect(other.payloads).toEqual(numbers(35).slice(30).map(String))
   expect(await (await one.connect(id)).payloadsUpTo('29')).toEqual(numbers(30).slice(10).map(String))
+})
+
+test('$oshare keeps a publisher with a member that has a backlog', async () => {
+  const { one, two, send, join, queues } = await start({ queueMax: 20 }, '$oshare/g/jobs/+')
+  await join(one, 'w1', {}, ['publish'])
+  await join(two, 'w2', {}, ['publish'])
+  await send(100)
+  expect((await queues('w1', 'w2')).map(([count]) => count).sort()).toEqual([0, 100])
 })
 
 test.each(['slow', 'unavailable'])('a member whose range is %s is passed over', async (how) => {

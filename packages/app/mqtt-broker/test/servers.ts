@@ -1,4 +1,5 @@
 /** The broker's MQTT server on simulated stores and sockets. */
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { currentSimulation } from '@base-kv/sim/stores'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
@@ -26,7 +27,7 @@ const defaults = {
 }
 
 /** @param level the feature level of the stores */
-export async function startServices(level = 3) {
+export async function startServices(level = LATEST_LEVEL) {
   const stores = await startMqttStores(level)
   let count = 0
 

@@ -9,7 +9,7 @@ import { GroupPublisher } from './groups/group-publisher.ts'
 import type { Host } from './host.ts'
 import { JobHandover } from './groups/job-handover.ts'
 import { MemberStates } from './groups/member-states.ts'
-import { POOL_BYTES } from './delivery/memory-budget.ts'
+import { MemoryBudget } from './delivery/memory-budget.ts'
 import { OrphanScan } from './sessions/orphan-scan.ts'
 import type { Client, Done, Packet } from './packets/packet.ts'
 import { Publisher } from './publishing/publisher.ts'
@@ -30,6 +30,8 @@ export interface EngineDeps {
   readonly state: BrokerState
   readonly sessions: Sessions
   readonly retained: RetainedMessages
+  /** The memory limit of the process. Default: what Node.js reports. */
+  readonly memoryBytes?: number | undefined
   /** Whether messages also go to shared subscriptions. */
   isSharing(): boolean
   /** The application's own write for retained messages, if it has one. It turns off their ordering. */
@@ -74,7 +76,7 @@ export class Engine {
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
-      memory: { freeBytes: POOL_BYTES },
+      memory: new MemoryBudget(deps.memoryBytes),
       throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),

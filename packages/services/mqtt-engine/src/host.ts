@@ -39,7 +39,7 @@ export interface AccessRules {
   mayReceive(client: Client, topic: string): boolean
 }
 
-/** What had no room for a message. After `queue`, a connected client can still get it from memory. After `memory`, it is lost. */
+/** What had no room for a message, which the client has therefore lost. */
 export type OverflowedLimit = 'queue' | 'memory'
 
 export interface Host {
@@ -77,6 +77,9 @@ export interface Host {
   overflowed?(clientId: string, limit: OverflowedLimit): void
   discarded?(packet: Packet, client: Client, refusal: Error): void
 }
+
+/** The part of a host that storing and emitting a message needs. */
+export type PublishingHost = Pick<Host, 'id' | 'mq' | 'heartbeatMs' | 'access' | 'nextNumber' | 'failed' | 'overflowed'>
 
 export interface SessionRequest {
   /** Discards an existing session. */

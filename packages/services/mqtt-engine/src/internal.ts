@@ -3,6 +3,7 @@ export type { Connection } from './sessions/connection.ts'
 export { Engine } from './engine.ts'
 export { isQueuedRoute, matchRoutes, queuedMessage, type Route } from './publishing/enqueue.ts'
 export { DRAIN_MS, GroupMembers, memberOf, privateFilter } from './groups/group-members.ts'
+export { handOverJobs } from './groups/operator-handover.ts'
 export type * from './host.ts'
 export {
   IN_FLIGHT_DEFAULT,
@@ -11,7 +12,7 @@ export {
   sizeOf,
   tooLarge,
 } from './packets/message-limits.ts'
-export { POOL_BYTES, UNSENT_BYTES_MAX } from './delivery/memory-budget.ts'
+export { BURST_BYTES_MAX, UNSENT_BYTES_MAX } from './delivery/memory-budget.ts'
 export { type OwnedSession, SessionLost } from './sessions/owned-session.ts'
 export { fromBytes, keptPacket, toBytes } from './packets/packet-bytes.ts'
 export { checkConnect, CONNECT_BYTES_MAX, ConnectRefused } from './packets/packet-checks.ts'

@@ -1,5 +1,6 @@
 /** The three MQTT services on simulated stores, with a way to delay or fail each broker's calls and live messages. */
 import { type BrokerState, Inboxes, Retained, Routes, type StateCaller } from '@base-kv/broker-state/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits as topics } from '@base-kv/topics/internal'
@@ -17,7 +18,7 @@ export type SessionReader = (client: string) => Promise<v1.Session.$Properties |
 export const tenant = 't'
 
 /** One store for each MQTT service. @param level their feature level */
-export async function startMqttStores(level = 3) {
+export async function startMqttStores(level = LATEST_LEVEL) {
   const [{ service: inbox, inboxes }, dist, retain] = await Promise.all([
     startInboxes(),
     startService('dist.worker', (deps) => new DistCoprocessor({ topics, ...distDefaults }, deps)),

@@ -64,14 +64,28 @@ async function findSession({ inboxes }: BrokerState, tenant: string, client: str
   })
 }
 
+/** @returns false if a connection has taken the session meanwhile */
+async function passOnJobs(
+  client: string,
+  found: v1.GetSessionReply.$Properties,
+  state: BrokerState,
+  flags: BrokerFlags,
+): Promise<boolean> {
+  const { passOnSessionJobs } = await import('@base-kv/mqtt-broker/internal')
+  return passOnSessionJobs(client, found, state, { ...(await clientOptions(flags)), tenant: flags.tenant })
+}
+
 export async function inboxDel(client: string, flags: BrokerFlags): Promise<void> {
   const { tenant } = flags
   const format = parseFormat(flags.output)
   const { subscriptions, queued } = await withState(flags, async (state) => {
     const found = await findSession(state, tenant, client)
     const routes = routesOfSession(client, found, state.routes.incarnations)
-    const { result } = await state.inboxes.delete({ tenant, client, version: found.session.version ?? null })
-    if (result === v1.InboxResult.CONFLICT) {
+    const version = found.session.version ?? null
+    if (
+      !(await passOnJobs(client, found, state, flags)) ||
+      (await state.inboxes.delete({ tenant, client, version })).result === v1.InboxResult.CONFLICT
+    ) {
       throw new KvError('TryLater', `client "${client}" has just reconnected; its session was not deleted`)
     }
     // The session is gone, so repeating the command would not help. Brokers remove a route that has no session.

@@ -73,6 +73,7 @@ export class MqttServer {
       state,
       sessions,
       retained,
+      memoryBytes: options.memoryBytes,
       isSharing: () => options.sharedSubscriptions,
     }))
     permissions.onRulesChanged(() => {
@@ -118,6 +119,11 @@ export class MqttServer {
   /** The number of accepted connections. */
   get clients(): number {
     return this.#clients
+  }
+
+  /** The messages that wait in the queues of the connected clients. */
+  get queued(): number {
+    return this.#engine.connections.queued
   }
 
   /** @returns null unless the client is connected to this broker */

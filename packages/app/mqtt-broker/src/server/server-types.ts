@@ -12,6 +12,8 @@ export interface ServerOptions extends SessionOptions {
   readonly heartbeatMs: number
   readonly drainTimeoutMs: number
   readonly sharedSubscriptions: boolean
+  /** The memory limit of the process. Default: what Node.js reports. */
+  readonly memoryBytes?: number
   /** Stands in for the Receive Maximum of an MQTT 3 client. */
   readonly inFlightMax: number
   /** The longest Keep Alive of an MQTT 5 client; 0: no limit. */

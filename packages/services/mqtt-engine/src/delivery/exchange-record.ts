@@ -1,9 +1,9 @@
 /**
- * A persistent session's open exchanges whose messages are not in its queue: retained messages, and those that found the
- * queue full. Each step is stored before it is sent, so that any broker can complete the exchange [MQTT-4.4.0-1].
+ * A persistent session's open exchanges whose messages are not in its queue: retained messages, and those that a
+ * broker up to 0.6.0 has sent from its memory. Each step is stored before it is sent, so that any broker can complete the exchange [MQTT-4.4.0-1].
  *
  * They share one record, kept like an incoming packet under an identifier that no client can use. It takes no room in the
- * queue, needs no feature level, and earlier brokers ignore it. It also says how far the read-ahead may have got.
+ * queue, needs no feature level, and earlier brokers ignore it. It also holds the cursor of the queue's sender.
  */
 import { KvError } from '@base-kv/base/internal'
 import type { Inboxes } from '@base-kv/broker-state/internal'
@@ -93,7 +93,6 @@ export class ExchangeRecord {
       properties,
       messageExpiry,
       subscriptionIds,
-      ...(packet.memberTopic && { memberTopic: packet.memberTopic }),
       ...(isUnsent && { isUnsent }),
     } as LinkPacket
     const before = this.#open.get(messageId)

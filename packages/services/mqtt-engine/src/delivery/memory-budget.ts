@@ -1,41 +1,60 @@
 /**
- * Bounds the messages that wait in a broker's memory. Each client has an allowance that no other can take. For a burst at
- * QoS 1 or 2 it may borrow from a pool, but no more than it leaves there, so that a slow client cannot empty the pool.
+ * Bounds the messages that wait in a broker's memory. If all clients together exceed the bound, the one that holds the most gives
+ * memory back, so that slow clients cost a prompt one nothing.
  */
+import { totalmem } from 'node:os'
+import { getHeapStatistics } from 'node:v8'
 
-/** The allowance of a clean session, and every client's limit at QoS 0. Queues and retained messages have windows instead. */
-export const UNSENT_BYTES_MAX = 32 * 1024 * 1024
-/** The allowance of a persistent session, which also has its queue. */
-const PERSISTENT_BYTES_MAX = UNSENT_BYTES_MAX / 2
-export const POOL_BYTES = 256 * 1024 * 1024
-/** A small message takes much more memory than its size. */
-const UNSENT_MESSAGES_MAX = 200_000
+const MIB = 1024 * 1024
+/** What may wait for one client when a QoS 0 message is added. */
+export const UNSENT_BYTES_MAX = 32 * MIB
+/** The same for a QoS 1 or 2 message that is not in a queue. */
+export const BURST_BYTES_MAX = 160 * MIB
+export const BURST_MESSAGES_MAX = 200_000
 
-/** Shared by the clients of one broker. */
-export interface MemoryPool {
-  freeBytes: number
+/** The messages take more memory than is counted for them, and so does garbage. */
+const MEMORY_SHARE = 1 / 4
+const HEAP_SHARE = 1 / 2
+/** The part of the budget that is divided among the clients for reading ahead in their queues. */
+const READ_AHEAD_SHARE = 1 / 4
+
+export interface MemoryHolder {
+  readonly heldBytes: number
+  /** Lowers `heldBytes`, if necessary by closing the connection. */
+  shed(): void
 }
 
-/** Belongs to one connection. */
 export class MemoryBudget {
-  readonly #pool: MemoryPool
-  readonly #allowanceBytes: number
-  #borrowedBytes = 0
+  readonly #bytesMax: number
+  /** The last known `heldBytes` of the clients that hold any. */
+  readonly #held = new Map<MemoryHolder, number>()
+  #bytes = 0
 
-  constructor({ isPersistent }: { readonly isPersistent: boolean }, pool: MemoryPool) {
-    this.#allowanceBytes = isPersistent ? PERSISTENT_BYTES_MAX : UNSENT_BYTES_MAX
-    this.#pool = pool
+  /** @param limitBytes the memory limit of the process */
+  constructor(limitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity)) {
+    this.#bytesMax = Math.min(MEMORY_SHARE * limitBytes, HEAP_SHARE * getHeapStatistics().heap_size_limit)
   }
 
-  /** @param bytes the size of all that waits for the client now */
-  use(bytes: number): void {
-    const borrowedBytes = Math.max(0, bytes - this.#allowanceBytes)
-    this.#pool.freeBytes += this.#borrowedBytes - borrowedBytes
-    this.#borrowedBytes = borrowedBytes
+  /** What one client may read ahead. */
+  get readAheadBytes(): number {
+    return (READ_AHEAD_SHARE * this.#bytesMax) / (this.#held.size + 1)
   }
 
-  /** @param messages the number that wait for the client now */
-  hasRoom(messages: number): boolean {
-    return this.#borrowedBytes === 0 || (this.#borrowedBytes < this.#pool.freeBytes && messages < UNSENT_MESSAGES_MAX)
+  /** Call it when `heldBytes` has risen, and when the connection has closed. */
+  update(holder: MemoryHolder): void {
+    this.#refresh(holder)
+    while (this.#bytes > this.#bytesMax) {
+      let [largest, bytes] = [holder, 0]
+      for (const entry of this.#held) if (entry[1] > bytes) [largest, bytes] = entry
+      if (largest.heldBytes >= bytes) largest.shed()
+      this.#refresh(largest)
+    }
+  }
+
+  #refresh(holder: MemoryHolder): void {
+    const bytes = holder.heldBytes
+    this.#bytes += bytes - (this.#held.get(holder) ?? 0)
+    if (bytes > 0) this.#held.set(holder, bytes)
+    else this.#held.delete(holder)
   }
 }

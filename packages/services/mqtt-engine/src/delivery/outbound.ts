@@ -12,7 +12,14 @@ import type { Host, Link } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
 import { bufferedBytes } from '../packets/message-limits.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
-import { MemoryBudget, type MemoryPool, UNSENT_BYTES_MAX } from './memory-budget.ts'
+import {
+  BURST_BYTES_MAX,
+  BURST_MESSAGES_MAX,
+  type MemoryBudget,
+  type MemoryHolder,
+  UNSENT_BYTES_MAX,
+} from './memory-budget.ts'
+import { atQos, QueuedCopies } from '../packets/queued-copies.ts'
 import { QueueSender } from './queue-sender.ts'
 import { Reason, reasonError } from '../packets/reasons.ts'
 import type { RetainedMessages } from '../retained/retained-messages.ts'
@@ -20,7 +27,7 @@ import { RetainedSender } from '../retained/retained-sender.ts'
 import { RetainedVersions } from '../retained/retained-versions.ts'
 import { type Backlog, SendBuffer } from './send-buffer.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
-import type { StoredQueue } from './stored-queue.ts'
+import { fetchedOf, type StoredQueue } from './stored-queue.ts'
 import { type Match, SubscriptionIndex } from './subscription-index.ts'
 
 /** Publishers whose live QoS 2 messages are deduplicated. */
@@ -30,7 +37,7 @@ const SESSION_TOPICS = 2_048
 
 export interface OutboundDeps {
   readonly broker: Host
-  readonly memory: MemoryPool
+  readonly memory: MemoryBudget
   readonly jobs: JobHandover
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */
@@ -44,7 +51,7 @@ export interface StoredDeliveries {
   readonly record: ExchangeRecord
 }
 
-export class Outbound {
+export class Outbound implements MemoryHolder {
   /** After the close: the messages of shared subscriptions that are unfinished, and that no session has stored. */
   unfinishedJobs: LivePacket[] = []
   readonly subscriptions: SubscriptionIndex
@@ -54,7 +61,10 @@ export class Outbound {
   readonly #deps: OutboundDeps
   readonly #link: Link
   readonly #buffer: SendBuffer
-  readonly #budget: MemoryBudget
+  /** Of the persistent session. */
+  readonly #incarnation: number | undefined
+  /** The connection is being closed for the memory that it holds. */
+  #isOverLimit = false
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
@@ -66,14 +76,14 @@ export class Outbound {
   }
 
   constructor(link: Link, stored: StoredDeliveries | null, deps: OutboundDeps) {
-    const { broker } = deps
+    const { broker, memory } = deps
     this.#deps = deps
     this.#link = link
-    this.#budget = new MemoryBudget({ isPersistent: Boolean(stored) }, deps.memory)
+    this.#incarnation = stored?.attached.incarnation
     this.subscriptions = new SubscriptionIndex(link)
     const record = (this.#record = stored?.record ?? null)
     this.#versions = stored ? new RetainedVersions(SESSION_TOPICS) : deps.liveVersions
-    const isTaken = (id: number): boolean => this.sender?.isInFlight(id) ?? false
+    const isTaken = (id: number): boolean => Boolean(this.sender?.exchangeOf(id))
     const expired = (id: number): void => this.sender?.discard(id)
     const grantedQos = (packet: Packet): number | undefined => this.subscriptions.find(packet)?.qos
     const buffer = (this.#buffer = new SendBuffer(stored ? QUEUED_ID_MAX + 1 : 1, {
@@ -81,7 +91,7 @@ export class Outbound {
       record,
       isTaken,
       expired,
-      allWritten: () => this.sender?.roomGrew(),
+      allWritten: () => this.sender?.schedule(),
       grantedQos,
     }))
     this.sender =
@@ -89,6 +99,7 @@ export class Outbound {
       new QueueSender({
         broker,
         link,
+        memory,
         ...stored,
         grantedQos,
         prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
@@ -97,7 +108,7 @@ export class Outbound {
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
-        sendUnqueued: (packet) => this.#sendOverflowed(packet),
+        memoryChanged: () => memory.update(this),
       })
     this.retained = new RetainedSender({
       broker,
@@ -112,10 +123,7 @@ export class Outbound {
 
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
-    return {
-      inFlight,
-      buffered: buffered + (this.#deferred?.deliveries.length ?? 0) + (this.sender?.overflow.count ?? 0),
-    }
+    return { inFlight, buffered: buffered + (this.#deferred?.deliveries.length ?? 0) }
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -149,48 +157,46 @@ export class Outbound {
   }
 
   close(): void {
-    this.#budget.use(0)
     const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet)
     this.#deferred = null
-    const { jobs, unrecorded } = this.#buffer.close()
-    this.unfinishedJobs = [...jobs, ...deferred.filter((one) => this.#isJob(one)), ...this.unfinishedJobs]
-    if (this.sender) this.#abandon([...unrecorded, ...this.sender.overflow.takeArrived(Infinity), ...deferred])
+    this.unfinishedJobs = [
+      ...this.#buffer.close(),
+      ...deferred.filter((one) => this.#isJob(one)),
+      ...this.unfinishedJobs,
+    ]
+    this.#deps.memory.update(this)
   }
 
-  /** Of the messages that found no room in the queue, jobs go to another member, and the others are reported as lost. */
-  #abandon(waiting: readonly LinkPacket[]): void {
-    const { id } = this.#link.client
-    for (const packet of waiting.filter((one) => hasOverflowed(one, id))) {
-      const topic = packet.memberTopic ?? packet.topic ?? ''
-      if (isMembersTopic(topic)) this.unfinishedJobs.push({ ...packet, topic })
-      else this.#deps.broker.overflowed?.(id, 'memory')
-    }
+  get heldBytes(): number {
+    return this.#isOverLimit || this.#link.client.closed ? 0 : this.#bufferedBytes + (this.sender?.ahead.bytes ?? 0)
+  }
+
+  /** Begins with what the client loses least by. */
+  shed(): void {
+    if (this.sender?.ahead.bytes) return this.sender.ahead.clear()
+    const dropped = this.#buffer.dropQos0()
+    for (let left = dropped; left > 0; left--) this.#deps.broker.overflowed?.(this.#link.client.id, 'memory')
+    if (dropped === 0) this.#disconnectSlow()
   }
 
   /** Takes a message from the emitter, and leaves it unchanged for other clients. */
   deliverLive(shared: LivePacket): void {
-    const found = this.subscriptions.find(shared)
+    const found = !this.#offer(shared) && this.subscriptions.find(shared)
     if (!found) return
     const packet = { ...shared, qos: Math.min(shared.qos ?? 0, found.qos), retain: Boolean(shared.retain) && found.rap }
     // The publisher's broker may have another time.
     if (shared.properties?.expirySeconds) packet.messageExpiry = Date.now() + shared.properties.expirySeconds * 1_000
-    this.deliver(packet, false)
+    this.#accept(packet, false)
   }
 
   /**
-   * Takes the client's own copy of a message that is not queued. It may come once for each matching filter.
+   * Takes the client's own copy of a message. It may come once for each matching filter.
    * @param atQos0 the filter has QoS 0
    * @param done called when the socket can take more
    */
-  deliver(packet: LivePacket, atQos0: boolean, done?: () => void): void {
-    // Retained messages have no origin.
-    const deferred = packet.brokerId || !this.#link.client.connackSent ? this.#deferred : null
-    if (!deferred) this.#deliver(packet, atQos0)
-    else if (this.#admit(packet, qosOf(packet, this.subscriptions.find(packet), atQos0))) {
-      deferred.bytes += bufferedBytes(packet)
-      deferred.deliveries.push([packet, atQos0])
-    }
-    if (done) this.#buffer.afterDrain(done)
+  deliver(packet: LivePacket, atQos0: boolean, done: () => void): void {
+    if (!this.#offer(packet)) this.#accept(packet, atQos0)
+    this.#buffer.afterDrain(done)
   }
 
   /**
@@ -212,14 +218,13 @@ export class Outbound {
     const isQueued = this.sender?.acknowledge(messageId, isFinal)
     if (isFinal) this.#buffer.completed(messageId)
     else this.#buffer.received(messageId)
-    this.#updateBudget()
     if (isQueued) return null
     if (isFinal) {
-      this.sender?.roomGrew()
+      this.sender?.schedule()
       this.#deps.broker.acknowledged?.(undefined, this.#link.client)
     } else if (!this.sender) {
       return { cmd: 'pubrel', messageId }
-    } else if (messageId > QUEUED_ID_MAX || !this.sender.isBehind) {
+    } else if (messageId > QUEUED_ID_MAX || !this.sender.ahead.isBehind) {
       // Otherwise it may belong to a queued message that is not yet read.
       this.sender.releaseUnqueued(messageId)
     }
@@ -230,8 +235,28 @@ export class Outbound {
     return this.#buffer.bytes + (this.#deferred?.bytes ?? 0)
   }
 
-  #updateBudget(): void {
-    if (!this.#link.client.closed) this.#budget.use(this.#bufferedBytes + (this.sender?.overflow.bytes ?? 0))
+  /** Gives the sender a live message whose position in this session's queue is known. */
+  #offer(packet: LivePacket): boolean {
+    const copies = this.sender && QueuedCopies.of(packet)
+    const copy = copies?.find(this.#link.client.id)
+    if (!copies || !copy || copy.incarnation !== this.#incarnation) return false
+    this.sender?.offer(fetchedOf(copy.sequence, atQos({ ...packet, properties: copies.properties }, copy.qos)))
+    return true
+  }
+
+  #accept(given: LivePacket, atQos0: boolean): void {
+    const copies = QueuedCopies.of(given)
+    const packet = copies ? { ...given, properties: copies.properties } : given
+    const qos = (): number => qosOf(packet, this.subscriptions.find(packet), atQos0)
+    // Retained messages have no origin.
+    const deferred = packet.brokerId || !this.#link.client.connackSent ? this.#deferred : null
+    if (this.sender && copies?.skips(this.#link.client.id) && qos() > 0) this.#countDenied(packet)
+    else if (!deferred) this.#deliver(packet, atQos0)
+    else if (this.#admit(packet, qos())) {
+      deferred.bytes += bufferedBytes(packet)
+      deferred.deliveries.push([packet, atQos0])
+    }
+    this.#deps.memory.update(this)
   }
 
   #deliver(packet: LivePacket, atQos0: boolean, wasDeferred = false): void {
@@ -246,7 +271,7 @@ export class Outbound {
       const isRepeat = brokerId === this.#previous.brokerId && brokerCounter === this.#previous.brokerCounter
       this.#previous = { brokerId, brokerCounter }
       if (isRepeat) return
-      if (qos > 0 && this.sender) return this.#announce(packet, qos, this.sender)
+      if (qos > 0 && this.sender) return this.sender.wake()
       if (this.#isRetransmission(packet)) return
     }
     if (!this.#admit(packet, qos)) return
@@ -257,16 +282,10 @@ export class Outbound {
     this.#send(sent && job ? { ...sent, job } : sent)
   }
 
-  /** Tells a persistent session's sender of a live message above QoS 0. */
-  #announce(packet: LivePacket, qos: number, sender: QueueSender): void {
-    if (!hasOverflowed(packet, this.#link.client.id)) sender.published(null)
-    // The host only counts a denied message. It must not take the memory of allowed ones.
-    else if (this.#isDenied(packet)) this.#authorize(packet, 0, null)
-    else if (this.#admit(packet, qos)) sender.published(packet)
-  }
-
-  #isDenied({ topic = '' }: Packet): boolean {
-    return this.#deps.broker.access?.mayReceive(this.#link.client, publishedTopic(topic)) === false
+  /** Lets the host count a message that the publisher's broker has kept out of the queue. */
+  #countDenied(packet: LivePacket): void {
+    const mayReceive = this.#deps.broker.access?.mayReceive(this.#link.client, publishedTopic(packet.topic ?? ''))
+    if (mayReceive === false) this.#authorize(packet, 0, null)
   }
 
   /** A job must not circle among members that all refuse it. */
@@ -285,22 +304,24 @@ export class Outbound {
     return !this.sender && Boolean(qos) && isMembersTopic(topic)
   }
 
-  /** Whether there is memory for a live message. Otherwise it drops the message. */
+  /**
+   * Whether the client's limits leave room for a live message. Otherwise it drops the message, and ends a clean session that
+   * loses one above QoS 0, so that the client knows.
+   */
   #admit(packet: LivePacket, qos: number): boolean {
-    this.#updateBudget()
-    const hasRoom = qos === 0 ? this.#bufferedBytes <= UNSENT_BYTES_MAX : this.#budget.hasRoom(this.backlog.buffered)
-    if (!hasRoom) this.#refuse(packet, qos)
-    return hasRoom
+    const bytes = this.#bufferedBytes
+    if (qos === 0 ? bytes <= UNSENT_BYTES_MAX : bytes < BURST_BYTES_MAX && this.backlog.buffered < BURST_MESSAGES_MAX)
+      return true
+    const isQueued = qos > 0 && this.sender && packet.brokerId
+    if (!isQueued) this.#deps.broker.overflowed?.(this.#link.client.id, 'memory')
+    if (qos > 0 && this.#isJob(packet)) this.unfinishedJobs.push(packet)
+    if (qos > 0 && !this.sender) this.#disconnectSlow()
+    return false
   }
 
-  /** Drops a live message. A clean session that loses one above QoS 0 is ended, so that the client knows. */
-  #refuse(packet: LivePacket, qos: number): void {
-    const { id } = this.#link.client
-    const isQueued = qos > 0 && this.sender && packet.brokerId && !hasOverflowed(packet, id)
-    if (!isQueued) this.#deps.broker.overflowed?.(id, 'memory')
-    if (qos === 0 || this.sender) return
-    if (this.#isJob(packet)) this.unfinishedJobs.push(packet)
+  #disconnectSlow(): void {
     const message = `the client is too slow: ${this.#bufferedBytes} bytes of messages are waiting for it`
+    this.#isOverLimit = true
     this.#link.fail(reasonError(Reason.quotaExceeded, message))
   }
 
@@ -314,11 +335,7 @@ export class Outbound {
     // For the record, so that a resend can be checked against the current version.
     if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
     this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
-  }
-
-  #sendOverflowed(packet: LinkPacket): void {
-    if (isMembersTopic(packet.topic ?? '')) packet.memberTopic = packet.topic
-    this.#send(this.#prepareQueued(packet, false))
+    this.#deps.memory.update(this)
   }
 
   #isRetransmission({ properties }: LivePacket): boolean {
@@ -358,17 +375,6 @@ export class Outbound {
   #send(packet: LinkPacket | null): void {
     if (packet) this.#buffer.addUnqueued(packet)
   }
-}
-
-/** Each of a message's subscribers looks itself up, so a search of the list would take quadratic time. */
-const overflowedSets = new WeakMap<readonly string[], ReadonlySet<string>>()
-
-function hasOverflowed({ properties }: LivePacket, client: string): boolean {
-  const clients = properties?.overflowed
-  if (!clients?.length) return false
-  const set = overflowedSets.get(clients) ?? new Set(clients)
-  overflowedSets.set(clients, set)
-  return set.has(client)
 }
 
 const qosOf = ({ qos = 0 }: Packet, found: Match | null | undefined, atQos0: boolean): number =>

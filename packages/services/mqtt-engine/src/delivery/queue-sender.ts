@@ -1,29 +1,29 @@
 /**
- * Sends a persistent session its QoS 1 and 2 messages in queue order. A live message only signals that the queue has
- * grown, so it cannot overtake the backlog, and missing it loses nothing.
+ * Sends a persistent session its QoS 1 and 2 messages in queue order, as the client's window has room for them.
  *
- * A message is taken from the queue only when the client's window has room for it. Usually a write does that. If the backlog
- * exceeds the window, QoS 1 messages come from the read-ahead instead, and are marked as sent only if the connection
- * ends before they are acknowledged.
+ * Progress is stored in rounds of one write each. A message waits for a round only if the store must know that its delivery has
+ * begun. The others are sent at once, and a cursor in the exchange record tells the next connection which of them need DUP.
  */
-import { isMembersTopic } from '@base-kv/broker-state/internal'
+import { isMembersTopic, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
-import { Overflow } from './overflow.ts'
+import type { MemoryBudget } from './memory-budget.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
 import type { Packet } from '../packets/packet.ts'
-import { needsNoWrite, ReadAhead } from './read-ahead.ts'
+import { ReadAhead } from './read-ahead.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
-import { type Fetched, fetchedOf, type QueueEntry, type StoredQueue } from './stored-queue.ts'
+import type { Fetched, QueueEntry, StoredQueue } from './stored-queue.ts'
 import { retryWhileOpen } from '../retry.ts'
 
 /** Sent and not yet acknowledged. */
 const WINDOW_MESSAGES = 1_000
 const WINDOW_BYTES = 8 * 1024 * 1024
-/** How long acknowledgements wait to share a write with the next delivery. */
-const ACK_DELAY_MS = 100
+/** How long acknowledgements wait to share a write. */
+const PROGRESS_MS = 500
 /** This many are written without delay, because they occupy the queue. */
-const ACK_BATCH = 128
+const PROGRESS_MESSAGES = 256
+/** The stored cursor is kept between one and two times this far ahead of the sent messages. */
+const CURSOR_LEAD = 1_000
 
 export interface QueueSenderDeps {
   readonly broker: Host
@@ -31,6 +31,7 @@ export interface QueueSenderDeps {
   readonly queue: StoredQueue
   readonly attached: AttachedQueue
   readonly record: ExchangeRecord
+  readonly memory: MemoryBudget
   /** The highest QoS of the subscriptions that match the message now, if any does. */
   grantedQos(packet: Packet): number | undefined
   /**
@@ -39,7 +40,6 @@ export interface QueueSenderDeps {
    */
   prepare(packet: Packet, isResent: boolean): Packet | null
   send(packet: Packet): void
-  sendUnqueued(packet: Packet): void
   /** Gives a job that `prepare` has discarded to another member of its group. */
   passOn(job: Packet): Promise<void>
   /** These messages no longer take a place in the window. */
@@ -47,36 +47,24 @@ export interface QueueSenderDeps {
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
+  /** The messages in memory may have changed. */
+  memoryChanged(): void
 }
 
 interface InFlight extends QueueEntry {
   readonly bytes: number
   readonly isJob: boolean
   packet: Packet
-  /** The store has its packet identifier. */
-  isMarked: boolean
 }
 
 /**
- * Whether messages may be sent. A sender starts `paused`, in which it still stores acknowledgements and sends PUBREL.
- * `failed` is final, and starts no further round.
+ * Whether a message may be sent before the store knows of it. If the broker then fails, a QoS 1 message is simply sent
+ * again. A QoS 2 message could reach a second member of its group, and one with an expiry might not be resent.
  */
-type Flow = 'paused' | 'sending' | 'failed'
-
-/**
- * What the queue may have beyond the messages that were sent. `new`: it may have grown since a round last reached its end.
- * `backlog`: the last round that took messages did not reach its end.
- */
-type Unsent = 'none' | 'new' | 'backlog'
-
-/** One write to the queue, and the sending of what it returns. At most one round runs at a time. */
-interface RunningRound {
-  readonly ended: Promise<void>
-  /** What it takes from the queue. Unless that is `none`, only this round may send queued messages, which keeps their order. */
-  takes: Unsent
-}
+const isRepeatable = ({ qos, messageExpiry }: Packet): boolean => qos === 1 && !messageExpiry
 
 export class QueueSender {
+  readonly ahead: ReadAhead
   readonly #deps: QueueSenderDeps
   readonly #inFlight = new Map<number, InFlight>()
   #inFlightBytes = 0
@@ -85,61 +73,50 @@ export class QueueSender {
   readonly #release = new Map<number, InFlight | null>()
   /** The jobs that are being passed on. They stay in the queue until then. */
   readonly #passing = new Set<Promise<void>>()
-  readonly #overflow = new Overflow()
-  readonly #ahead: ReadAhead
-  /** The sequence number of the next message to send. */
-  #next: number
-  /** The end of the queue, as estimated from the live messages. A round that reaches the end corrects it. */
-  #end: number
-  #flow: Flow = 'paused'
-  /** A round that takes messages moves this to its `takes`, so that a message that arrives meanwhile causes another round. */
-  #unsent: Unsent = 'none'
-  #round: RunningRound | null = null
+  /** A `paused` sender still stores acknowledgements and sends PUBREL. `ended` is final. */
+  #flow: 'paused' | 'sending' | 'ended' = 'paused'
+  /** The write in flight. While it marks messages, no others are sent, which keeps their order. */
+  #round: { readonly ended: Promise<void>; readonly marks: boolean } | null = null
   /** The timer while acknowledgements wait to share a write, and `due` once they need a round of their own. */
-  #ackWait: NodeJS.Timeout | 'due' | null = null
-  /** A microtask is about to send from the read-ahead. */
-  #isSendingAhead = false
+  #progressWait: NodeJS.Timeout | 'due' | null = null
+  /** `ExchangeRecord.unmarkedEnd` as it is known to be stored. */
+  #cursor: number
+  #cursorSaved: Promise<void> | undefined
+  /** The `#step` that is about to run. */
+  #stepped: Promise<void> | null = null
 
   constructor(deps: QueueSenderDeps) {
-    const { link, queue, attached, record } = (this.#deps = deps)
-    this.#ahead = new ReadAhead({ link, queue, record, pageRead: () => this.#schedule() })
-    this.#next = attached.start
-    this.#end = attached.end
+    this.#deps = deps
+    this.ahead = new ReadAhead(deps.attached, { ...deps, pageRead: () => this.schedule() })
+    this.#cursor = deps.record.unmarkedEnd
   }
 
-  /** Resolves when the current round, if any, has ended. Never rejects. */
-  async roundEnded(): Promise<void> {
+  /** Resolves when the messages that are being read or marked now have been sent. Never rejects. */
+  async settled(): Promise<void> {
+    await this.#stepped
+    await this.ahead.reading
+    await this.#stepped
+    await this.#cursorSaved
+    await this.#stepped
     await this.#round?.ended
   }
 
-  /** Whether unsent messages may remain, including some that an earlier connection had in flight. */
-  get isBehind(): boolean {
-    return this.#unsent !== 'none' || this.#round !== null
-  }
-
-  /** Whether the client lags: the queue holds more than the last round or the window could take. */
+  /** Whether the client lags: the queue holds more than the window can take, or messages that are not read yet. */
   get hasBacklog(): boolean {
-    if (this.#unsent === 'backlog' || this.#round?.takes === 'backlog') return true
-    return this.#unsent === 'new' && this.#room === 0
+    const { isBehind, first, next, end } = this.ahead
+    return isBehind && (this.#room === 0 || end - next > (first ? this.#room : 0))
   }
 
-  /** The messages that wait in memory because they are not in the queue. */
-  get overflow(): Pick<Overflow, 'count' | 'bytes' | 'takeArrived'> {
-    return this.#overflow
+  /** Call it for a live message that is in the queue. */
+  offer(one: Fetched): void {
+    this.ahead.offer(one, this.#room)
+    this.schedule()
   }
 
-  isInFlight(messageId: number): boolean {
-    return this.#inFlight.has(messageId)
-  }
-
+  /** Call it if the queue may have grown by messages whose sequence numbers are unknown. */
   wake(): void {
-    if (this.#unsent === 'none') this.#unsent = 'new'
-    this.#schedule()
-  }
-
-  /** Call it when `receiveMax` has risen. */
-  roomGrew(): void {
-    this.#schedule()
+    this.ahead.wake()
+    this.schedule()
   }
 
   pause(): void {
@@ -148,16 +125,6 @@ export class QueueSender {
 
   resume(): void {
     if (this.#flow === 'paused') this.#flow = 'sending'
-    this.wake()
-  }
-
-  /**
-   * Call it for each live message above QoS 0.
-   * @param unqueued the message, if it was not added to the queue
-   */
-  published(unqueued: Packet | null): void {
-    if (unqueued) this.#overflow.add(unqueued)
-    else this.#end++
     this.wake()
   }
 
@@ -179,52 +146,46 @@ export class QueueSender {
       this.discard(messageId)
       this.#deps.broker.acknowledged?.(one.packet, this.#deps.link.client)
     }
-    this.#schedule()
+    this.schedule()
     return true
   }
 
   /** Removes a message in flight from the queue. */
   discard(messageId: number): void {
     const one = this.#inFlight.get(messageId)
-    // It has occupied the Receive Maximum too.
-    if (!one) return this.roomGrew()
+    this.schedule()
+    if (!one) return
     this.#inFlight.delete(messageId)
     this.#inFlightBytes -= one.bytes
     this.#release.delete(messageId)
     this.#remove.push(one)
-    this.#schedule()
   }
 
   releaseUnqueued(messageId: number): void {
     this.#release.set(messageId, null)
-    this.#schedule()
+    this.schedule()
   }
 
-  /** Stops sending and stores the remaining acknowledgements and marks. */
+  /** Call it when `receiveMax` has risen. The step waits, so that the rest of a socket read or of a frame can join it. */
+  schedule(): void {
+    this.#stepped ??= Promise.resolve().then(this.#step).catch(this.#fail)
+  }
+
+  /** Stops sending, and stores the remaining acknowledgements and the exact cursor. If that fails, messages are redelivered. */
   async finish(): Promise<void> {
-    this.pause()
+    const { queue, record, attached, isUnwritten } = this.#deps
+    this.#flow = 'ended'
     if (this.#passing.size > 0) await Promise.all(this.#passing)
-    this.#endAckWait()
+    this.#endProgressWait()
     const remove = this.#remove.splice(0)
     const release = [...this.#release.values()].flatMap((one) => one ?? [])
     this.#release.clear()
-    // If this fails, the messages are redelivered.
+    const sentEnd = [...this.#inFlight.values()].find((one) => isUnwritten(one.messageId))?.sequence ?? this.ahead.next
     await Promise.allSettled([
-      this.#markSent().then(() => this.#resetUnmarkedEnd()),
-      remove.length + release.length > 0 && this.#deps.queue.advance({ remove, release, from: 0, limit: 0 }),
+      record.saveUnmarkedEnd(Math.min(record.unmarkedEnd, Math.max(sentEnd, attached.unmarkedEnd))),
+      remove.length + release.length > 0 && queue.advance({ remove, release }),
+      this.#round?.ended,
     ])
-  }
-
-  /** Once a closed connection has marked all that it sent, only an earlier one can have left messages unmarked. */
-  async #resetUnmarkedEnd(): Promise<void> {
-    const { link, attached, record } = this.#deps
-    if (link.client.closed) await record.saveUnmarkedEnd(attached.unmarkedEnd > this.#next ? attached.unmarkedEnd : 0)
-  }
-
-  get #hasDeliveredAll(): boolean {
-    // A round that ends after the close does not note what the queue still holds.
-    if (this.#deps.link.client.closed) return false
-    return this.#unsent === 'none' && this.#ahead.isIdle && this.#inFlight.size + this.#remove.length === 0
   }
 
   /** The number of messages that the client can be sent now. */
@@ -233,183 +194,152 @@ export class QueueSender {
   }
 
   #roomWith(freed: number): number {
-    if (this.#unsent === 'none' || this.#flow !== 'sending' || this.#inFlightBytes >= WINDOW_BYTES) return 0
-    return Math.max(
-      0,
-      Math.min(WINDOW_MESSAGES, this.#deps.receiveMax() + freed) - this.#inFlight.size - this.#passing.size,
-    )
-  }
-
-  /** With a larger window, one write delivers as much as a read. */
-  get #readsAhead(): boolean {
-    return this.#deps.link.receiveMax < WINDOW_MESSAGES
-  }
-
-  get #firstAhead(): Fetched | undefined {
-    const { first } = this.#ahead
-    return first && !this.#inFlight.has(first.messageId) ? first : undefined
-  }
-
-  /** The number of messages that the next round should take. */
-  get #limit(): number {
-    return this.#firstAhead || this.#ahead.isAwaited ? 0 : this.#roomWith(this.#freedByRelease.length)
+    if (this.#flow !== 'sending' || this.#inFlightBytes >= WINDOW_BYTES) return 0
+    const window = Math.min(WINDOW_MESSAGES, this.#deps.receiveMax() + freed)
+    return Math.max(0, window - this.#inFlight.size - this.#passing.size)
   }
 
   /**
    * A client holds a QoS 2 message only until PUBREL, so the next message can follow that packet and share its write. MQTT 5
-   * forbids this. It is done only if a quarter of the queue is waiting, and never after a job, because a hung worker would
+   * forbids this. It is done only if a quarter of `queueMax` is waiting, and never after a job, because a hung worker would
    * lose twice as many.
    */
   get #freedByRelease(): number[] {
     const { link, attached } = this.#deps
-    if (link.version === MQTT_5 || 4 * (this.#end - this.#next) <= attached.capacity) return []
+    if (link.version === MQTT_5 || 4 * (this.ahead.end - this.ahead.next) <= attached.queueMax) return []
     return [...this.#release].flatMap(([messageId, one]) => (one && !one.isJob ? messageId : []))
   }
 
-  #schedule(): void {
-    const { link } = this.#deps
-    if (this.#flow === 'failed' || link.client.closed) return
-    if (this.#readsAhead && !this.#isTaking) this.#ahead.fill(this.#end, link.receiveMax)
-    if (!this.#isSendingAhead && this.#maySendAhead) void this.#sendAhead()
-    if (this.#round) return
-    if (this.#limit > 0 || this.#release.size > 0 || this.#ackWait === 'due' || this.#remove.length >= ACK_BATCH) {
-      this.#round = { ended: this.#run(), takes: 'none' }
-    } else if (this.#remove.length > 0) {
-      this.#ackWait ??= setTimeout(() => {
-        this.#ackWait = 'due'
-        this.#schedule()
-      }, ACK_DELAY_MS)
-    }
+  #needsRound({ sequence, messageId, isResent, stored }: Fetched): boolean {
+    const { dropsOldest, queueMax } = this.#deps.attached
+    const mayBeDropped = dropsOldest && this.ahead.end - sequence > queueMax
+    return mayBeDropped || this.#inFlight.has(messageId) || !(isResent || isRepeatable(stored))
   }
 
-  #endAckWait(): void {
-    if (this.#ackWait && this.#ackWait !== 'due') clearTimeout(this.#ackWait)
-    this.#ackWait = null
-  }
-
-  get #isTaking(): boolean {
-    return this.#round !== null && this.#round.takes !== 'none'
+  readonly #step = (): void => {
+    this.#stepped = null
+    if (this.#flow === 'ended' || this.#deps.link.client.closed) return
+    if (!this.#round?.marks) this.#sendRepeatable()
+    if (this.#flow === 'sending') this.ahead.fill(this.#room)
+    if (!this.#round) this.#startRound()
+    this.#deps.memoryChanged()
   }
 
   /** A failure repeats the messages whose acknowledgements are not stored, so their number is bounded too. */
-  get #maySendAhead(): boolean {
-    if (!this.#firstAhead || this.#isTaking || this.#deps.link.client.closed) return false
-    return this.#room > 0 && this.#inFlight.size + this.#passing.size + this.#remove.length < WINDOW_MESSAGES
-  }
-
-  async #sendAhead(): Promise<void> {
-    this.#isSendingAhead = true
-    // Lets the rest of a socket read make room.
-    await Promise.resolve()
-    try {
-      for (let one; this.#maySendAhead && (one = this.#firstAhead);) {
-        this.#ahead.removeFirst()
-        this.#next = one.sequence + 1
-        this.#send(one)
-      }
-    } catch (thrown) {
-      this.#fail(thrown)
+  #sendRepeatable(): void {
+    for (let one; (one = this.ahead.first) && this.#room > 0 && !this.#needsRound(one);) {
+      if (this.#inFlight.size + this.#passing.size + this.#remove.length >= WINDOW_MESSAGES) return
+      if (!one.isResent && !this.#isBelowCursor(one.sequence)) return
+      this.ahead.removeBefore(one.sequence + 1)
+      this.#send(one)
     }
-    this.#isSendingAhead = false
-    this.#schedule()
   }
 
-  async #markSent(): Promise<void> {
-    const { link, queue, isUnwritten } = this.#deps
-    const sent = [...this.#inFlight.values()].filter(({ isMarked, messageId }) => !isMarked && !isUnwritten(messageId))
-    if (sent.length > 0) await retryWhileOpen(link.client, () => queue.markSent(sent))
-    for (const one of sent) one.isMarked = true
+  /** Also moves the cursor on before the messages reach it. */
+  #isBelowCursor(sequence: number): boolean {
+    const { record } = this.#deps
+    if (sequence + CURSOR_LEAD > record.unmarkedEnd) {
+      const cursor = sequence + 2 * CURSOR_LEAD
+      this.#cursorSaved = record.saveUnmarkedEnd(cursor).then(() => {
+        this.#cursor = Math.max(this.#cursor, cursor)
+        this.schedule()
+      })
+    }
+    return sequence < this.#cursor
+  }
+
+  #startRound(): void {
+    const { first } = this.ahead
+    const freed = this.#freedByRelease
+    const limit = first && this.#needsRound(first) ? this.#roomWith(freed.length) : 0
+    const isFull = this.#remove.length >= Math.min(PROGRESS_MESSAGES, this.#deps.attached.queueMax / 4)
+    if (limit > 0 || this.#release.size > 0 || this.#progressWait === 'due' || (isFull && this.#remove.length > 0)) {
+      const ended = this.#advance(limit, freed)
+        .catch(this.#fail)
+        .then(() => {
+          this.#round = null
+          this.schedule()
+        })
+      this.#round = { ended, marks: limit > 0 }
+    } else if (this.#remove.length > 0) {
+      this.#progressWait ??= setTimeout(() => {
+        this.#progressWait = 'due'
+        this.schedule()
+      }, PROGRESS_MS)
+    }
+  }
+
+  #endProgressWait(): void {
+    if (this.#progressWait && this.#progressWait !== 'due') clearTimeout(this.#progressWait)
+    this.#progressWait = null
   }
 
   readonly #fail = (thrown: unknown): void => {
-    this.#flow = 'failed'
+    this.#flow = 'ended'
     this.#deps.link.fail(thrown)
   }
 
-  async #run(): Promise<void> {
-    // Lets the rest of a frame of live messages, or of a socket read, join this round.
-    await Promise.resolve()
-    try {
-      await this.#advance()
-      if (this.#hasDeliveredAll) void this.#deps.record.saveUnmarkedEnd(0)
-    } catch (thrown) {
-      this.#fail(thrown)
-    }
-    this.#round = null
-    this.#schedule()
-  }
-
-  async #advance(): Promise<void> {
+  /** @param limit the number of messages to mark and send */
+  async #advance(limit: number, freed: readonly number[]): Promise<void> {
     const { link, queue, record } = this.#deps
     const releases = [...this.#release]
-    const freed = this.#freedByRelease
     const release = releases.flatMap(([, one]) => one ?? [])
-    const round = { remove: this.#remove.splice(0), release, from: this.#next, limit: this.#limit }
-    // The read-ahead has taken over since the round was scheduled.
-    if (round.limit + round.remove.length + releases.length === 0) return
-    const { arrivals } = this.#overflow
-    const endBefore = this.#end
+    const round = { remove: this.#remove.splice(0), release, mark: { known: this.ahead.firstOnes(limit), limit } }
     this.#release.clear()
-    this.#endAckWait()
-    if (this.#round && round.limit > 0) {
-      this.#round.takes = this.#unsent
-      this.#unsent = 'none'
-    }
+    this.#endProgressWait()
     const recorded = release.length < releases.length ? record.save() : null
-    const { deliveries, next, isEnd } = await retryWhileOpen(link.client, () => queue.advance(round))
+    const { marked, next } = await retryWhileOpen(link.client, () => queue.advance(round))
     if (recorded) await recorded
-    const fetched = (deliveries ?? []).map((one) => fetchedOf(one))
-    // A subscription can change during the write too.
-    while (!link.client.closed && fetched.some(this.#isAboveGrant)) await this.#lowerQos(fetched)
+    // A subscription can change during these writes too.
+    for (let changed; !link.client.closed && (changed = this.#adjust(marked)).length > 0;)
+      await Promise.all(changed.map((one) => retryWhileOpen(link.client, () => queue.replace(one))))
     if (link.client.closed) return
     for (const [messageId, one] of releases) {
       const pubrel = { cmd: 'pubrel', messageId }
       if (one) one.packet = pubrel
       link.write(pubrel)
     }
-    if (round.limit === 0) return
+    if (limit === 0) return
     this.#deps.free(freed)
-    this.#next = next ?? 0
-    if (isEnd) this.#end += this.#next - endBefore
-    // Live messages were missed, so the backlog can have any size.
-    else if (this.#end <= this.#next) this.#end = this.#next + fetched.length + 1
-    this.#ahead.delivered(fetched, this.#next)
-    for (const one of fetched) this.#send(one)
-    if (isEnd) this.#sendUnqueued(this.#overflow.takeArrived(arrivals))
-    else this.#unsent = 'backlog'
+    this.ahead.removeBefore(next)
+    for (const one of marked) this.#send(one)
   }
 
-  readonly #isAboveGrant = ({ stored, isResent }: Fetched): boolean =>
-    !isResent && stored.qos === 2 && this.#deps.grantedQos(stored) === 1
-
-  /** Stores the lower QoS before the exchange begins, because a resend must have the same [MQTT-4.4.0-1]. */
-  async #lowerQos(fetched: readonly Fetched[]): Promise<void> {
-    const { link, queue } = this.#deps
-    const lower = ({ messageId, stored }: Fetched): Promise<void> => {
-      stored.qos = 1
-      return retryWhileOpen(link.client, () => queue.replace(messageId, stored))
-    }
-    await Promise.all(fetched.filter(this.#isAboveGrant).map(lower))
+  /**
+   * Lowers a message to the QoS that is granted now, and replaces an identifier that the client has not acknowledged since its last use.
+   * @returns the changed messages. They must be stored before they are sent, because a resend must not differ [MQTT-4.4.0-1].
+   */
+  #adjust(marked: Fetched[]): Fetched[] {
+    const taken = new Set<number>()
+    return marked.flatMap((one, at) => {
+      let { messageId, stored } = one
+      if (!one.isResent && stored.qos === 2 && this.#deps.grantedQos(stored) === 1) stored = { ...stored, qos: 1 }
+      while (this.#inFlight.has(messageId) || taken.has(messageId))
+        messageId = ((messageId + (QUEUED_ID_MAX >> 1)) % QUEUED_ID_MAX) + 1
+      taken.add(messageId)
+      return messageId === one.messageId && stored === one.stored ? [] : (marked[at] = { ...one, messageId, stored })
+    })
   }
 
   #send({ sequence, messageId, origin, bytes, isResent: isMarked, stored }: Fetched): void {
-    const isResent = isMarked || this.#mayLackMark(sequence, stored)
-    // Possible only if the queue has dropped a message that was in flight.
-    if (this.#inFlight.has(messageId)) throw new Error(`packet identifier ${messageId} was never acknowledged`)
-    this.#sendUnqueued(this.#overflow.takeBefore(stored))
-    // `prepare` changes the message.
-    const job = isMembersTopic(stored.topic ?? '') ? { ...stored } : null
-    const packet = stored.cmd === 'pubrel' ? stored : this.#deps.prepare(stored, isResent)
+    const { broker, attached, prepare, send } = this.#deps
+    // [MQTT-3.3.1-1]
+    const isResent = isMarked || (sequence < attached.unmarkedEnd && isRepeatable(stored))
+    const isJob = isMembersTopic(stored.topic ?? '')
+    const packet = stored.cmd === 'pubrel' ? stored : prepare({ ...stored }, isResent)
     if (packet) {
       packet.messageId = messageId
       packet.dup = packet !== stored && packet.qos !== 0 && isResent
-      this.#deps.send(packet)
+      send(packet)
     }
     // The client may hold the identifier of a message that it can no longer be sent.
     const mustRelease = !packet && isResent && stored.qos === 2
-    if (!mustRelease && !packet && job) return this.#passOn(job, { sequence, messageId, origin })
+    if (!mustRelease && !packet && isJob) return this.#passOn(stored, { sequence, messageId, origin })
     if (!mustRelease && (!packet || packet.qos === 0)) return void this.#remove.push({ sequence, messageId, origin })
-    const one = { sequence, messageId, origin, bytes, isJob: job !== null, packet: packet ?? stored, isMarked: !origin }
+    const sent = packet ?? stored
+    // The payload stays in memory only for a host that asks for it.
+    const kept = broker.acknowledged ? sent : { cmd: sent.cmd ?? '', qos: sent.qos ?? 0 }
+    const one = { sequence, messageId, origin, bytes, isJob, packet: kept }
     this.#inFlight.set(messageId, one)
     this.#inFlightBytes += bytes
     if (mustRelease) this.#release.set(messageId, one)
@@ -421,17 +351,8 @@ export class QueueSender {
       .then(() => void this.#remove.push(entry), this.#fail)
       .finally(() => {
         this.#passing.delete(passed)
-        this.#schedule()
+        this.schedule()
       })
     this.#passing.add(passed)
-  }
-
-  /** Whether a failed broker may have sent the message from its read-ahead [MQTT-3.3.1-1]. */
-  #mayLackMark(sequence: number, stored: Packet): boolean {
-    return sequence < this.#deps.attached.unmarkedEnd && needsNoWrite({ stored })
-  }
-
-  #sendUnqueued(packets: readonly Packet[]): void {
-    for (const packet of packets) this.#deps.sendUnqueued(packet)
   }
 }

@@ -1,104 +1,152 @@
-/** Prefetches the next messages of a session's queue. Reading them does not change the queue. */
+/**
+ * Holds the next messages of a session's queue. Live messages fill it while their sequence numbers have no gap, and reads of the
+ * queue fill it otherwise. Everything in it is in the queue too, so it can be emptied at any time.
+ */
 import { SlidingList } from '@base-kv/base/internal'
-import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from '../host.ts'
+import type { MemoryBudget } from './memory-budget.ts'
+import { PACKET_BYTES } from '../packets/message-limits.ts'
 import { retryWhileOpen } from '../retry.ts'
 import type { Fetched, StoredQueue } from './stored-queue.ts'
 
-/** No further page is read while either is reached. */
-const PREFETCHED_MESSAGES = 500
-const PREFETCHED_BYTES = 2 * 1024 * 1024
-/** The record covers this many messages beyond a page, so that small pages do not cost a write each. */
-const RECORDED_BEYOND = 1_000
+const MESSAGES_MAX = 512
+const BYTES_MAX = 2 * 1024 * 1024
 
 export interface ReadAheadDeps {
   readonly link: Link
   readonly queue: StoredQueue
-  readonly record: ExchangeRecord
+  readonly memory: MemoryBudget
   /** A read has ended. */
   pageRead(): void
 }
 
-/**
- * Whether a message may be sent before the store knows of it. If the broker then fails, a QoS 1 message is simply sent
- * again. A QoS 2 message could reach a second member of its group, and one with an expiry might not be resent.
- */
-export const needsNoWrite = ({ stored }: Pick<Fetched, 'stored'>): boolean => stored.qos === 1 && !stored.messageExpiry
-
 export class ReadAhead {
+  /** The size of the messages that it holds. */
+  bytes = 0
+  /** The queue is known to have had the sequence numbers below this one. */
+  end: number
+  /** The read in flight. It never rejects. */
+  reading: Promise<void> | null = null
   readonly #deps: ReadAheadDeps
-  readonly #prefetched = new SlidingList<Fetched>()
-  #bytes = 0
-  /** The sequence number after the last message that was read or delivered. */
-  #next = 0
-  #isReading = false
-  /** None of the latest messages needed a write, so the next ones probably need none. */
-  #isUseful = false
+  /** All unsent messages below `#readEnd`, in order. */
+  readonly #ready = new SlidingList<Fetched>()
+  /** The live messages above `#readEnd`, by their sequence numbers. */
+  readonly #early = new Map<number, Fetched>()
+  #readEnd: number
+  #mayHaveGrown = false
+  /** The average size of the messages of the last page. */
+  #messageBytes = PACKET_BYTES
 
-  constructor(deps: ReadAheadDeps) {
+  constructor({ start, end }: { readonly start: number; readonly end: number }, deps: ReadAheadDeps) {
     this.#deps = deps
+    this.#readEnd = start
+    this.end = end
   }
 
-  /** The next message of the queue, if it is prefetched and can be sent without a write. */
   get first(): Fetched | undefined {
-    const first = this.#prefetched.at(0)
-    return first?.origin && needsNoWrite(first) ? first : undefined
+    return this.#ready.at(0)
   }
 
-  /** Whether the next message of the queue is being read. */
-  get isAwaited(): boolean {
-    return this.#isReading && this.#prefetched.length === 0
+  /** The sequence number from which the messages are unsent. */
+  get next(): number {
+    return this.first?.sequence ?? this.#readEnd
   }
 
-  get isIdle(): boolean {
-    return !this.#isReading && this.#prefetched.length === 0
+  /** Whether the queue may have unsent messages. */
+  get isBehind(): boolean {
+    return this.#mayHaveGrown || this.reading !== null || this.next < this.end
   }
 
-  removeFirst(): void {
-    this.#bytes -= this.#prefetched.shift()?.bytes ?? 0
+  firstOnes(count: number): readonly Fetched[] {
+    return this.#ready.slice(0, Math.min(count, this.#ready.length))
   }
 
-  /**
-   * Notes the messages that a write has returned.
-   * @param next the sequence number after them
-   */
-  delivered(messages: readonly Fetched[], next: number): void {
-    while ((this.#prefetched.at(0)?.sequence ?? next) < next) this.removeFirst()
-    this.#next = Math.max(this.#next, next)
-    if (messages.length > 0) this.#isUseful = messages.every(needsNoWrite)
+  /** The queue may have grown beyond `end`. */
+  wake(): void {
+    this.#mayHaveGrown = true
   }
 
   /**
-   * Reads a page if one write could not deliver the rest.
-   * @param end the estimated end of the queue
+   * Takes a live message, if it will be sent soon.
+   * @param room the number of messages that the client can be sent now
    */
-  fill(end: number, window: number): void {
-    const { length } = this.#prefetched
-    if (!this.#isUseful || this.#isReading || length >= PREFETCHED_MESSAGES || this.#bytes >= PREFETCHED_BYTES) return
-    if (end - this.#next > window) this.#read().catch((thrown: unknown) => this.#deps.link.fail(thrown))
+  offer(one: Fetched, room: number): void {
+    this.end = Math.max(this.end, one.sequence + 1)
+    const distance = one.sequence - this.next
+    if (one.sequence < this.#readEnd || this.#early.has(one.sequence) || !this.#fits(one, distance, room)) return
+    this.bytes += one.bytes
+    this.#early.set(one.sequence, one)
+    this.#skipTo(this.#readEnd)
   }
 
-  async #read(): Promise<void> {
-    const { link, queue, record } = this.#deps
-    this.#isReading = true
-    const [page] = await Promise.all([
-      retryWhileOpen(link.client, () => queue.peek(this.#next)),
-      // The first page would otherwise wait for this write after it has been read.
-      this.#next >= record.unmarkedEnd && record.saveUnmarkedEnd(this.#next + RECORDED_BEYOND),
-    ])
+  /** Removes the messages below a sequence number. */
+  removeBefore(sequence: number): void {
+    while (this.next < sequence && this.first) this.bytes -= this.#ready.shift()?.bytes ?? 0
+    this.#skipTo(sequence)
+  }
+
+  clear(): void {
+    this.#readEnd = this.next
+    this.#ready.clear()
+    this.#early.clear()
+    this.bytes = 0
+  }
+
+  /**
+   * Starts to read a page, if the client needs one now or half of the space is free.
+   * @param room as for `offer`
+   */
+  fill(room: number): void {
+    if (this.reading || !(this.#mayHaveGrown || this.#readEnd < this.end)) return
+    const capacity = Math.min(MESSAGES_MAX, Math.floor(this.#bytesMax / this.#messageBytes))
+    const { length } = this.#ready
+    const limit = length === 0 ? Math.max(room, capacity) : 2 * length <= capacity ? capacity - length : 0
+    if (limit > 0) this.reading = this.#read(limit, room).catch((thrown: unknown) => this.#deps.link.fail(thrown))
+  }
+
+  get #bytesMax(): number {
+    return Math.min(BYTES_MAX, this.#deps.memory.readAheadBytes)
+  }
+
+  /** @param distance the number of messages that will be sent before it */
+  #fits({ bytes }: Fetched, distance: number, room: number): boolean {
+    return distance < room || (distance < MESSAGES_MAX && this.bytes + bytes <= this.#bytesMax)
+  }
+
+  async #read(limit: number, room: number): Promise<void> {
+    const { link, queue } = this.#deps
+    const [from, endBefore] = [this.#readEnd, this.end]
+    this.#mayHaveGrown = false
+    const { messages, end } = await retryWhileOpen(link.client, () => queue.read(from, limit))
+    this.reading = null
     if (link.client.closed) return
-    const last = page.at(-1)?.sequence ?? -1
-    // If this broker dies, the next one must know which messages need the DUP flag [MQTT-3.3.1-1].
-    if (last >= record.unmarkedEnd) await record.saveUnmarkedEnd(last + RECORDED_BEYOND)
-    this.#isReading = false
-    this.#isUseful = page.length > 0 && page.every(needsNoWrite)
-    for (const one of page) {
-      // A write may have delivered it meanwhile.
-      if (one.sequence < this.#next) continue
-      this.#prefetched.push(one)
-      this.#bytes += one.bytes
-      this.#next = one.sequence + 1
-    }
+    this.end = Math.max(this.end, end ?? 0, (messages.at(-1)?.sequence ?? -1) + 1)
+    // A node before release 0.7.0 shows the end of the queue only by an empty page.
+    this.#mayHaveGrown ||= end === null && messages.length > 0
+    if (messages.length > 0) this.#messageBytes = messages.reduce((sum, one) => sum + one.bytes, 0) / messages.length
+    // After `clear`, the page may no longer follow what is here.
+    if (this.#readEnd >= from) this.#addPage(messages, room, end ?? endBefore)
     this.#deps.pageRead()
+  }
+
+  #addPage(messages: readonly Fetched[], room: number, end: number): void {
+    if (messages.length === 0) return this.#skipTo(end)
+    for (const one of messages) {
+      if (one.sequence < this.#readEnd) continue
+      if (!this.#fits(one, this.#ready.length, room)) return
+      this.#ready.push(one)
+      this.bytes += one.bytes
+      this.#skipTo(one.sequence + 1)
+    }
+  }
+
+  /** Notes that no further message is below `sequence`, and appends the live messages that then follow without a gap. */
+  #skipTo(sequence: number): void {
+    if (sequence > this.#readEnd) {
+      for (const [passed, { bytes }] of this.#early)
+        if (passed < sequence && this.#early.delete(passed)) this.bytes -= bytes
+      this.#readEnd = sequence
+    }
+    for (let one; (one = this.#early.get(this.#readEnd)); this.#early.delete(this.#readEnd++)) this.#ready.push(one)
   }
 }

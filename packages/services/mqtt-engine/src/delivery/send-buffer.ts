@@ -164,17 +164,25 @@ export class SendBuffer {
     if (!this.#hasRoom) await new Promise<void>((resolve) => this.#whenRoom.push(resolve))
   }
 
+  /** Drops the QoS 0 messages that wait for the socket, and returns their number. */
+  dropQos0(): number {
+    const dropped = this.#waiting.dropQos0()
+    this.#waitingCount -= dropped.length
+    for (const packet of dropped) this.#bytes -= bufferedBytes(packet)
+    return dropped.length
+  }
+
   /**
    * Call it when the connection has closed.
-   * @returns the jobs that another member can take, and the waiting messages that no later connection will send, oldest first
+   * @returns the jobs that another member can take
    */
-  close(): { readonly jobs: LivePacket[]; readonly unrecorded: LinkPacket[] } {
+  close(): LivePacket[] {
     const waiting = this.#waiting.clear()
     for (const packet of waiting) if (this.#isRecordedAhead(packet)) this.#deps.record?.set(packet, true)
     const jobs = [...this.#exchanges.values(), ...waiting].flatMap(({ job }) => job ?? [])
     this.#bytes = this.#waitingCount = 0
     this.#drained()
-    return { jobs, unrecorded: waiting.filter(({ messageId }) => !messageId) }
+    return jobs
   }
 
   #drained(): void {
@@ -215,12 +223,9 @@ export class SendBuffer {
 
   /** The client may have lowered its subscription while a message that is not from the queue waited [MQTT-3.8.4-6]. */
   #lowered(packet: LinkPacket): LinkPacket {
-    const { qos, messageId = 0, memberTopic } = packet
+    const { qos, messageId = 0 } = packet
     if (!qos || this.#isRecording || (messageId && !this.#isRecordedAhead(packet))) return packet
-    packet.qos = Math.min(
-      qos,
-      this.#deps.grantedQos(memberTopic ? { topic: memberTopic } : (packet.job ?? packet)) ?? 2,
-    )
+    packet.qos = Math.min(qos, this.#deps.grantedQos(packet.job ?? packet) ?? 2)
     const exchange = this.#exchanges.get(messageId)
     if (!exchange || packet.qos === qos) return packet
     if (packet.qos === 0) this.#end(messageId)

@@ -58,6 +58,16 @@ export class SendOrder {
     for (let packet; !this.#deps.isSocketFull() && (packet = this.#untried.shift());) this.#sendOrWait(packet)
   }
 
+  /** Removes and returns the QoS 0 messages that wait for the socket, except retained ones. */
+  dropQos0(): LinkPacket[] {
+    const isDropped = (one: LinkPacket): boolean =>
+      one.cmd === 'publish' && !one.qos && !one.messageId && !isRetained(one)
+    const untried = this.#untried.slice(0)
+    this.#untried.clear()
+    for (const one of untried) if (!isDropped(one)) this.#untried.push(one)
+    return untried.filter(isDropped)
+  }
+
   /** @returns the removed packets, oldest first, without the QoS 0 messages that waited for their topic */
   clear(): LinkPacket[] {
     const packets = [...this.windowed.slice(0), ...this.#untried.slice(0)]

@@ -1,46 +1,45 @@
-/** One round of acknowledgements and deliveries: a single write at level 2, one write per message at level 1. */
-import { type Inboxes, isUnsupported, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
+/** The calls with which a broker reads a session's queue and stores its progress. */
+import { type Inboxes, isUnsupported, usualIdOf } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { stateLimits } from '@base-kv/topics/internal'
+import { bufferedBytes } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
-import type { LivePacket, Packet } from '../packets/packet.ts'
+import type { LivePacket } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import type { Throttle } from '../throttle.ts'
 
 export interface QueueEntry {
   readonly sequence: number
   readonly messageId: number
-  /** Identifies a message that was read before the store had a packet identifier for it. */
-  readonly origin?: { readonly broker: string; readonly brokerCounter: number } | undefined
+  /** Identifies the message without its packet identifier, which the store may not know. A PUBREL has none. */
+  readonly origin: { readonly broker: string; readonly brokerCounter: number } | null
 }
 
 export interface Fetched extends QueueEntry {
   readonly bytes: number
+  /** The store had marked it as sent. */
   readonly isResent: boolean
   readonly stored: LivePacket
 }
 
-export const fetchedOf = (
-  { sequence, messageId, packet, dup }: v1.Delivery.$Properties,
-  origin?: QueueEntry['origin'],
-): Fetched => ({
-  sequence: sequence ?? 0,
-  messageId: messageId ?? 0,
-  origin,
-  bytes: packet?.length ?? 0,
-  isResent: Boolean(dup),
-  stored: fromBytes(packet ?? new Uint8Array(0)),
+/** @param messageId null if the store has not marked the message as sent */
+export const fetchedOf = (sequence: number, stored: LivePacket, messageId?: number | null): Fetched => ({
+  sequence,
+  messageId: messageId ?? usualIdOf(sequence),
+  origin: stored.brokerId ? { broker: stored.brokerId, brokerCounter: stored.brokerCounter ?? 0 } : null,
+  bytes: bufferedBytes(stored),
+  isResent: messageId != null,
+  stored,
 })
 
-/** The packet identifier that the store gives a message, unless an earlier message still has it. */
-const usualId = (sequence: number): number => (sequence % QUEUED_ID_MAX) + 1
+/** Copies the bytes, because the payload would otherwise keep the whole reply in memory. */
+const storedOf = (packet: Uint8Array | null | undefined): LivePacket => fromBytes(new Uint8Array(packet ?? []))
 
 export interface Round {
   readonly remove: readonly QueueEntry[]
   /** Replaced by PUBREL. */
   readonly release: readonly QueueEntry[]
-  readonly from: number
-  readonly limit: number
+  /** Up to `limit` messages are marked as sent. `known` holds the first of them, unless they have left the queue. */
+  readonly mark?: { readonly known: readonly Fetched[]; readonly limit: number } | undefined
 }
 
 const PUBREL = toBytes({ cmd: 'pubrel' })
@@ -60,61 +59,62 @@ export class StoredQueue {
   }
 
   /**
-   * Safe to repeat after a failure.
+   * Reads a page, and the end of the queue if the node reports it.
    * @throws SessionLost
    */
-  advance(round: Round): Promise<v1.DeliverReply.$Properties> {
-    return this.#throttle.run(() => this.#advance(round))
+  async read(from: number, limit: number): Promise<{ readonly messages: Fetched[]; readonly end: number | null }> {
+    const { messages, queueEnd } = await this.#throttle.run(() => this.#fetch(from, limit))
+    return {
+      messages: (messages ?? []).map((one) => fetchedOf(one.sequence ?? 0, storedOf(one.packet), one.messageId)),
+      end: queueEnd ?? null,
+    }
   }
 
-  async #advance(round: Round): Promise<v1.DeliverReply.$Properties> {
+  /**
+   * A single write, or one for each message at level 1. Safe to repeat after a failure.
+   * @returns the marked messages, and the sequence number that follows them
+   * @throws SessionLost
+   */
+  async advance({ remove, release, mark }: Round): Promise<{ readonly marked: Fetched[]; readonly next: number }> {
+    const { known = [], limit = 0 } = mark ?? {}
+    const span = { from: known[0]?.sequence ?? 0, knownEnd: (known.at(-1)?.sequence ?? -1) + 1, limit }
+    const { deliveries, next } = await this.#throttle.run(() => this.#deliver({ remove, release }, span))
+    const packets = new Map(known.map(({ sequence, stored }) => [sequence, stored]))
+    const marked = (deliveries ?? []).flatMap(({ sequence, messageId, packet, dup }) => {
+      const stored = packets.get(sequence ?? 0) ?? (packet?.length ? storedOf(packet) : null)
+      return stored ? { ...fetchedOf(sequence ?? 0, stored, messageId), isResent: Boolean(dup) } : []
+    })
+    return { marked, next: next ?? 0 }
+  }
+
+  /**
+   * Stores a message again, with another packet identifier or QoS.
+   * @throws SessionLost
+   */
+  async replace({ origin, messageId, stored }: Fetched): Promise<void> {
+    this.#check(await this.#inboxes.update({ ...this.#owned, ...origin, messageId, packet: toBytes(stored) }))
+  }
+
+  async #fetch(from: number, limit: number): Promise<v1.FetchReply.$Properties> {
+    return this.#check(await this.#inboxes.fetch({ ...this.#owned, limit, after: from > 0 ? from - 1 : null }))
+  }
+
+  async #deliver(round: Round, span: Span): Promise<v1.DeliverReply.$Properties> {
     if (performance.now() >= this.#level1UntilMs) {
       const remove = round.remove.map((one) => one.sequence)
       const release = round.release.map((one) => one.sequence)
       try {
-        const request = { ...this.#owned, ...round, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
+        const request = { ...this.#owned, ...span, remove, release, releasePacket: release.length > 0 ? PUBREL : null }
         return this.#check(await this.#inboxes.deliver(request))
       } catch (thrown) {
         if (!isUnsupported(thrown)) throw thrown
         this.#level1UntilMs = performance.now() + LEVEL_1_MS
       }
     }
-    return this.#advanceAtLevel1(round)
+    return this.#deliverAtLevel1(round, span)
   }
 
-  /**
-   * Reads a page without changing the queue.
-   * @throws SessionLost
-   */
-  async peek(from: number): Promise<Fetched[]> {
-    const request = { ...this.#owned, limit: stateLimits.itemsMax, after: from > 0 ? from - 1 : null }
-    const { messages } = this.#check(await this.#throttle.run(() => this.#inboxes.fetch(request)))
-    return (messages ?? []).map(({ sequence = 0, packet = null, messageId, broker, brokerCounter }) => {
-      const dup = messageId != null
-      const origin = broker && !dup ? { broker, brokerCounter: brokerCounter ?? 0 } : undefined
-      return fetchedOf({ sequence, packet, dup, messageId: messageId ?? usualId(sequence ?? 0) }, origin)
-    })
-  }
-
-  /**
-   * Stores the packet identifiers with which messages from `peek` were sent. Safe to repeat.
-   * @throws SessionLost
-   */
-  async markSent(entries: readonly QueueEntry[]): Promise<void> {
-    const mark = ({ messageId, origin }: QueueEntry): Promise<v1.MessageReply.$Properties> =>
-      this.#throttle.run(() => this.#inboxes.update({ ...this.#owned, ...origin, messageId, ownId: true }))
-    for (const reply of await Promise.all(entries.map(mark))) this.#check(reply)
-  }
-
-  /**
-   * Replaces the packet of a message that has its identifier.
-   * @throws SessionLost
-   */
-  async replace(messageId: number, packet: Packet): Promise<void> {
-    this.#check(await this.#inboxes.update({ ...this.#owned, messageId, packet: toBytes(packet) }))
-  }
-
-  async #advanceAtLevel1({ remove, release, from, limit }: Round): Promise<v1.DeliverReply.$Properties> {
+  async #deliverAtLevel1({ remove, release }: Round, span: Span): Promise<v1.DeliverReply.$Properties> {
     const owned = this.#owned
     const inboxes = this.#inboxes
     const replies = await Promise.all([
@@ -122,23 +122,15 @@ export class StoredQueue {
       ...release.map(({ messageId }) => inboxes.update({ ...owned, messageId, packet: PUBREL })),
     ])
     for (const reply of replies) this.#check(reply)
-    if (limit === 0) return { next: from }
-    const { messages, isEnd } = this.#check(await inboxes.fetch({ ...owned, limit, after: from > 0 ? from - 1 : null }))
-    const identify = async (message: v1.QueuedMessage.$Properties) => {
-      const sequence = message.sequence ?? 0
-      const packet = message.packet ?? null
-      if (message.messageId != null) return { sequence, packet, messageId: message.messageId, dup: true }
-      const origin = { broker: message.broker ?? '', brokerCounter: message.brokerCounter ?? 0 }
-      const reply = await inboxes.update({
-        ...owned,
-        ...origin,
-        messageId: usualId(sequence),
-        ownId: true,
-      })
-      return { sequence, packet, messageId: this.#check(reply).message?.messageId ?? 0 }
+    if (span.limit === 0) return {}
+    const identify = async (message: v1.QueuedMessage.$Properties): Promise<v1.Delivery.$Properties> => {
+      const { sequence = 0, packet = null, messageId, broker = '', brokerCounter = 0 } = message
+      if (messageId != null) return { sequence, packet, messageId, dup: true }
+      const request = { ...owned, broker, brokerCounter, messageId: usualIdOf(sequence ?? 0), ownId: true }
+      return { sequence, packet, messageId: this.#check(await inboxes.update(request)).message?.messageId ?? 0 }
     }
-    const deliveries = await Promise.all((messages ?? []).map(identify))
-    return { deliveries, next: (deliveries.at(-1)?.sequence ?? from - 1) + 1, isEnd: Boolean(isEnd) }
+    const deliveries = await Promise.all(((await this.#fetch(span.from, span.limit)).messages ?? []).map(identify))
+    return { deliveries, next: (deliveries.at(-1)?.sequence ?? span.knownEnd - 1) + 1 }
   }
 
   #check<Reply extends { readonly result?: v1.InboxResult | null }>(reply: Reply): Reply {
@@ -147,3 +139,6 @@ export class StoredQueue {
     return checkOwned(this.#owned, reply)
   }
 }
+
+/** See `DeliverRequest`. */
+type Span = Record<'from' | 'knownEnd' | 'limit', number>

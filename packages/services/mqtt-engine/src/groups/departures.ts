@@ -3,6 +3,8 @@ import {
   allPages,
   type BrokerState,
   isCleanSession,
+  isLongAbsent,
+  queueMaxOf,
   type Membership,
   membershipOf,
 } from '@base-kv/broker-state/internal'
@@ -94,6 +96,8 @@ export class Departures implements GroupUpkeep {
           const state = `${rulesVersion} ${session.stamp} ${key}`
           if (this.#permitted.has(state) || (await this.#passOnDenied(client))) permitted.add(state)
         }
+        if ((session.qos12?.count ?? 0) > queueMaxOf(session) && isLongAbsent(session, Date.now()))
+          await this.#passOnBacklog(client)
       },
       finish: async () => {
         this.#cleared = cleared
@@ -114,6 +118,12 @@ export class Departures implements GroupUpkeep {
     await Promise.all(members.map((one) => this.#checkGroup(one, ({ receiver }) => receiver === client)))
     await jobs.afterExpiry(client, expired)
     return true
+  }
+
+  async #passOnBacklog(client: string): Promise<void> {
+    const { session, subscriptions } = await this.#deps.sessions.read(client)
+    if (session?.detachedMs && subscriptions?.some(({ filter }) => membershipOf(client, filter ?? '')))
+      await this.#deps.jobs.moveBacklog(client, session)
   }
 
   /** @returns true if the client has all permissions for its groups, so that it can have no denied jobs */

@@ -4,7 +4,7 @@ import { ADDRESS_LEVELS, type BrokerState, membersTopic, type PublishId } from '
 import type { Dispatched, Dispatcher } from '../publishing/dispatcher.ts'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
 import { brokerOf, packetBytesMaxOf, privateFilter } from './group-members.ts'
-import type { Host } from '../host.ts'
+import type { PublishingHost } from '../host.ts'
 import { Lanes, type Waiting } from '../publishing/lanes.ts'
 import { inOrderOfPreference, type Job, MemberChoice } from './member-choice.ts'
 import { type MemberStates, membershipOfRoute, Rank } from './member-states.ts'
@@ -38,7 +38,7 @@ export interface GroupPublisherDeps {
   readonly state: BrokerState
   readonly dispatcher: Dispatcher
   readonly members: MemberStates
-  readonly screen: QueueScreen
+  readonly screen: Pick<QueueScreen, 'apply'>
 }
 
 interface GroupJob extends Job {
@@ -51,12 +51,12 @@ interface Copy extends Dispatched {
 }
 
 export class GroupPublisher {
-  readonly #broker: Host
+  readonly #broker: PublishingHost
   readonly #deps: GroupPublisherDeps
   /** Apart from the publisher's own, so that QoS 0 messages do not wait for look-ups of earlier ones. */
   readonly #lanes = new Lanes<SharedMessage>((batch) => this.#share(batch))
 
-  constructor(broker: Host, deps: GroupPublisherDeps) {
+  constructor(broker: PublishingHost, deps: GroupPublisherDeps) {
     this.#broker = broker
     this.#deps = deps
   }
@@ -75,18 +75,23 @@ export class GroupPublisher {
       const copies: Copy[] = []
       for (const job of jobs) {
         const member = await choice.take(job)
-        if (member) copies.push(this.#copyFor(member, job, choice.optionsOf(member)))
+        if (member)
+          copies.push({
+            ...this.#copyFor(member, job, choice.optionsOf(member)),
+            hasAlternative: choice.hasAlternative(job),
+          })
       }
       // A job that must fit has a member that may receive it.
       await this.#deps.screen.apply(copies.filter(({ job }) => !job.mustFit))
       await this.#deps.dispatcher.store(copies)
       jobs = []
       for (const copy of copies) {
-        const { job, member, error, stale, overflowed } = copy
+        const { job, member, error, stale, overflowed, hasAlternative } = copy
         if (stale.length > 0) void this.#deps.members.removeIfGone(member)
+        if (overflowed.length > 0) choice.refused(member)
         if (error) job.message.error = error
-        else if (stale.length > 0 || (overflowed.length > 0 && choice.refused(member, job))) jobs.push(job)
-        else if (!job.mustFit || overflowed.length === 0) emitted.push(this.#emit(copy))
+        else if (stale.length > 0 || (overflowed.length > 0 && hasAlternative)) jobs.push(job)
+        else emitted.push(this.#emit(copy))
       }
     }
     void Promise.all(emitted).then(() => {
@@ -149,6 +154,7 @@ export class GroupPublisher {
       routes: isQueued ? [{ receiver: membership.client, filter: privateFilter(membership), qos, options }] : [],
       stale: [],
       overflowed: [],
+      queued: [],
     }
   }
 

@@ -8,6 +8,7 @@ import {
   membershipOf,
   membersTopic,
   publishedTopic,
+  queueMaxOf,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
@@ -21,6 +22,8 @@ import { fromBytes } from '../packets/packet-bytes.ts'
 import type { Client, LivePacket } from '../packets/packet.ts'
 import { isPermanent, retryUnlessRejected } from '../retry.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
+import { type Fetched, fetchedOf, StoredQueue } from '../delivery/stored-queue.ts'
+import { Throttle } from '../throttle.ts'
 
 /** How long the jobs that are only in memory are kept during an outage. */
 const RETRY_MS = 60_000
@@ -31,7 +34,7 @@ const { CONFLICT } = v1.InboxResult
 type Found = v1.GetSessionReply.$Properties
 
 export interface JobHandoverDeps {
-  readonly broker: Host
+  readonly broker: Pick<Host, 'failed'>
   readonly tenant: string
   readonly state: BrokerState
   readonly groups: GroupPublisher
@@ -42,17 +45,32 @@ export interface JobHandoverDeps {
 /** @param topic as it is queued */
 type IsDenied = (topic: string, wasSent: boolean) => boolean
 
+interface Move {
+  /** See `SharedMessage`. */
+  readonly mustFit?: boolean
+  readonly picks?: (job: v1.QueuedMessage.$Properties) => boolean
+  /** The messages up to this sequence number stay. */
+  readonly after?: number | null
+}
+
+/** The next page shows whether the session has another version. */
+function throwUnlessLost(thrown: unknown): void {
+  if (!(thrown instanceof SessionLost)) throw thrown
+}
+
 /** A QoS 2 message that may have been sent must be completed with its client [MQTT-4.8.2-5]. */
-const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): LivePacket[] =>
-  messages.flatMap(({ packet: bytes, qos, messageId }) => {
+const removableOf = (messages: readonly v1.QueuedMessage.$Properties[]): Fetched[] =>
+  messages.flatMap(({ sequence, packet: bytes, qos, messageId }) => {
     const packet = bytes?.length ? fromBytes<LivePacket>(bytes) : {}
-    return packet.cmd !== 'pubrel' && (messageId == null || (packet.qos ?? qos) === 1) ? packet : []
+    const isRemovable = packet.cmd !== 'pubrel' && (messageId == null || (packet.qos ?? qos) === 1)
+    return isRemovable ? fetchedOf(sequence ?? 0, packet, messageId) : []
   })
 
 const isJob = ({ topic }: { readonly topic?: string | null }): boolean => isMembersTopic(topic ?? '')
 
 export class JobHandover {
   readonly #deps: JobHandoverDeps
+  readonly #throttle = new Throttle()
 
   constructor(deps: JobHandoverDeps) {
     this.#deps = deps
@@ -70,11 +88,7 @@ export class JobHandover {
     }
     for (let at = 0; at < jobs.length; at += PAGE_JOBS) {
       const left = new Set(jobs.slice(at, at + PAGE_JOBS))
-      const passed = (job: LivePacket, isAssigned: boolean): void => {
-        left.delete(job)
-        if (!isAssigned && job.properties?.overflowed?.length) this.#deps.broker.overflowed?.(client, 'memory')
-      }
-      const pass = (): Promise<void> => this.#passOn(client, [...left], passed)
+      const pass = (): Promise<void> => this.#passOn(client, [...left], (job) => left.delete(job))
       await retryUnlessRejected(pass, shouldRetry).catch(() => {})
     }
   }
@@ -96,14 +110,12 @@ export class JobHandover {
       version = reply.session.version ?? null
       reply = await state.inboxes.unsubscribe({ tenant, client, version, filters })
     }
-    if (reply.result === CONFLICT || !(await this.#emptyQueue({ tenant, client, version })))
-      throw new SessionLost(client)
+    if (reply.result === CONFLICT || !(await this.#move({ tenant, client, version }))) throw new SessionLost(client)
   }
 
   /** For a session that has expired, and whose data is not yet deleted. */
   async afterExpiry(client: string, { session }: Found): Promise<void> {
-    if (session?.qos12?.count)
-      await this.#emptyQueue({ tenant: this.#deps.tenant, client, version: session.version ?? null })
+    if (session?.qos12?.count) await this.#move({ tenant: this.#deps.tenant, client, version: session.version ?? null })
   }
 
   /** For a job that a connected member cannot be sent. */
@@ -113,39 +125,38 @@ export class JobHandover {
 
   /** Moves the denied jobs of a queue to the members that can take them. The others stay in the queue. */
   async moveDenied(owned: OwnedSession, isDenied: IsDenied): Promise<void> {
-    const settle = async (job: LivePacket, isAssigned: boolean): Promise<void> => {
-      if (isAssigned) await this.#remove(owned, job)
-    }
-    await this.#forPages(owned, (messages) => {
-      const denied = messages.filter((one) => isJob(one) && isDenied(one.topic ?? '', one.messageId != null))
-      return this.#passOn(owned.client, removableOf(denied), settle, { mustFit: true })
-    })
+    await this.#move(owned, { mustFit: true, picks: (one) => isDenied(one.topic ?? '', one.messageId != null) })
   }
 
-  /** @returns false if the session has another version */
-  #emptyQueue(owned: OwnedSession): Promise<boolean> {
-    return this.#forPages(owned, (messages) =>
-      this.#passOn(owned.client, removableOf(messages.filter(isJob)), (job) => this.#remove(owned, job)),
-    )
+  /** Moves the jobs beyond an absent member's `queueMax` to the members that can take them. */
+  async moveBacklog(client: string, session: v1.Session.$Properties): Promise<void> {
+    const owned = { tenant: this.#deps.tenant, client, version: session.version ?? null }
+    await this.#move(owned, { mustFit: true, after: (session.qos12?.start ?? 0) + queueMaxOf(session) - 1 })
   }
 
-  async #remove(owned: OwnedSession, { brokerId: broker = '', brokerCounter = 0 }: LivePacket): Promise<void> {
-    await this.#deps.state.inboxes.acknowledge({ ...owned, broker, brokerCounter })
-  }
-
-  /** @returns false if the session has another version */
-  async #forPages(
-    owned: OwnedSession,
-    visit: (messages: readonly v1.QueuedMessage.$Properties[]) => Promise<void>,
-  ): Promise<boolean> {
-    for (let after: number | null = null; ;) {
-      const page: v1.FetchReply.$Properties = await this.#deps.state.inboxes.fetch({
-        ...owned,
-        after,
-        limit: PAGE_JOBS,
-        withExpired: true,
-      })
-      await visit(page.messages ?? [])
+  /**
+   * Passes jobs on, a page at a time, and removes them from the queue.
+   * @returns false if the session has another version
+   */
+  async #move(owned: OwnedSession, { mustFit = false, picks = () => true, after = null }: Move = {}): Promise<boolean> {
+    const { inboxes } = this.#deps.state
+    const queue = new StoredQueue(owned, { inboxes, throttle: this.#throttle })
+    for (;;) {
+      const page = await inboxes.fetch({ ...owned, after, limit: PAGE_JOBS, withExpired: true })
+      const jobs = removableOf((page.messages ?? []).filter((one) => isJob(one) && picks(one)))
+      const gone = new Set<LivePacket>()
+      const passed = (job: LivePacket, isAssigned: boolean): unknown => (isAssigned || !mustFit) && gone.add(job)
+      try {
+        await this.#passOn(
+          owned.client,
+          jobs.map(({ stored }) => stored),
+          passed,
+          { mustFit },
+        )
+      } finally {
+        const remove = jobs.filter(({ stored }) => gone.has(stored))
+        if (remove.length > 0) await queue.advance({ remove, release: [] }).catch(throwUnlessLost)
+      }
       if (page.isEnd) return page.result !== CONFLICT
       after = page.messages?.at(-1)?.sequence ?? 0
     }
@@ -175,7 +186,7 @@ export class JobHandover {
         const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
         groups.publish(message)
       })
-      await passed(job, isAssigned)
+      passed(job, isAssigned)
     }
     for (const result of await Promise.allSettled(jobs.map(passOn)))
       if (result.status === 'rejected') throw result.reason

@@ -1,7 +1,7 @@
 /** Chooses the members of shared subscriptions for one batch of messages, reading as few of their sessions as it can. */
 import { hash } from 'node:crypto'
 import type { Route } from '../publishing/enqueue.ts'
-import type { Host } from '../host.ts'
+import type { PublishingHost } from '../host.ts'
 import { type MemberState, type MemberStates, Rank, rankOf } from './member-states.ts'
 import { rightsOf } from '../publishing/subscriber-rights.ts'
 
@@ -28,12 +28,12 @@ export function inOrderOfPreference(members: readonly Route[], key: string | und
 const keyOf = ({ incarnation, receiver }: Route): string => `${incarnation} ${receiver}`
 
 export class MemberChoice {
-  readonly #broker: Host
+  readonly #broker: PublishingHost
   readonly #states: MemberStates
   /** By `keyOf`, because each topic's look-up returns route objects of its own. */
   readonly #known = new Map<string, MemberState>()
 
-  constructor(broker: Host, states: MemberStates) {
+  constructor(broker: PublishingHost, states: MemberStates) {
     this.#broker = broker
     this.#states = states
   }
@@ -58,21 +58,21 @@ export class MemberChoice {
       if (isSufficient) break
     }
     const [chosen] = candidates.splice(best, 1)
-    if (chosen && job.mustFit && this.#rank(chosen, job) >= Rank.fullAndConnected) return undefined
+    if (chosen && job.mustFit && this.#rank(chosen, job) >= Rank.full) return undefined
     const state = chosen && this.#known.get(keyOf(chosen))
     if (state && job.qos > 0) state.room--
     return chosen
   }
 
-  /**
-   * Notes that a member's queue has refused the job.
-   * @returns whether another candidate is more likely to get it
-   */
-  refused(member: Route, job: Job): boolean {
+  /** Whether the job is still safe if the queue of the member that was taken refuses it. */
+  hasAlternative(job: Job): boolean {
+    return job.mustFit || job.candidates.some((one) => this.#rank(one, job) < Rank.full)
+  }
+
+  /** Notes that a member's queue has refused a job. */
+  refused(member: Route): void {
     const state = this.#known.get(keyOf(member))
-    if (state) state.room = 0
-    const toBeat = state?.presence === 'connected' ? Rank.fullAndConnected : Rank.full
-    return job.candidates.some((one) => this.#rank(one, job) < toBeat)
+    if (state) this.#known.set(keyOf(member), { ...state, room: 0, acceptsBacklog: false })
   }
 
   /** The options of the member's subscription. Null if it is connected, because its own broker then applies the rules. */

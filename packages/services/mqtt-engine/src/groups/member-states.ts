@@ -3,7 +3,10 @@
  * queue decides whether that member has the message.
  */
 import {
+  acceptsBacklog,
   currentIncarnation,
+  isQueueMaxRaised,
+  queueMaxOf,
   INCARNATIONS_PER_MS,
   type BrokerState,
   type Membership,
@@ -16,34 +19,37 @@ import { within } from '../within.ts'
 
 /** How suitable a member is for a message, best first. */
 export const Rank = {
-  /** Connected, with a queue that is less than half full. */
+  /** Connected, with less than half of `queueMax` in its queue. */
   idle: 0,
   busy: 1,
   /** Has room, and was connected to a broker that has missed a heartbeat. */
   uncertain: 2,
   offline: 3,
+  /** Connected, and its queue accepts more than `queueMax`, which it has reached. */
+  long: 4,
+  /** The same, but it may not be connected. */
+  longAndAway: 5,
   /** Its session could not be read in time. */
-  unknown: 4,
+  unknown: 6,
   /** Has no queue, and its broker has missed a heartbeat. */
-  suspect: 5,
-  /** Can still get the message on a best-effort basis. */
-  fullAndConnected: 6,
-  full: 7,
+  suspect: 7,
+  full: 8,
   /** Is offline and would not queue the message, or lacks the subscription. */
-  absent: 8,
+  absent: 9,
   /** Is not connected, and may not receive the message. */
-  denied: 9,
+  denied: 10,
 } as const
 
 export type Rank = (typeof Rank)[keyof typeof Rank]
 
 export interface MemberState {
   readonly presence: 'connected' | 'uncertain' | 'offline' | 'unknown' | 'absent'
-  /** Infinite without a queue. */
+  /** Its `queueMax`. Infinite without a queue. */
   readonly capacity: number
+  readonly acceptsBacklog?: boolean
   /** Free places that are kept, because a full queue would drop its oldest message without refusing the new one. */
   readonly reserve: number
-  /** Free places, less the copies that this broker has assigned since. */
+  /** Free places, less the copies that this broker has assigned since. Negative in a backlog. */
   room: number
   /** The options of its stored subscription, which name its principal. */
   readonly options?: Uint8Array | null
@@ -85,7 +91,7 @@ export function rankOf(state: MemberState, qos: number): Rank {
   const isQueued = qos > 0 && capacity < Infinity
   if (presence === 'unknown' || presence === 'absent') return Rank[presence]
   if (!isQueued) return presence === 'connected' ? Rank.idle : presence === 'uncertain' ? Rank.suspect : Rank.absent
-  if (room <= 0) return presence === 'connected' ? Rank.fullAndConnected : Rank.full
+  if (room <= 0) return !state.acceptsBacklog ? Rank.full : presence === 'connected' ? Rank.long : Rank.longAndAway
   if (room <= reserve) return Rank.offline
   if (presence !== 'connected') return Rank[presence]
   return isHalfEmpty(state) ? Rank.idle : Rank.busy
@@ -169,13 +175,14 @@ export class MemberStates {
       void this.removeIfGone(route)
       return withoutQueue('absent')
     }
-    const { detachedMs, queueMax, dropOldest, qos12 } = found.session
+    const { detachedMs, dropOldest, qos12 } = found.session
     const broker = found.session.broker ?? ''
-    const capacity = queueMax ?? 0
+    const capacity = queueMaxOf(found.session)
     const isAttached = !detachedMs || detector.hidesConnections(broker)
     return {
       presence: isAttached ? this.#presenceAt(broker) : 'offline',
       capacity,
+      acceptsBacklog: acceptsBacklog(found.session, Date.now()) || isQueueMaxRaised(found.session),
       reserve: dropOldest ? Math.floor(capacity * RESERVE_SHARE) : 0,
       room: capacity - (qos12?.count ?? 0),
       options: subscription.options ?? null,

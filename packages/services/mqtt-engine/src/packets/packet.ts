@@ -37,9 +37,11 @@ export interface LivePacket extends Packet {
     readonly publishId?: PublishId | undefined
     /** Set if the message was published with RETAIN: its version in retain.store, or 0 below feature level 3. */
     readonly retainedVersion?: number | undefined
+    /** See queued-copies.ts. A subscriber that is in neither list reads its queue. */
+    readonly queued?: readonly (string | number)[]
     /** Clients for which the message was not queued, because there was no room or the access rules deny it. */
     readonly overflowed?: readonly string[]
-    /** If a queue was full: the `brokerCounter` values of the later batches that began before this message's was stored. */
+    /** For brokers up to 0.6.0, if a queue was full: the `brokerCounter` values of the later batches that began before this message's was stored. */
     readonly concurrent?: { readonly first: number; readonly last: number }
     /** In a heartbeat: the broker detaches the sessions of its disconnected clients. */
     readonly detaches?: boolean
@@ -68,8 +70,6 @@ export interface LinkPacket extends LivePacket {
   subscriptionIds?: readonly number[]
   /** For a clean group member: the message on its private topic, which another member gets if this one leaves. */
   job?: LivePacket
-  /** For a persistent group member: the private topic of a job that is not in its queue. */
-  memberTopic?: string | undefined
   /** In an exchange record: the connection ended before the message was sent. */
   isUnsent?: boolean | undefined
 }

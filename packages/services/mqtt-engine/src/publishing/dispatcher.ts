@@ -2,27 +2,28 @@
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { EmitOrder } from './emit-order.ts'
 import { enqueue, type Enqueued, type Route } from './enqueue.ts'
-import type { Host } from '../host.ts'
+import type { PublishingHost } from '../host.ts'
 import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
 import type { Done, LivePacket } from '../packets/packet.ts'
+import { COPY_BYTES, listOf } from '../packets/queued-copies.ts'
 
 export interface Dispatched extends Enqueued {
   readonly packet: LivePacket
   readonly bytes: number
   routes: readonly Route[]
-  /** The clients whose routes were denied. If one is connected, its own broker has the last word. */
+  /** The clients whose routes were denied. */
   withheld?: readonly string[]
   error?: Error
 }
 
 export class Dispatcher {
-  readonly #broker: Host
+  readonly #broker: PublishingHost
   readonly #tenant: string
   readonly #state: BrokerState
   readonly #order: EmitOrder
   #lastNumber = 0
 
-  constructor(broker: Host, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
+  constructor(broker: PublishingHost, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
     this.#broker = broker
     this.#tenant = tenant
     this.#state = state
@@ -47,12 +48,13 @@ export class Dispatcher {
       if (overflowed.length > 0) packet.properties = { ...packet.properties, concurrent }
   }
 
-  emit({ packet, id, bytes, overflowed, withheld = [] }: Dispatched, done: Done): void {
+  emit({ packet, id, bytes, overflowed, queued, withheld = [] }: Dispatched, done: Done): void {
     for (const client of overflowed) this.#broker.overflowed?.(client, 'queue')
-    if (id || overflowed.length + withheld.length > 0) {
+    if (id || overflowed.length + withheld.length + queued.length > 0) {
       let room = MESSAGE_BYTES_MAX - bytes
       const listed = [...overflowed, ...withheld].filter((name) => (room -= 2 * name.length + 4) >= 0)
-      packet.properties = { ...packet.properties, publishId: id, overflowed: listed }
+      const copies = queued.filter(({ client }) => (room -= 2 * client.length + COPY_BYTES) >= 0)
+      packet.properties = { ...packet.properties, publishId: id, overflowed: listed, queued: listOf(copies) }
     }
     this.#broker.mq.emit(packet, done)
   }

@@ -4,8 +4,9 @@
  */
 import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { LivePacket, Packet, Subscription } from '../packets/packet.ts'
+import type { Packet, Subscription } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
+import { atQos, type QueuedCopy } from '../packets/queued-copies.ts'
 
 export type Route = v1.Route.$Properties
 
@@ -21,11 +22,16 @@ export interface Enqueued {
   readonly stale: Route[]
   /** Filled with the clients whose queue is full. */
   readonly overflowed: string[]
+  /** Filled with the copies whose positions the store has reported. */
+  readonly queued: QueuedCopy[]
+  /** A full queue does not lose the message, because the caller then stores it elsewhere. */
+  readonly hasAlternative?: boolean
 }
 
 interface Copy {
   readonly of: Enqueued
   readonly index: number
+  readonly qos: number
   readonly client: string
   readonly routes: Route[]
 }
@@ -67,10 +73,6 @@ export const queuedMessage = (packet: Packet): v1.QueuedMessage.$Properties => (
   expiresMs: packet.messageExpiry ?? 0,
 })
 
-/** The queue holds a message at the QoS of its delivery, so that a later change of the subscription cannot alter a resend. */
-const atQos = (packet: Packet, qos: number): LivePacket =>
-  qos === 2 ? { ...packet, isGranted: true } : qos === packet.qos ? packet : { ...packet, qos }
-
 /** Stores one copy for each client, in the order of the batch. */
 export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: readonly Enqueued[]): Promise<void> {
   let messages: v1.QueuedMessage.$Properties[] = []
@@ -78,11 +80,18 @@ export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: r
   const flush = async (): Promise<void> => {
     while (copies.length > 0) {
       const targets = copies.map(({ of, index, client, routes }) => {
-        return { client, filter: routes[0]?.filter ?? '', messages: [index], id: of.id }
+        return {
+          client,
+          filter: routes[0]?.filter ?? '',
+          messages: [index],
+          id: of.id,
+          hasAlternative: of.hasAlternative || null,
+        }
       })
-      const { results } = await inboxes.insert({ tenant, messages, targets })
-      copies = copies.filter(({ of, client, routes }, at) => {
-        const result = results?.[at]
+      const results = await inboxes.enqueue({ tenant, messages, targets })
+      copies = copies.filter(({ of, client, qos, routes }, at) => {
+        const { result, incarnation = 0, sequence = 0 } = results[at] ?? {}
+        if (incarnation > 0) of.queued.push({ client, incarnation, sequence, qos })
         if (result === LIMIT_REACHED) of.overflowed.push(client)
         if (result !== NO_SESSION && result !== ABSENT) return false
         of.stale.push(...routes.splice(0, result === ABSENT ? 1 : routes.length))
@@ -104,7 +113,7 @@ export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: r
       // [MQTT-3.8.4-6], [MQTT-3.3.5-1]
       const qos = of.packet.qos === 2 && routes.some((one) => one.qos === 2) ? 2 : 1
       const index = (indexByQos[qos] ??= messages.push(queuedMessage(atQos(of.packet, qos))) - 1)
-      copies.push({ of, index, client, routes })
+      copies.push({ of, index, qos, client, routes })
     }
     if (copies.length >= COPIES_AT_ONCE) await flush()
   }

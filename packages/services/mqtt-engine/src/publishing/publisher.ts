@@ -54,11 +54,23 @@ export class Publisher {
     const { topic = '', properties } = packet
     if (client) packet.clientId = client.id
     // The application may republish a message that it has received.
-    if (properties?.retainedVersion) packet.properties = { ...properties, retainedVersion: undefined }
+    if (properties?.retainedVersion || properties?.queued)
+      packet.properties = { ...properties, retainedVersion: undefined, queued: [], overflowed: [] }
     if (properties?.expirySeconds) packet.messageExpiry = Date.now() + properties.expirySeconds * 1_000
     const id = publishIds.get(given)
     const bytes = sizeOf(given)
-    const one: Publication = { given, packet, id, bytes, client, done, routes: [], stale: [], overflowed: [] }
+    const one: Publication = {
+      given,
+      packet,
+      id,
+      bytes,
+      client,
+      done,
+      routes: [],
+      stale: [],
+      overflowed: [],
+      queued: [],
+    }
     const isHeartbeat = topic === `$SYS/${broker.id}/heartbeat`
     if (isHeartbeat || topic === `$SYS/${broker.id}/birth`) {
       const rulesDigest = broker.access?.rulesDigest()

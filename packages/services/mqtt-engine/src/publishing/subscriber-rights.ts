@@ -17,7 +17,11 @@ const principals = new WeakMap<Uint8Array, string>()
  * @param options of a stored subscription or its route
  * @returns null if this broker cannot tell
  */
-export function rightsOf({ access }: Host, client: string, options: Uint8Array | null | undefined): Rights | null {
+export function rightsOf(
+  { access }: Pick<Host, 'access'>,
+  client: string,
+  options: Uint8Array | null | undefined,
+): Rights | null {
   if (!access?.rulesVersion() || !options?.length) return null
   const principal = principals.get(options) ?? principalOf({ options }) ?? ''
   principals.set(options, principal)

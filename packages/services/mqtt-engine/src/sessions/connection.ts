@@ -86,18 +86,14 @@ export class Connection {
 
   attach(session: AttachedSession): void {
     this.#session = session
-    const { owned, isClean, exchanges, queue } = session
+    const { owned, isClean, recorded, queue } = session
     const { inboxes, throttle } = this.#deps
     const stored = isClean
       ? null
       : {
           queue: new StoredQueue(owned, { inboxes, throttle }),
           attached: queue,
-          record: new ExchangeRecord(
-            owned,
-            { exchanges, unmarkedEnd: queue.unmarkedEnd },
-            { inboxes, link: this.link },
-          ),
+          record: new ExchangeRecord(owned, recorded, { inboxes, link: this.link }),
         }
     this.#outbound = new Outbound(this.link, stored, this.#deps)
   }
@@ -131,7 +127,7 @@ export class Connection {
     this.#early = null
     this.#hasLeftEarly = session.isClean && (this.#hasDisconnected || Boolean(this.link.isLingering))
     outbound.subscriptions.restored(session.subscriptions.map(({ filter }) => filter ?? ''))
-    outbound.resend(session.exchanges)
+    outbound.resend(session.recorded.exchanges)
     outbound.resume()
     for (const packet of early) this.#dispatch(packet)
     this.#inbound.start({
@@ -144,13 +140,13 @@ export class Connection {
       },
     })
     if (this.#earlyViolation) this.#refuse(this.#earlyViolation)
-    await outbound.sender?.roundEnded()
+    await outbound.sender?.settled()
   }
 
   /** Resolves when the connection has closed and its work is done, with the will to publish. */
   async ended(): Promise<Packet | null> {
     const will = await this.#closed.promise
-    await Promise.all([this.#inbound.idle(), this.#outbound?.finish(), this.#outbound?.sender?.roundEnded()])
+    await Promise.all([this.#inbound.idle(), this.#outbound?.finish()])
     return will
   }
 
@@ -162,6 +158,12 @@ export class Connection {
   /** Messages that the client has not acknowledged, and those that wait in this broker to be sent. */
   get backlog(): Backlog {
     return this.#outbound?.backlog ?? { inFlight: 0, buffered: 0 }
+  }
+
+  /** The messages in the session's queue that have not been sent, as far as this broker knows. */
+  get queued(): number {
+    const ahead = this.#outbound?.sender?.ahead
+    return ahead ? Math.max(0, ahead.end - ahead.next) : 0
   }
 
   /** Reads the queue again, and closes the connection if it has lost its session. Never rejects. */
@@ -254,7 +256,7 @@ export class Connection {
 
   /** Delivery pauses meanwhile, so that retained messages come first unless they take long. */
   async #changeSubscriptions(packet: Packet, outbound: Outbound): Promise<void> {
-    await (outbound.sender?.roundEnded() ?? this.#verify(false))
+    await (outbound.sender?.settled() ?? this.#verify(false))
     const { client } = this.link
     if (client.closed && client.clean) return
     outbound.pause()

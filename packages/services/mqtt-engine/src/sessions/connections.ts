@@ -77,6 +77,13 @@ export class Connections {
     failed: () => this.#deps.requestScan(),
   }
 
+  /** The sum of `Connection.queued`. */
+  get queued(): number {
+    let count = 0
+    for (const { connection } of this.#newest.values()) count += connection.queued
+    return count
+  }
+
   of(client: Client): Connection | undefined {
     return this.#all.get(client)
   }
@@ -203,11 +210,12 @@ export class Connections {
     if (!session.isClean) life.disconnected(session.owned, expirySeconds)
     if (requestedWill)
       await throttle.run(() => wills.end(link.client, will, this.#broker, { delayMs, failed: requestScan }))
-    const release = (): Promise<void> => throttle.run(() => life.release(session.owned, expirySeconds))
+    const release = (): Promise<void> =>
+      throttle.run(() => life.release(session.owned, expirySeconds, session.queue.isRaised))
     if (session.isClean) await throttle.run(() => inboxes.delete(session.owned))
     else if (!notice || notice.replyTo) await release()
     else setTimeout(() => void release().catch(requestScan), SUCCESSOR_MS).unref()
-    // This broker's next CONNACK to the client waits, or a rolling restart would stop the member that is being given the jobs.
+    // A clean member's next CONNACK here waits, or a rolling restart would stop the member that is being given its jobs.
     await reassigned
   }
 

@@ -2,15 +2,23 @@
  * The life of a stored session. A persistent one is attached while its client is connected and cannot expire then, not
  * even in an outage. Its broker detaches it, which starts the expiry interval; if that broker dies, another one does.
  */
-import { allPages, type BrokerState, CLEAN_EXPIRY_SECONDS, isCleanSession } from '@base-kv/broker-state/internal'
+import {
+  allPages,
+  type BrokerState,
+  CLEAN_EXPIRY_SECONDS,
+  isCleanSession,
+  isQueueMaxRaised,
+  QUEUE_MAX_RAISE,
+  queueMaxOf,
+} from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { DeparturesScan } from '../groups/departures.ts'
-import { readRecord } from '../delivery/exchange-record.ts'
+import { readRecord, type Recorded } from '../delivery/exchange-record.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import type { Host, SessionRequest } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
 import { type OwnedSession, SessionLost } from './owned-session.ts'
-import type { Client, LinkPacket } from '../packets/packet.ts'
+import type { Client } from '../packets/packet.ts'
 import type { Sessions } from './sessions.ts'
 
 type Session = v1.Session.$Properties
@@ -29,7 +37,11 @@ export interface AttachedQueue {
   /** The sequence numbers of its messages are at least `start`, and below `end`. */
   readonly start: number
   readonly end: number
-  readonly capacity: number
+  readonly incarnation: number
+  readonly queueMax: number
+  readonly dropsOldest: boolean
+  /** See `QUEUE_MAX_RAISE`. */
+  readonly isRaised: boolean
   /** An earlier connection may have sent the messages below this sequence number without marking them. */
   readonly unmarkedEnd: number
 }
@@ -42,8 +54,7 @@ export interface AttachedSession {
   readonly wasPresent: boolean
   readonly subscriptions: readonly v1.Subscription.$Properties[]
   readonly queue: AttachedQueue
-  /** See exchange-record.ts. */
-  readonly exchanges: readonly LinkPacket[]
+  readonly recorded: Recorded
 }
 
 export interface SessionLifeDeps {
@@ -105,7 +116,7 @@ export class SessionLife {
     if (found.expired) await this.#deps.jobs.afterExpiry(client, found.expired)
     // These steps can take long, and a clean start would erase the session of a connection that has come meanwhile.
     if ((ends || found.expired) && (await sessions.read(client)).session) throw new SessionLost(client)
-    const { session } = await state.inboxes.attach({
+    const request = {
       ...options,
       client,
       broker: this.#broker.id,
@@ -113,27 +124,37 @@ export class SessionLife {
       expirySeconds: isClean ? CLEAN_EXPIRY_SECONDS : storedExpiry(asked.expirySeconds),
       expiresAttached: isClean,
       rewrites: Boolean(found.session),
-    })
+      allowsBacklog: !isClean,
+    }
+    let { session } = await state.inboxes.attach(request)
     const wasPresent = Boolean(session?.version?.mod)
+    if (session && !isClean && !session.allowsBacklog && !session.dropOldest && !isQueueMaxRaised(session)) {
+      const queueMax = QUEUE_MAX_RAISE + (session.queueMax ?? 0)
+      ;({ session } = await state.inboxes.attach({ ...request, clean: false, rewrites: true, queueMax }))
+    }
     const owned = { tenant: options.tenant, client, version: session?.version ?? null }
     const queue: AttachedQueue = {
       start: session?.qos12?.start ?? 0,
       end: session?.qos12?.next ?? 0,
-      capacity: session?.queueMax ?? 0,
+      incarnation: session?.version?.incarnation ?? 0,
+      queueMax: queueMaxOf(session ?? {}),
+      dropsOldest: Boolean(session?.dropOldest),
+      isRaised: isQueueMaxRaised(session ?? {}),
       unmarkedEnd: 0,
     }
-    if (!wasPresent) return { owned, queue, isClean, wasPresent, subscriptions: [], exchanges: [] }
+    if (!wasPresent)
+      return { owned, queue, isClean, wasPresent, subscriptions: [], recorded: { exchanges: [], unmarkedEnd: 0 } }
     const subscriptions =
       (session?.stamp === found.session?.stamp ? found : await sessions.read(client)).subscriptions ?? []
-    const [{ exchanges, unmarkedEnd }] = await Promise.all([
+    const [recorded] = await Promise.all([
       readRecord(owned, state.inboxes),
       // A failure must not keep the client from its queue. Its next connection tries again.
       sessions
         .resume(owned, { subscriptions, stamp: session?.stamp ?? 0, principal })
         .catch((thrown: unknown) => this.#broker.failed(thrown)),
     ])
-    const resumed = { ...queue, unmarkedEnd: Math.min(unmarkedEnd, queue.end) }
-    return { owned, queue: resumed, isClean, wasPresent, subscriptions, exchanges }
+    const resumed = { ...queue, unmarkedEnd: Math.min(recorded.unmarkedEnd, queue.end) }
+    return { owned, queue: resumed, isClean, wasPresent, subscriptions, recorded }
   }
 
   /** Call it before `release`. If that fails, `releaseOrphans` needs the time and the interval, which DISCONNECT may set. */
@@ -141,15 +162,21 @@ export class SessionLife {
     this.#disconnections.set(client, { version, expirySeconds, atMs: performance.now() })
   }
 
-  /** Ends a session or starts its expiry interval. Does nothing if another connection has taken it over. */
-  async release(owned: OwnedSession, expirySeconds: number): Promise<void> {
+  /**
+   * Ends a session or starts its expiry interval. Does nothing if another connection has taken it over.
+   * @param isRaised see `QUEUE_MAX_RAISE`
+   */
+  async release(owned: OwnedSession, expirySeconds: number, isRaised: boolean): Promise<void> {
     const { state, sessions } = this.#deps
     const { client, version } = owned
-    if (expirySeconds > 0) {
+    if (expirySeconds > 0 && !isRaised) {
       await state.inboxes.detach({ ...owned, expirySeconds: storedExpiry(expirySeconds) })
     } else {
       const found = await sessions.read(client)
-      if (isSameVersion(found.session?.version, version)) await this.#end(client, found, () => false)
+      if (found.session && isSameVersion(found.session.version, version))
+        await (expirySeconds > 0
+          ? this.#detachRaised(owned, found.session, expirySeconds)
+          : this.#end(client, found, () => false))
     }
     if (this.#disconnectionOf(client, version)) this.#disconnections.delete(client)
   }
@@ -177,7 +204,8 @@ export class SessionLife {
             (expiry <= DEAD_BROKER_GRACE_SECONDS || deadSeconds >= DEAD_BROKER_GRACE_SECONDS)
       if (!isOrphan) return
       // An expired session is detached too, because deleting it would delete a will that is not yet published.
-      await this.release({ tenant, client, version: session.version ?? null }, Math.max(1, expiry - deadSeconds))
+      const owned = { tenant, client, version: session.version ?? null }
+      await this.release(owned, Math.max(1, expiry - deadSeconds), isQueueMaxRaised(session))
     }
     for await (const page of allPages((from) => state.inboxes.listSessions({ tenant, from }, failed))) {
       await Promise.all(
@@ -193,6 +221,23 @@ export class SessionLife {
     // Those that remain were taken over.
     for (const [client, one] of settled)
       if (this.#disconnections.get(client) === one) this.#disconnections.delete(client)
+  }
+
+  /**
+   * Has the effect of `detach`, and restores the session's `queueMax`, which only `attach` can. That call checks no version, so a
+   * connection that has attached since the session was read is closed, and its client connects again.
+   */
+  async #detachRaised({ tenant, client }: OwnedSession, session: Session, expirySeconds: number): Promise<void> {
+    await this.#deps.state.inboxes.attach({
+      tenant,
+      client,
+      broker: session.broker ?? '',
+      queueMax: queueMaxOf(session),
+      expirySeconds: storedExpiry(expirySeconds),
+      expiresAttached: true,
+      rewrites: true,
+      allowsBacklog: true,
+    })
   }
 
   async #end(client: string, found: Found, shouldRetry: () => boolean): Promise<void> {

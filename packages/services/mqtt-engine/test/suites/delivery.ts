@@ -1,7 +1,7 @@
 /** The delivery rules of MQTT 3.1.1, seen from clients of several brokers. */
 import { describe, expect, jest } from '@jest/globals'
 import { KvError, withResolvers } from '@base-kv/base/internal'
-import { deliveryCalls, InboxCommand } from '@base-kv/broker-state/internal'
+import { backlogLimits, deliveryCalls, InboxCommand } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
@@ -20,7 +20,7 @@ const subscriber = async (at: Broker, id: string, qos: number, more = {}) =>
   (await at.connect(id, more)).subscribe('a/+', qos)
 
 export function deliverySuite(startServices: StartServices): void {
-  describe.each([1, 2])('at level %i', (level) => {
+  describe.each([1, 2, 5])('at level %i', (level) => {
     test.each([1, 2])('live QoS %i messages follow the backlog, and the queue drains', async (qos) => {
       const stores = await startServices(level)
       const [one, two] = await stores.twoBrokers()
@@ -300,10 +300,12 @@ export function deliverySuite(startServices: StartServices): void {
     test.each<[boolean, string[]]>([
       [false, ['0', '1']],
       [true, ['2', '3']],
-    ])('a full queue with dropOldest %s keeps %j', async (dropOldest, kept) => {
+    ])('the full queue of an absent client with dropOldest %s keeps %j', async (dropOldest, kept) => {
       const stores = await startServices()
       const one = await stores.broker({ queueMax: 2, dropOldest })
       await (await subscriber(one, 'sub', 1)).disconnect()
+      await until('it is detached', async () => (await stores.session('sub'))?.detachedMs)
+      stores.inbox.time.nowMs += backlogLimits.absenceMs
       const pub = await one.connect('pub')
       pub.send(...numbers(4).map((n) => publish(n)))
       await pub.expect('puback', 4)

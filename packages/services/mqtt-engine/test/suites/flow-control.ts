@@ -4,7 +4,7 @@ import { expect, jest } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
-import { POOL_BYTES, retainedMessage, UNSENT_BYTES_MAX } from '../../src/internal.ts'
+import { BURST_BYTES_MAX, retainedMessage, UNSENT_BYTES_MAX } from '../../src/internal.ts'
 import type { TestClient } from '../test-client.ts'
 import { tenant } from '../stores.ts'
 import { publish, subscribe } from '../test-client.ts'
@@ -124,7 +124,7 @@ export function flowControlSuite(startServices: StartServices): void {
     const sub = await (await one.connect('sub', clean)).subscribe('a/b', 1)
     const pub = await one.connect('pub', clean)
     sub.socket.pause()
-    for (let bytes = 0; bytes < UNSENT_BYTES_MAX + POOL_BYTES / 2; bytes += MIB) await emit(pub, Buffer.alloc(MIB), 1)
+    for (let bytes = 0; bytes < BURST_BYTES_MAX; bytes += MIB) await emit(pub, Buffer.alloc(MIB), 1)
     expect(one.errors).toEqual([])
     for (let count = 0; count < 3; count++) await emit(pub, Buffer.alloc(MIB), 1)
     expect(one.errors).toEqual([expect.stringContaining('the client is too slow')])

@@ -1,0 +1,49 @@
+/** What `mqtt session del` does with the session's jobs. */
+import { KvError } from '@base-kv/base/internal'
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import { ClusterEmitter } from '@base-kv/mqemitter/internal'
+import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine/internal'
+
+/** The emitter itself would wait for ever. */
+const EMIT_TIMEOUT_MS = 10_000
+
+type EmitterOptions = ConstructorParameters<typeof ClusterEmitter>[0] & { readonly tenant: string }
+type Found = Parameters<typeof handOverJobs>[1]
+
+/**
+ * Gives the jobs in a session's queue to the other members of their groups.
+ * @returns false if a connection has taken the session meanwhile
+ */
+export async function passOnSessionJobs(
+  client: string,
+  found: Found,
+  state: BrokerState,
+  options: EmitterOptions,
+): Promise<boolean> {
+  let emitter: ClusterEmitter | undefined
+  const mq: Emitter = {
+    on() {},
+    removeListener() {},
+    emit(packet, done) {
+      const error = new KvError(
+        'DeadlineExceeded',
+        'the jobs could not be announced to the brokers; the session was not deleted',
+      )
+      const timer = setTimeout(done, EMIT_TIMEOUT_MS, error)
+      emitter ??= new ClusterEmitter(options)
+      emitter.emit(packet as Parameters<ClusterEmitter['emit']>[0], (failure) => {
+        clearTimeout(timer)
+        done(failure)
+      })
+    },
+  }
+  try {
+    await handOverJobs(client, found, { tenant: options.tenant, state, mq })
+    return true
+  } catch (thrown) {
+    if (thrown instanceof SessionLost) return false
+    throw thrown
+  } finally {
+    emitter?.close()
+  }
+}

@@ -1,0 +1,76 @@
+/** What sending from a session's queue costs, and how live messages stand in for reading it. */
+import { expect } from '@jest/globals'
+import { deliveryCalls, inboxCalls } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
+import { sleep, test } from '@base-kv/sim/stores'
+import { type FailingBroker, lasting, startCluster } from './failing-brokers.ts'
+import { publish } from './servers.ts'
+
+const numbers = (count: number, from = 0): string[] => Array.from({ length: count }, (_, at) => String(from + at))
+const reads = ({ calls }: FailingBroker): number =>
+  calls.filter(({ write, kind }) => !write && kind === inboxCalls.fetch.kind).length
+
+async function start(options = {}, ignores: string[] = [], qos = 1) {
+  const cluster = await startCluster()
+  const [one, two] = await cluster.brokers(options)
+  const client = await (await two.connect('c', {}, ignores)).subscribe('a/b', qos)
+  const source = await one.connect('source')
+  await sleep(100)
+  return { cluster, one, two, client, source }
+}
+
+test('a subscriber that keeps up gets QoS 1 messages without a read, and with two writes a second', async () => {
+  const { two, client, source } = await start()
+  two.calls.length = 0
+  for (const payload of numbers(200)) {
+    source.send(publish(payload))
+    await sleep(20)
+  }
+  expect([client.payloads, reads(two)]).toEqual([numbers(200), 0])
+  expect(two.calls.filter(({ write }) => write).length).toBeLessThanOrEqual(10)
+})
+
+test('no write for a QoS 2 delivery returns its payload', async () => {
+  const { two, client, source } = await start({}, [], 2)
+  const packets: unknown[] = []
+  two.faults.around = async ({ kind, write }, run) => {
+    const reply = await run()
+    if (write && kind === deliveryCalls.deliver.kind)
+      packets.push(...v1.DeliverReply.decode(reply).deliveries.map(({ packet }) => packet?.length ?? 0))
+    return reply
+  }
+  source.send(...numbers(50).map((payload) => publish(payload, 2)))
+  expect([await client.payloadsUpTo('49'), packets]).toEqual([numbers(50), Array(50).fill(0)])
+})
+
+test('a missed live message is read from the queue, before the later ones are sent', async () => {
+  const { two, client, source } = await start()
+  two.faults.aroundLive = ({ payload }, run) => void (String(payload) !== '3' && run())
+  source.send(...numbers(10).map((payload) => publish(payload)))
+  expect(await client.payloadsUpTo('9')).toEqual(numbers(10))
+})
+
+test("a late live message for a client's earlier session does not replace one of its new session", async () => {
+  const { two, client, source } = await start()
+  const held: (() => void)[] = []
+  two.faults.aroundLive = ({ payload }, run) => void (String(payload) === 'old' ? held.push(run) : run())
+  source.send(publish('old'))
+  await source.expect('puback')
+  await client.disconnect()
+  const next = await (await two.connect('c', lasting(60, { clean: true }))).subscribe('a/b', 1)
+  for (const run of held) run()
+  source.send(publish('new'))
+  expect(await next.payloadsUpTo('new')).toEqual(['new'])
+})
+
+test('with dropOldest, a stalled client gets the newest messages, and none that counts as dropped', async () => {
+  const { cluster, client, source } = await start({ queueMax: 10, dropOldest: true, inFlightMax: 1 }, ['publish'])
+  for (const payload of numbers(50)) {
+    source.send(publish(payload))
+    await sleep(20)
+  }
+  client.ignores = []
+  client.send({ cmd: 'puback', messageId: client.all('publish')[0]?.messageId })
+  expect(await client.payloadsUpTo('49')).toEqual(['0', ...numbers(10, 40)])
+  expect((await cluster.session('c'))?.qos12?.dropped).toBe(40)
+})

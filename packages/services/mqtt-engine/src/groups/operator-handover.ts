@@ -1,0 +1,35 @@
+/** Passes a session's jobs on from outside a broker, so that an operator can delete the session even while no broker runs. */
+import { randomUUID } from 'node:crypto'
+import type { BrokerState } from '@base-kv/broker-state/internal'
+import type { v1 } from '@base-kv/protocol/internal'
+import { Dispatcher } from '../publishing/dispatcher.ts'
+import { FailureDetector } from '../sessions/failure-detector.ts'
+import { GroupPublisher } from './group-publisher.ts'
+import type { Emitter, PublishingHost } from '../host.ts'
+import { JobHandover } from './job-handover.ts'
+import { MemberStates } from './member-states.ts'
+
+export interface OperatorHandoverDeps {
+  readonly tenant: string
+  readonly state: BrokerState
+  readonly mq: Emitter
+}
+
+/**
+ * See `JobHandover.beforeDelete`. No broker counts as dead here, and members with a queue are preferred. A member that may not
+ * receive a job passes it on in turn.
+ */
+export function handOverJobs(
+  client: string,
+  found: v1.GetSessionReply.$Properties,
+  deps: OperatorHandoverDeps,
+): Promise<void> {
+  const { tenant, state, mq } = deps
+  let number = 0
+  const broker: PublishingHost = { id: randomUUID(), mq, heartbeatMs: 0, nextNumber: () => ++number, failed() {} }
+  const isLeaving = (): boolean => false
+  const members = new MemberStates({ tenant, state, detector: new FailureDetector(broker), isLeaving })
+  const dispatcher = new Dispatcher(broker, { tenant, state })
+  const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen: { async apply() {} } })
+  return new JobHandover({ broker, tenant, state, groups, isLeaving }).beforeDelete(client, found)
+}
