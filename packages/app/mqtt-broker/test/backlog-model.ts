@@ -33,7 +33,11 @@ interface Waiting extends Message {
 export class SubscriberModel {
   /** By payload, in the order sent. */
   readonly inFlight = new Map<string, Arrival>()
+  /** Infinite from feature level 5 on. Below it, only the queue of an offline client is ever full. */
   readonly #queueMax: number
+  /** The messages that have expired unsent. In a queue that has exceeded `queueMax`, they keep their places until a sweep. */
+  #expired = 0
+  #hasExceeded = false
   #waiting: Waiting[] = []
   /** The messages that were in flight when a connection ended. */
   readonly #toResend = new Map<string, Arrival & { wasDenied: boolean }>()
@@ -90,7 +94,10 @@ export class SubscriberModel {
     if (this.#qos === null || (qos === 0 && (this.#window === 0 || wasDenied))) return
     // Neither a withheld nor an expired message may take the place of this one.
     const queued = this.#waiting.filter((one) => one.qos > 0 && !one.isWithheld && one.expiresMs > Date.now())
-    const isFull = queued.length + this.inFlight.size + this.#toResend.size >= this.#queueMax
+    const count = queued.length + this.inFlight.size + this.#toResend.size
+    const expired = this.#expired + this.#waiting.filter((one) => one.expiresMs <= Date.now()).length
+    this.#hasExceeded ||= this.#window > 0 && count + expired >= this.#queueMax
+    const isFull = this.#window === 0 && count + (this.#hasExceeded ? expired : 0) >= this.#queueMax
     const mayOverflow = qos > 0 && this.#session === 'persistent' && (isFull || wasDenied)
     this.#waiting.push({ ...message, qos, qosMin: qos, mayOverflow, isWithheld, wasDenied })
   }
@@ -127,6 +134,7 @@ export class SubscriberModel {
     if (this.inFlight.size >= this.#window) return
     const lost = this.#waiting.find(isOwed) ?? [...this.#toResend.values()].find(({ wasDenied }) => !wasDenied)
     assert.ok(!lost, `${lost?.payload} was lost`)
+    this.#expired += this.#waiting.filter((one) => one.expiresMs <= Date.now()).length
     this.#waiting = []
     this.#toResend.clear()
   }
@@ -137,6 +145,8 @@ export class SubscriberModel {
 
   #end(): void {
     this.#session = this.#qos = null
+    this.#expired = 0
+    this.#hasExceeded = false
     this.#waiting = []
     this.#toResend.clear()
   }

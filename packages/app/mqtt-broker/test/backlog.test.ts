@@ -55,7 +55,7 @@ class History {
   deliveries = 0
   readonly #mix: Mix
   readonly #actors: Actors
-  readonly #model = new SubscriberModel(QUEUE_MAX)
+  readonly #model: SubscriberModel
   readonly #published: Message[] = []
   /** By payload: the jobs that no member has been sent, and those that one was sent at QoS 2. */
   readonly #unsentJobs = new Map<string, Message>()
@@ -63,7 +63,8 @@ class History {
   #client: TestClient | null = null
   #isClean = true
 
-  constructor(mix: Mix, actors: Actors) {
+  constructor(level: number, mix: Mix, actors: Actors) {
+    this.#model = new SubscriberModel(level < 5 ? QUEUE_MAX : Infinity)
     this.#mix = mix
     this.#actors = actors
   }
@@ -191,13 +192,14 @@ class History {
 }
 
 test.each<[string, number, Mix]>([
-  ['expiry', 4, { qos: [1, 1, 2], expires: true }],
-  ['QoS 0', 4, { qos: [0, 2] }],
-  ['changing rules', 4, { qos: [2], changesRules: true }],
+  ['expiry', 5, { qos: [1, 1, 2], expires: true }],
+  ['QoS 0', 5, { qos: [0, 2] }],
+  ['changing rules', 5, { qos: [2], changesRules: true }],
+  ['everything', 5, { qos: [0, 1, 1, 2], expires: true, changesRules: true }],
   ['everything', 4, { qos: [0, 1, 1, 2], expires: true, changesRules: true }],
   ['everything but expiry', 1, { qos: [0, 1, 1, 2], changesRules: true }],
   ['a group', 4, { qos: [1, 2], isShared: true }],
-  ['a group and changing rules', 4, { qos: [1, 2], isShared: true, changesRules: true }],
+  ['a group and changing rules', 5, { qos: [1, 2], isShared: true, changesRules: true }],
 ])('a slow subscriber receives what the model says, with %s at level %i', async (_name, level, mix) => {
   const cluster = await startCluster(level)
   const start = (): Promise<RuledBroker> => ruledBroker(cluster, RULES, { queueMax: QUEUE_MAX, inFlightMax: WINDOW })
@@ -208,7 +210,7 @@ test.each<[string, number, Mix]>([
     await brokers[1].connect('prompt', lasting(60)),
   ]
   if (mix.isShared) await prompt.subscribe('$share/g/a/+', 2)
-  const history = new History(mix, { brokers, source, prompt })
+  const history = new History(level, mix, { brokers, source, prompt })
   try {
     for (let step = 0; step < STEPS; step++) await history.step()
   } catch (cause) {
