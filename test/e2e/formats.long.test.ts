@@ -16,6 +16,7 @@ test.each([
   { fixture: 'format-4', format: 4, level: 3 },
   { fixture: 'format-4-journal', format: 4, level: 3 },
   { fixture: 'format-5', format: 5, level: 4 },
+  { fixture: 'format-6', format: 6, level: 5 },
   ...releases.map(({ version, format, level }) => ({ fixture: `${version}/format-${format}`, format, level })),
   ...olderReleases.map(({ version, format, level }) => ({
     fixture: `${version}/format-${format}-journal`,
@@ -31,6 +32,7 @@ test.each([
   { fixture: 'backup', level: 2 },
   { fixture: 'backup-level-3', level: 3 },
   { fixture: 'backup-level-4', level: 4 },
+  { fixture: 'backup-level-5', level: 5 },
   ...olderReleases.map(({ version, level }) => ({ fixture: `${version}/backup`, level })),
 ])('$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded', checkBackup)
 

@@ -2,12 +2,15 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import type { Client, KvClient } from '@base-kv/client'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { fixtureCluster } from '../fixtures/archive.ts'
 import { root, runCli } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
 import { unpackLevel2 } from '../harness/format-checks.ts'
 import { LONG_TTL_MS, readChanges, readCursor, writeLevel2Sample } from '../harness/level-2-sample.ts'
+import { assertBacklog, writeBacklog } from '../harness/level-5-sample.ts'
 import { buildRelease, hasRelease, isMixedWith, type Release, releaseOf, RELEASES } from '../harness/released.ts'
 import { assertSample, writeSample } from '../harness/sample-data.ts'
 import { startWriters } from '../harness/writers.ts'
@@ -30,7 +33,7 @@ describeRelease(releaseOf('0.1.0'), async (nodes, release, restart) => {
 
   // The released command still works against the upgraded cluster, but the released node refuses the new format.
   expect(await nodes.ok(['get', 'k'], { checkout: release })).toBe('v\n')
-  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: 4 })
+  expect(await upgradeCluster(nodes, ['--dry-run'])).toMatchObject({ currentLevel: LATEST_LEVEL })
   await checkRefusesStores(nodes, 'n2', release)
   await restart('n2', root)
 })
@@ -79,7 +82,7 @@ describeRelease(releaseOf('0.1.1'), async (nodes, release, restart) => {
   await restartAtLevel2('n1', root)
 
   await using lock = await client.lock('locks/upgrade')
-  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 4, done: true })
+  expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
   expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
   await checkRefusesStores(nodes, 'n2', release)
   await restartAtLevel2('n2', root)
@@ -117,7 +120,7 @@ for (const old of RELEASES.filter(({ level }) => level === 3)) {
 
     expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('6\n')
     for (const name of nodes.names) await restart(name, root)
-    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: 4, done: true })
+    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
     await client.transact(async (tx) => tx.increment('restarts', await tx.count({ prefix: 'restarts' })))
     expect(await nodes.ok(['get', 'restarts'], { checkout: release })).toBe('7\n')
     await checkRefusesStores(nodes, 'n2', release)
@@ -138,7 +141,7 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
     const versions = new Map(nodes.names.map((name) => [name, old.version]))
     await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
 
-    // Both releases have the same highest level and format, so the whole cluster can go back.
+    // At level 4, both releases have the same format, so the whole cluster can go back.
     for (const checkout of [root, release]) {
       for (const name of nodes.names) {
         const sample = await restart(name, checkout)
@@ -150,13 +153,31 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
         await checkLevel4Works(oldClient, `${sample}/old`)
         // Each command accepts the answers of both releases.
         for (const command of [root, release]) {
-          expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 4, done: true })
+          if ([...versions.values()].includes(old.version))
+            expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 4, done: true })
           await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
         }
       }
     }
 
     expect(await nodes.ok(['get', 'a/level-4/total'], { checkout: release })).toBe(`${samples.length * 2 * 2}\n`)
+
+    for (const name of ['n1', 'n2']) await restart(name, root)
+    await expect(upgradeCluster(nodes, ['--level', '5'])).rejects.toThrow('n3 runs an older release')
+    await restart('n3', root)
+    // A rollback is still possible, so no queue may hold a backlog yet.
+    await writeBacklog(nodes.endpoints, 'refused')
+    await expect(assertBacklog(nodes.endpoints, 'refused')).rejects.toMatchObject({
+      actual: [v1.InboxResult.LIMIT_REACHED],
+    })
+
+    expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
+    await writeBacklog(nodes.endpoints, 'accepted')
+    await checkRefusesStores(nodes, 'n2', release)
+    await restart('n2', root)
+    await assertBacklog(nodes.endpoints, 'accepted')
+    await checkRefusesBackups(nodes, release, [])
+    await checkLevel4Works(oldClient, 'raised')
     expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
     await checkLevel2Samples(nodes, release, { samples, cursor })
   })
@@ -189,20 +210,20 @@ function testNewClusters(): void {
     expect(status).toMatchObject({ currentLevel: 2, targetLevel: 2, done: true })
   }, 120_000)
 
-  test('a node of that release joins a level 4 cluster without effect, and its command refuses the backups', async () => {
+  test('a node of that release joins a new cluster without effect, and its command refuses the backups', async () => {
     await using nodes = await TestCluster.reserve({ nodes: 2 })
     const [endpoints, env] = [['--endpoints', nodes.endpoints[0]!], { BASE_KV_BOOTSTRAP_EXPECT: '0' }]
     nodes.startNode('n1', { env: { BASE_KV_BOOTSTRAP_EXPECT: '1', BASE_KV_CLUSTER_SEEDS: nodes.endpoints[0]! } })
     await nodes.ready('n1')
     nodes.startNode('n2', { env, checkout: release })
-    const why = 'node n2 receives no replicas: its release does not support feature level 4'
+    const why = `node n2 receives no replicas: its release does not support feature level ${LATEST_LEVEL}`
     await until('status says why', async () =>
       (await nodes.run(['status', ...endpoints], { inProcess: true })).stdout.includes(why),
     )
     expect(await nodes.ok(['status', ...endpoints], { checkout: release })).toContain(why)
     await nodes.ok(['put', 'k', 'v', '--endpoints', nodes.endpoints[1]!], { checkout: release })
     expect(await upgradeCluster(nodes, ['--endpoints', nodes.endpoints.toReversed().join()])).toMatchObject({
-      currentLevel: 4,
+      currentLevel: LATEST_LEVEL,
       outdatedNodes: ['n2'],
     })
     expect(JSON.parse(await nodes.ok(['status', ...endpoints])).members).toMatchObject([
@@ -210,19 +231,7 @@ function testNewClusters(): void {
       { name: 'n2', state: 'up', replicas: 0 },
     ])
 
-    await using target = await TestCluster.reserve({ nodes: 1 })
-    for (const [index, checkout] of [root, release].entries()) {
-      const backup = join(nodes.nodeFolder('n1'), `backup${index}`)
-      await nodes.ok(['backup', 'create', backup, ...endpoints], { checkout })
-      await nodes.ok(['backup', 'verify', backup])
-      expect(
-        await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release }),
-      ).toMatchObject({
-        code: 78,
-        stderr: expect.stringContaining('start the newer base-kv'),
-      })
-      expect(existsSync(join(target.nodeFolder('n1'), 'data/stores'))).toBe(false)
-    }
+    await checkRefusesBackups(nodes, release, endpoints)
   }, 120_000)
 }
 
@@ -360,6 +369,23 @@ async function checkRefusesStores(nodes: TestCluster, name: string, release: str
   expect(before.length).toBeGreaterThan(0)
   expect(await nodes.startNode(name, { env: allStores, checkout: release }).ended).toMatchObject({ code: 78 })
   expect(files()).toEqual(before)
+}
+
+/** Both commands back up the cluster, and the release refuses to restore either backup. */
+async function checkRefusesBackups(nodes: TestCluster, release: string, flags: string[]): Promise<void> {
+  await using target = await TestCluster.reserve({ nodes: 1 })
+  for (const [index, checkout] of [root, release].entries()) {
+    const backup = join(nodes.nodeFolder('n1'), `backup${index}`)
+    await nodes.ok(['backup', 'create', backup, ...flags], { checkout })
+    await nodes.ok(['backup', 'verify', backup])
+    expect(
+      await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release }),
+    ).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining('start the newer base-kv'),
+    })
+    expect(existsSync(join(target.nodeFolder('n1'), 'data/stores'))).toBe(false)
+  }
 }
 
 /** `upgrade` gets a cluster of three nodes that run the release and are being written to. */

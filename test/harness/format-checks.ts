@@ -8,6 +8,7 @@ import { fixtureCluster, unpackFixture } from '../fixtures/archive.ts'
 import { runCli } from './cli.ts'
 import { allStores, type Environment, TestCluster } from './cluster.ts'
 import { type Expected, LONG_TTL_MS, OPENED_AFTER_MS, readChanges, readContents, SPLIT_KEYS } from './level-2-sample.ts'
+import { assertBacklog } from './level-5-sample.ts'
 import { assertSample, writeSample } from './sample-data.ts'
 import { shiftedClock } from './shifted-clock.ts'
 
@@ -33,6 +34,7 @@ export async function checkDataDirectory({ fixture, format, level }: Fixture & {
   await startAndCheckLevel1(nodes, env)
   await checkLevel2(nodes, expected)
   if (level >= 3) await checkRetainedVersions(nodes)
+  if (level >= 5) await checkBacklogs(nodes)
   checkIdentities(nodes, { formatVersion: format, level })
   await checkUpgradeFrom(nodes, level)
   expect(await readChanges(nodes.kv, expected.cursor)).toEqual(expected.changes)
@@ -50,6 +52,7 @@ export async function checkBackup({ fixture, level }: Fixture): Promise<void> {
   await checkLevel2(nodes, expected)
   await expect(readChanges(nodes.kv, expected.cursor)).rejects.toMatchObject({ code: 'HistoryLost' })
   if (level >= 3) await checkRetainedVersions(nodes)
+  if (level >= 5) await checkBacklogs(nodes)
   checkIdentities(nodes, { level })
   await checkUpgradeFrom(nodes, level)
 }
@@ -91,8 +94,8 @@ async function checkUpgradeFrom(nodes: TestCluster, level: number): Promise<void
   const upgrade = async (...flags: string[]): Promise<unknown> =>
     JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { inProcess: true }))
   expect(await upgrade('--dry-run')).toMatchObject({ currentLevel: level })
-  expect(await upgrade()).toMatchObject({ currentLevel: 4, done: true })
-  checkIdentities(nodes, { formatVersion: 5, level: 4 })
+  expect(await upgrade()).toMatchObject({ currentLevel: 5, done: true })
+  checkIdentities(nodes, { formatVersion: 6, level: 5 })
 }
 
 /** The environment sets the node's clock relative to the fixture, so that today's date does not affect TTLs or pins. */
@@ -143,6 +146,10 @@ async function checkWritesSurviveKill(nodes: TestCluster, env: Environment): Pro
   nodes.startNode('n1', { env })
   await nodes.ready('n1')
   for (const name of [...SAMPLES, 'later']) await assertSample(nodes.kv, endpoint, name)
+}
+
+async function checkBacklogs({ endpoints }: TestCluster): Promise<void> {
+  for (const name of SAMPLES) await assertBacklog(endpoints, name)
 }
 
 async function checkRetainedVersions({ endpoints }: TestCluster): Promise<void> {

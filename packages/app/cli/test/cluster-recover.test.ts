@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect } from '@jest/globals'
 import { logIndex, rangeId, replicaId, storeId, term } from '@base-kv/base/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import {
   type ClusterNode,
@@ -291,7 +292,7 @@ describe('a lost service', () => {
     await healthy(c)
     for (const node of c.nodes) {
       await until('the node is ready', async () => (await node.admin.request('/readyz?strict')).status === 200)
-      expect(node.daemon.stores.get(service)).toMatchObject({ epoch: { epoch }, level: 4 })
+      expect(node.daemon.stores.get(service)).toMatchObject({ epoch: { epoch }, level: LATEST_LEVEL })
     }
   })
 

@@ -1,5 +1,6 @@
 /** `base-kv cluster upgrade` in a cluster with a fault: it upgrades, or changes nothing and names a step that works. */
 import { describe, expect } from '@jest/globals'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { type ClusterNode, noBalancers, type NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import { levelsOf, ok, reaches, replaceRelease, run, startAtLevel } from './upgrade-cluster.ts'
@@ -27,8 +28,8 @@ async function previewFromStatus(c: NodeCluster): Promise<string> {
 }
 
 async function expectUpgrade(c: NodeCluster, line = 'cluster upgrade'): Promise<void> {
-  expect(await ok(c, line)).toContain('the cluster is at feature level 4')
-  await reaches(c, 4)
+  expect(await ok(c, line)).toContain(`the cluster is at feature level ${LATEST_LEVEL}`)
+  await reaches(c, LATEST_LEVEL)
 }
 
 /** Level 2, with kv.store on n1 to n3 and retain.store on n4 only. */
@@ -78,7 +79,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     await ok(c, upgradeVia(c, n4, position))
     expect(n4.store.level).toBe(2)
     c.heal()
-    await reaches(c, 4)
+    await reaches(c, LATEST_LEVEL)
   })
 
   test.each(['low', 'critical'] as const)('a %s disk on the leader does not block it', async (space) => {
@@ -123,7 +124,7 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
       code: 0,
       stderr: expect.stringContaining('cluster recover --retire retain.store'),
     })
-    await reaches(c, 4)
+    await reaches(c, LATEST_LEVEL)
     await ok(c, 'cluster recover --retire retain.store --accept-data-loss')
     await sleep(3_000)
     expect(await run(c, 'cluster upgrade')).toMatchObject({ code: 0, stderr: '' })
@@ -137,12 +138,14 @@ describe.each(['first', 'last'])('with the affected node as the %s endpoint', (p
     await n5.start()
     await sleep(15_000)
     const line = upgradeVia(c, n5, position)
-    expect((await run(c, `${line} --dry-run`)).stdout).toContain('ready to upgrade kv.store to feature level 4')
+    expect((await run(c, `${line} --dry-run`)).stdout).toContain(
+      `ready to upgrade kv.store to feature level ${LATEST_LEVEL}`,
+    )
     const { code, stdout } = await run(c, line)
-    expect([code, stdout]).toEqual([1, expect.stringContaining('upgraded kv.store to feature level 4')])
+    expect([code, stdout]).toEqual([1, expect.stringContaining(`upgraded kv.store to feature level ${LATEST_LEVEL}`)])
     expect(stdout).toContain(SEE_STATUS)
     expect(await previewFromStatus(c)).toContain('--recreate retain.store')
-    await reaches(c, 4)
+    await reaches(c, LATEST_LEVEL)
     await ok(c, 'cluster recover --lost n4 --recreate retain.store --accept-data-loss')
     await expectUpgrade(c, line)
   })
@@ -154,7 +157,7 @@ test('a service whose only node is down follows when that node returns', async (
   await sleep(15_000)
   await ok(c, 'cluster upgrade')
   await n4.start()
-  await reaches(c, 4)
+  await reaches(c, LATEST_LEVEL)
 })
 
 test('a corrupt majority must be recovered', async () => {
@@ -186,7 +189,7 @@ describe.each(['the contacted node', 'every node'])('a power failure of %s', (vi
     for (const key of ['g', 'm']) await c.client.split({ key })
     await sleep(3_000)
     const command = run(c, 'cluster upgrade --timeout 20s')
-    while (n1.disk.level < 4) await sleep(0.2)
+    while (n1.disk.level < LATEST_LEVEL) await sleep(0.2)
     await sleep(ms)
     const crashed = victims === 'every node' ? c.nodes : [n1]
     for (const node of crashed) node.crash()
@@ -194,7 +197,7 @@ describe.each(['the contacted node', 'every node'])('a power failure of %s', (vi
     if (code !== 0) expect(stderr).toContain('run this command again')
     await Promise.all(crashed.map((node) => node.start()))
     // Without another command.
-    await reaches(c, 4)
+    await reaches(c, LATEST_LEVEL)
     expect(text(await c.client.get('a'))).toBe('old')
   })
 })
