@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { openBrokerState } from '@base-kv/broker-state/internal'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
 import mqttPacket from 'mqtt-packet'
@@ -130,6 +131,11 @@ describe('without users', () => {
     await away.endAsync()
     const source = await small.connect()
     for (const payload of ['1', '2', '3']) await source.publishAsync('overflow', payload, { qos: 1 })
+    expect(await small.metrics()).not.toContain('client="away"')
+    // This ends the growth of its backlog, as a long absence does.
+    const state = openBrokerState({ endpoints: cluster.endpoints })
+    await state.inboxes.attach({ tenant: 'mqtt', client: 'away', allowsBacklog: false }).finally(() => state.close())
+    for (const payload of ['4', '5']) await source.publishAsync('overflow', payload, { qos: 1 })
     expect(await small.metrics()).toContain('base_kv_mqtt_overflows_total{client="away",limit="queue"} 2\n')
     await until('the warning', () => /^(?=.*queue is full).*"client":"away"/m.test(small.cli.stdout))
   })
