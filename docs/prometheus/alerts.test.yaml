@@ -355,3 +355,47 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: base-kv, tenant: mqtt, broker: b1 }
             exp_annotations: { summary: MQTT broker b1 of tenant mqtt is down }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_inbox_backlog_bytes{job="base-kv", instance="n1"}
+        values: 0x5 1000000+1000000x24
+      # This node restarts.
+      - series: base_kv_inbox_backlog_bytes{job="base-kv", instance="n2"}
+        values: 0x5 1000000+1000000x14 0 17000000+1000000x8
+      - series: base_kv_inbox_backlog_bytes{job="base-kv-healthy", instance="n1"}
+        values: 0x30
+      # A burst that drains slowly.
+      - series: base_kv_inbox_backlog_bytes{job="base-kv-burst", instance="n1"}
+        values: 0x4 50000000-1000000x25
+      # A client leaves, and its backlog grows for 10 minutes.
+      - series: base_kv_inbox_backlog_bytes{job="base-kv-absent", instance="n1"}
+        values: 0x4 1000000+1000000x10 11000000x14
+    alert_rule_test:
+      - alertname: BaseKvMqttBacklogGrowing
+        eval_time: 19m
+      - alertname: BaseKvMqttBacklogGrowing
+        eval_time: 25m
+      - alertname: BaseKvMqttBacklogGrowing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv }
+            exp_annotations: { summary: The backlog of MQTT subscribers has grown for 20 minutes }
+
+  - interval: 1m
+    input_series:
+      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n1", which="newest"}
+        values: 0x25 1x4
+      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n2", which="newest"}
+        values: 0x30
+      - series: base_kv_inbox_dropped_total{job="base-kv", instance="n1", which="oldest"}
+        values: 0x30
+      # The loss was long ago, and the node restarts.
+      - series: base_kv_inbox_dropped_total{job="base-kv-healthy", instance="n1", which="newest"}
+        values: 0x5 7x19 0x4
+    alert_rule_test:
+      - alertname: BaseKvMqttMessagesLost
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, which: newest }
+            exp_annotations: { summary: Full MQTT queues have dropped their newest messages }

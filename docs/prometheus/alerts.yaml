@@ -151,6 +151,22 @@ groups:
         annotations:
           summary: 'MQTT broker {{ $labels.broker }} of tenant {{ $labels.tenant }} is down'
 
+      # The backlog of a client that has left grows for 10 minutes, which makes the comparison true for 15.
+      - alert: BaseKvMqttBacklogGrowing
+        expr: |
+          max without (instance) (base_kv_inbox_backlog_bytes)
+            > max without (instance) (base_kv_inbox_backlog_bytes offset 5m)
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The backlog of MQTT subscribers has grown for 20 minutes'
+
+      - alert: BaseKvMqttMessagesLost
+        expr: sum without (instance) (increase(base_kv_inbox_dropped_total[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Full MQTT queues have dropped their {{ $labels.which }} messages'
+
       - alert: BaseKvCertificateExpiring
         expr: base_kv_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
-import { still, TestCluster } from '../harness/cluster.ts'
+import { allStores, still, TestCluster } from '../harness/cluster.ts'
 import { metricExceeds, metricTotal } from '../harness/metrics.ts'
 import { unaryPut } from '../harness/unary-call.ts'
 
@@ -23,7 +23,9 @@ test('the manual lists every metric and alert, and the alerts use only metrics t
   const guide = readFileSync(new URL('monitoring.md', docs), 'utf8')
   const reference = readFileSync(new URL('http-api.md', docs), 'utf8')
   const rules = readFileSync(new URL('prometheus/alerts.yaml', docs), 'utf8')
-  const exported: string[] = (await scrape('n1')).match(/(?<=^# TYPE )\w+/gm)!
+  await using withMqtt = await TestCluster.start({ nodes: 1, env: allStores })
+  const texts = [await scrape('n1'), (await withMqtt.admin('n1', '/metrics')).text]
+  const exported: string[] = texts.join('\n').match(/(?<=^# TYPE )\w+/gm)!
   const listed: string[] = reference.match(/(?<=^\| `)\w+(?=[`{])/gm)!
   expect(exported.filter((name) => !listed.includes(name))).toEqual([])
   expect(rules.match(/BaseKv\w+/g)!.filter((name) => !guide.includes(`\`${name}\``))).toEqual([])
