@@ -1,5 +1,6 @@
 /** This broker beside a released one, on nodes of either release. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { openBrokerState } from '@base-kv/broker-state/internal'
 import { until } from '@base-kv/test-kit/internal'
 import {
   type BrokerProcess,
@@ -11,7 +12,8 @@ import {
 } from '../harness/broker-process.ts'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
-import { buildRelease, hasRelease, isMixedWith, releasesSince } from '../harness/released.ts'
+import { PacedSubscriber } from '../harness/paced-subscriber.ts'
+import { buildRelease, hasRelease, isMixedWith, releaseOf, releasesSince } from '../harness/released.ts'
 
 type Age = 'old' | 'new'
 
@@ -139,3 +141,79 @@ if (missing) process.stderr.write(`skipped, mixed brokers: the git history lacks
     TEST_MS,
   )
 })
+
+/** The last release without backlogs. */
+const BEFORE_BACKLOGS = releaseOf('0.6.0')
+const BACKLOG = 1_200
+/** A broker limits a publisher's QoS 2 messages in flight. */
+const IN_FLIGHT = 200
+/** The messages that a subscriber takes from each broker that it leaves. */
+const TAKEN = 30
+
+if (isMixedWith(BEFORE_BACKLOGS))
+  (missing ? describe.skip : describe).each([4, 5])('beside a broker of 0.6.0, at level %i', testBacklogs)
+
+function testBacklogs(level: number): void {
+  let cluster: TestCluster
+  const brokers = {} as Record<Age, BrokerProcess>
+
+  beforeAll(async () => {
+    const old = await buildRelease(BEFORE_BACKLOGS.commit)
+    cluster = await TestCluster.reserve({ nodes: 1, env: allStores })
+    if (level === 4) {
+      cluster.startNode('n1', { checkout: old })
+      await cluster.ready()
+      await cluster.stop('n1', 'SIGTERM')
+    }
+    cluster.startNode('n1')
+    await cluster.ready()
+    const status = await cluster.ok(['cluster', 'upgrade', '--dry-run'], { inProcess: true })
+    expect(JSON.parse(status)).toMatchObject({ currentLevel: level })
+    brokers.old = await startBroker(cluster, { checkout: old })
+    brokers.new = await startBroker(cluster)
+  }, 2 * TEST_MS)
+  afterAll(async () => {
+    for (const broker of Object.values(brokers)) await broker.kill()
+    await cluster.close()
+  })
+
+  async function queueOf(client: string) {
+    const state = openBrokerState({ endpoints: cluster.endpoints })
+    const { session } = await state.inboxes.getSession({ tenant: 'mqtt', client }).finally(() => state.close())
+    return session!.qos12!
+  }
+
+  // Only today's broker lets a backlog grow, so it is always the first.
+  test.each<[1 | 2, Age, Age[]]>([
+    [1, 'old', ['old', 'new']],
+    [2, 'new', ['old', 'new']],
+    [1, 'new', ['old', 'new', 'old']],
+    [2, 'old', ['old', 'new', 'old']],
+  ])(
+    'a backlog at QoS %i from a publisher at the %s broker arrives in order through the brokers %j',
+    async (qos, source, route) => {
+      const id = `backlog-${qos}-${source}`
+      using subscriber = new PacedSubscriber(id)
+      await subscriber.connect(brokers.new.port())
+      await subscriber.subscribe(id, qos)
+      const publisher = await brokers[source].connect(`publisher-${id}`)
+      const sent = Array.from({ length: BACKLOG }, (_, at) => String(at))
+      for (let at = 0; at < BACKLOG; at += IN_FLIGHT)
+        await Promise.all(sent.slice(at, at + IN_FLIGHT).map((payload) => publisher.publishAsync(id, payload, { qos })))
+
+      for (const age of route) {
+        await subscriber.take(TAKEN)
+        expect((await queueOf(id)).count).toBeGreaterThan(1_000)
+        await subscriber.connect(brokers[age].port())
+      }
+      await subscriber.take(BACKLOG - subscriber.taken.length)
+      // The queue has room again, and this message follows any duplicate.
+      await publisher.publishAsync(id, 'last', { qos })
+      await subscriber.take(1)
+      expect(subscriber.taken).toEqual([...sent, 'last'])
+      await until('the queue is empty', async () => !(await queueOf(id)).count)
+      expect((await queueOf(id)).dropped).toBe(0)
+    },
+    TEST_MS,
+  )
+}
