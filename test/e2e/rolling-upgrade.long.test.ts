@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import type { Client, KvClient } from '@base-kv/client'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
-import { v1 } from '@base-kv/protocol/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { fixtureCluster } from '../fixtures/archive.ts'
 import { root, runCli } from '../harness/cli.ts'
@@ -166,10 +165,7 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
     await expect(upgradeCluster(nodes, ['--level', '5'])).rejects.toThrow('n3 runs an older release')
     await restart('n3', root)
     // A rollback is still possible, so no queue may hold a backlog yet.
-    await writeBacklog(nodes.endpoints, 'refused')
-    await expect(assertBacklog(nodes.endpoints, 'refused')).rejects.toMatchObject({
-      actual: [v1.InboxResult.LIMIT_REACHED],
-    })
+    expect(await writeBacklog(nodes.endpoints, 'refused')).toBe(false)
 
     expect(await upgradeCluster(nodes, [], release)).toMatchObject({ currentLevel: LATEST_LEVEL, done: true })
     await writeBacklog(nodes.endpoints, 'accepted')

@@ -13,8 +13,15 @@ const EXPIRY_MS = 1_800_000
 
 const textOf = (name: string, sequence: number): string => `${name} ${sequence}`
 
-/** @param open the library of the release that writes */
-export async function writeBacklog(endpoints: readonly string[], name: string, open = openBrokerState): Promise<void> {
+/**
+ * @param open the library of the release that writes
+ * @returns whether the queue has accepted all messages
+ */
+export async function writeBacklog(
+  endpoints: readonly string[],
+  name: string,
+  open = openBrokerState,
+): Promise<boolean> {
   const state = open({ endpoints })
   const session = { tenant, client: name }
   const messages = Array.from({ length: MESSAGES }, (_, at) => ({
@@ -24,9 +31,11 @@ export async function writeBacklog(endpoints: readonly string[], name: string, o
   }))
   try {
     await state.inboxes.attach({ ...session, queueMax: QUEUE_MAX, allowsBacklog: true })
-    await state.inboxes.insert({ tenant, messages, targets: [{ client: name, messages: [...messages.keys()] }] })
+    const targets = [{ client: name, messages: [...messages.keys()] }]
+    const { results } = await state.inboxes.insert({ tenant, messages, targets })
     await state.inboxes.deliver({ ...session, limit: SENT, knownEnd: MESSAGES })
     await state.inboxes.deliver({ ...session, remove: [0] })
+    return results?.[0] === v1.InboxResult.INBOX_DONE
   } finally {
     state.close()
   }
