@@ -1,4 +1,5 @@
 /** Reads a page of a queue, in order, without re-encoding the messages. */
+import { limits } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
 import { stateLimits } from '@base-kv/topics/internal'
@@ -8,6 +9,8 @@ import { isPastExpiry, markSent } from './message-queue.ts'
 import { isStale, liveSession, type RequestTime } from './session.ts'
 
 const FETCH_MESSAGES = 100
+/** Removed messages that one page passes with gets. */
+const GAP_MAX = 100
 
 export async function fetch(
   request: v1.FetchRequest & RequestTime,
@@ -24,26 +27,34 @@ export async function fetch(
   // Clamped, because a key cannot hold a number above 2^53.
   const from = after == null ? first : Math.min(Math.max(after + 1, first), next)
   const done = { result: v1.InboxResult.INBOX_DONE, ...emptyPage, queueEnd: next }
-  if (from === next) return done
+  const pageSize = Math.min(limit || FETCH_MESSAGES, stateLimits.itemsMax)
   const sentEnd = qos0 ? 0 : session.sentEnd
-  await using view = state.readView()
-  await using pages = view.scan('user', {
-    ...contents.messagesFrom(qos0, from),
-    pagePairs: Math.min(limit || FETCH_MESSAGES, stateLimits.itemsMax),
-  })
-  const isExpired = isPastExpiry(expiresMs, nowMs)
-    ? (stored: Uint8Array) => isPastExpiry(v1.MessageHead.decode(stored).expiresMs, nowMs)
-    : () => false
-  for (let page = await pages.next(); page.length > 0; page = await pages.next()) {
-    const messages: StoredMessage[] = []
-    for (const [key, stored] of page) {
-      const sequence = numberAtEnd(key)
-      if (sequence < sentEnd) messages.push({ sequence, stored: asSent(stored, sequence) })
-      else if (!isExpired(stored)) messages.push({ sequence, stored })
-    }
-    if (messages.length > 0) return { ...done, messages, isEnd: false }
+  const mayExpire = isPastExpiry(expiresMs, nowMs)
+  const messages: StoredMessage[] = []
+  const add = (sequence: number, stored: Uint8Array): void => {
+    if (sequence < sentEnd) messages.push({ sequence, stored: asSent(stored, sequence) })
+    else if (!mayExpire || !isPastExpiry(v1.MessageHead.decode(stored).expiresMs, nowMs))
+      messages.push({ sequence, stored })
   }
-  return done
+
+  // A scan makes the store flush early and keep old values, which slows down the inserts. But it never blocks, and skips gaps.
+  const getsEnd = state.areReadsSlow ? from : Math.min(next, from + pageSize + GAP_MAX)
+  let sequence = from
+  for (let count = 0, bytes = 0; sequence < getsEnd && count < pageSize && bytes < limits.scanPageBytes; sequence++) {
+    const stored = state.get(contents.message(qos0, sequence))
+    if (!stored) continue
+    add(sequence, stored)
+    count++
+    bytes += stored.length
+  }
+  if (messages.length === 0 && sequence < next) {
+    const span = contents.messagesFrom(qos0, sequence)
+    await using view = state.readView(span)
+    await using pages = view.scan('user', { ...span, pagePairs: pageSize })
+    for (let page; messages.length === 0 && (page = await pages.next()).length > 0;)
+      for (const [key, stored] of page) add(numberAtEnd(key), stored)
+  }
+  return { ...done, messages, isEnd: messages.length === 0 }
 }
 
 const asSent = (stored: Uint8Array, sequence: number): Uint8Array =>
