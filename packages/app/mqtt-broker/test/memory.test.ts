@@ -46,6 +46,9 @@ test('persistent sessions lose nothing when their backlogs far exceed the bound'
   await (await one.connect('stalled', clean, ['publish'])).subscribe('large', 1)
   await sendBurst(one, { count: 240, bytes: 4 * KIB, qos: 1, topic: 'large' })
   await sleep(100)
+  one.calls.length = 0
+  await sleep(100)
+  expect(one.calls).toEqual([])
   for (const client of clients) {
     client.ignores = []
     client.send(...client.all('publish').map(({ messageId }) => ({ cmd: 'puback', messageId })))

@@ -1,6 +1,6 @@
 /** What sending from a session's queue costs, and how live messages stand in for reading it. */
 import { expect } from '@jest/globals'
-import { deliveryCalls, inboxCalls } from '@base-kv/broker-state/internal'
+import { backlogLimits, deliveryCalls, inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { type FailingBroker, lasting, startCluster } from './failing-brokers.ts'
@@ -41,6 +41,37 @@ test('no write for a QoS 2 delivery returns its payload', async () => {
   }
   source.send(...numbers(50).map((payload) => publish(payload, 2)))
   expect([await client.payloadsUpTo('49'), packets]).toEqual([numbers(50), Array(50).fill(0)])
+})
+
+test('a burst takes one target for each client, and each refused message of it is counted', async () => {
+  const { cluster, one, client, source } = await start({ queueMax: 10 })
+  source.send(publish('0'))
+  await client.payloadsUpTo('0')
+  await client.disconnect()
+  await sleep(backlogLimits.absenceMs)
+  let lost = 0
+  one.events.overflowed = () => void lost++
+  one.calls.length = 0
+  source.send(...numbers(50, 1).map((payload) => publish(payload)))
+  await source.expect('puback', 51)
+  const inserts = one.calls.filter(({ write, kind }) => write && kind === InboxCommand.insert)
+  expect(new Set(inserts.map(({ body }) => v1.RawInsertRequest.decode(body).targets.length))).toEqual(new Set([1]))
+  expect([lost, (await cluster.session('c'))?.qos12?.dropped]).toEqual([40, 40])
+  expect(await (await one.connect('c')).payloadsUpTo('10')).toEqual(numbers(10, 1))
+})
+
+test('a slow client is read little of its backlog at a time', async () => {
+  const { two, client, source } = await start({ inFlightMax: 1 }, ['publish'])
+  source.send(...numbers(1_000).map((payload) => publish(payload)))
+  await source.expect('puback', 1_000)
+  two.calls.length = 0
+  for (let at = 0; at < 600; at++) {
+    client.send({ cmd: 'puback', messageId: client.all('publish')[at]?.messageId })
+    await sleep(1_000)
+  }
+  const fetches = two.calls.filter(({ write, kind }) => !write && kind === inboxCalls.fetch.kind)
+  expect(client.payloads).toEqual(numbers(601))
+  expect(Math.max(...fetches.map(({ body }) => v1.FetchRequest.decode(body).limit))).toBeLessThan(40)
 })
 
 test('a missed live message is read from the queue, before the later ones are sent', async () => {

@@ -13922,6 +13922,9 @@ export namespace basekv {
             /** RawInsertReply sequences. */
             sequences: number[];
 
+            /** RawInsertReply counts. */
+            counts: number[];
+
             /**
              * Encodes the specified RawInsertReply message. Does not implicitly {@link basekv.v1.RawInsertReply.verify|verify} messages.
              * @param message RawInsertReply message or plain object to encode
@@ -13954,6 +13957,9 @@ export namespace basekv {
 
                 /** RawInsertReply sequences */
                 sequences?: (number[]|null);
+
+                /** RawInsertReply counts */
+                counts?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -21644,6 +21644,7 @@ export const basekv = $root.basekv = (() => {
                 this.results = [];
                 this.incarnations = [];
                 this.sequences = [];
+                this.counts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -21653,6 +21654,7 @@ export const basekv = $root.basekv = (() => {
             RawInsertReply.prototype.results = $util.emptyArray;
             RawInsertReply.prototype.incarnations = $util.emptyArray;
             RawInsertReply.prototype.sequences = $util.emptyArray;
+            RawInsertReply.prototype.counts = $util.emptyArray;
 
             RawInsertReply.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21667,6 +21669,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(18).doubles(message.incarnations);
                 if (message.sequences != null && message.sequences.length)
                     writer.uint32(26).doubles(message.sequences);
+                if (message.counts != null && message.counts.length)
+                    writer.uint32(34).uint32s(message.counts);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21740,6 +21744,20 @@ export const basekv = $root.basekv = (() => {
                             if (!(message.sequences && message.sequences.length))
                                 message.sequences = [];
                             message.sequences.push(reader.double());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.counts && message.counts.length))
+                                    message.counts = [];
+                                reader.uint32s(message.counts);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.counts && message.counts.length))
+                                message.counts = [];
+                            message.counts.push(reader.uint32());
                             continue;
                         }
                     }

@@ -51,9 +51,8 @@ export interface InsertRequest extends Omit<v1.InsertRequest.$Properties, 'targe
 /** What became of one target's messages. */
 export interface Inserted {
   readonly result: v1.InboxResult
-  /** Of the session. It is 0 if the range has not reported where the first message was queued. */
-  readonly incarnation: number
-  readonly sequence: number
+  /** Null below feature level 5. See `RawInsertReply`. */
+  readonly accepted: Readonly<Record<'incarnation' | 'sequence' | 'count', number>> | null
 }
 
 /** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
@@ -129,12 +128,15 @@ export class Inboxes {
       send: async (key, part) => {
         const wanted = part.length === targets?.length ? { messages, targets } : withReferencedMessages(messages, part)
         const body = v1.RawInsertRequest.encode({ ...request, nowMs, ...wanted }).finish()
-        const { results, incarnations, sequences } = v1.RawInsertReply.decode(await this.#insertPart(key, body, part))
-        return results.map((result, at) => ({
-          result,
-          incarnation: incarnations[at] ?? 0,
-          sequence: sequences[at] ?? 0,
-        }))
+        const { results, incarnations, sequences, counts } = v1.RawInsertReply.decode(
+          await this.#insertPart(key, body, part),
+        )
+        return results.map((result, at) => {
+          const count = counts[at]
+          const accepted =
+            count === undefined ? null : { incarnation: incarnations[at] ?? 0, sequence: sequences[at] ?? 0, count }
+          return { result, accepted }
+        })
       },
       isElsewhere: ({ result }) => result === v1.InboxResult.INBOX_ELSEWHERE,
       bytesOf: (target) => insertedBytes(messages, target),

@@ -48,6 +48,7 @@ export function insert(
   const parsed = request.messages.map(parseHead)
   const lostOldest = new Map<string, number>()
   const seen = new Deduplicator(state)
+  const zeros = (): number[] => request.targets.map(() => 0)
   const insertion: Insertion = {
     request,
     parsed,
@@ -56,7 +57,7 @@ export function insert(
     lostOldest,
     seen,
     long: new Map(),
-    places: null,
+    places: hasBacklogs(state) ? { incarnations: zeros(), sequences: zeros(), counts: zeros() } : null,
   }
   const isInRange = insideOf(state.boundary)
   const results: v1.InboxResult[] = []
@@ -91,7 +92,7 @@ interface Insertion {
   /** The sessions that have a backlog, by their keys. */
   readonly long: Map<string, Session>
   /** See `RawInsertReply`. */
-  places: { readonly incarnations: number[]; readonly sequences: number[] } | null
+  readonly places: Record<'incarnations' | 'sequences' | 'counts', number[]> | null
 }
 
 const droppedOf = ({ qos0, qos12 }: Session): number => qos0.dropped + qos12.dropped
@@ -102,7 +103,7 @@ function insertOne(
   insertion: Insertion,
   given: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
-  const { request, parsed, state, dropped, lostOldest, seen } = insertion
+  const { request, parsed, state, dropped, lostOldest, seen, places } = insertion
   const { create, targets } = request
   const { client, messages, filter, hasAlternative } = targets[index] ?? {}
   const open =
@@ -121,13 +122,12 @@ function insertOne(
     const one = parsed[at]
     if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, request, isKept)) result = LIMIT_REACHED
   }
-  if (session.qos12.next === sequence) {
-    // Otherwise a retransmission would be answered as if the queue had the message.
-    if (id && result === LIMIT_REACHED && hasBacklogs(state)) seen.forget(contents, id)
-  } else if (session.allowsBacklog) {
-    const places = (insertion.places ??= { incarnations: targets.map(() => 0), sequences: targets.map(() => 0) })
+  if (places) {
     places.incarnations[index] = session.version.incarnation
     places.sequences[index] = sequence
+    places.counts[index] = session.qos12.next - sequence
+    // Otherwise a retransmission would be answered as if the queue had the message.
+    if (id && result === LIMIT_REACHED && session.qos12.next === sequence) seen.forget(contents, id)
   }
   if (session.qos12.count > session.queueMax) insertion.long.set(keys.session, session)
   const count = droppedOf(session) - before

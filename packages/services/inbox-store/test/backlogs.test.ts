@@ -45,7 +45,7 @@ async function start(level = 5) {
 test('only a session that asks for it has a backlog, and only at level 5', async () => {
   const [old, current] = [await start(4), await start()]
   expect((await old.attach('c')).session).not.toHaveProperty('allowsBacklog', true)
-  expect([await old.add('c'), await old.fill('c')]).toEqual([{ result: INBOX_DONE, incarnation: 0, sequence: 0 }, [2]])
+  expect([await old.add('c'), await old.fill('c')]).toEqual([{ result: INBOX_DONE, accepted: null }, [2]])
   await current.attach('plain', { allowsBacklog: false })
   await current.attach('c')
   expect(await current.fill('plain', 'c')).toEqual([2, 50])
@@ -80,7 +80,8 @@ test('a backlog stops growing ten minutes after its client has left', async () =
   await attach('c')
   await inboxes.detach(c)
   service.time.nowMs += backlogLimits.absenceMs - 1
-  for (let count = 0; count < 5; count++) expect(await add('c')).toMatchObject({ result: INBOX_DONE, sequence: count })
+  for (let count = 0; count < 5; count++)
+    expect(await add('c')).toMatchObject({ result: INBOX_DONE, accepted: { sequence: count, count: 1 } })
   service.time.nowMs++
   expect((await add('c')).result).toBe(LIMIT_REACHED)
 })

@@ -19,7 +19,7 @@ import {
   type MemoryHolder,
   UNSENT_BYTES_MAX,
 } from './memory-budget.ts'
-import { atQos, QueuedCopies } from '../packets/queued-copies.ts'
+import { QueuedCopies } from '../packets/queued-copies.ts'
 import { QueueSender } from './queue-sender.ts'
 import { Reason, reasonError } from '../packets/reasons.ts'
 import type { RetainedMessages } from '../retained/retained-messages.ts'
@@ -240,7 +240,7 @@ export class Outbound implements MemoryHolder {
     const copies = this.sender && QueuedCopies.of(packet)
     const copy = copies?.find(this.#link.client.id)
     if (!copies || !copy || copy.incarnation !== this.#incarnation) return false
-    this.sender?.offer(fetchedOf(copy.sequence, atQos({ ...packet, properties: copies.properties }, copy.qos)))
+    this.sender?.offer(fetchedOf(copy.sequence, copies.storedOf(packet, copy.qos)))
     return true
   }
 

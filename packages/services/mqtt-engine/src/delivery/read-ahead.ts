@@ -11,6 +11,9 @@ import type { Fetched, StoredQueue } from './stored-queue.ts'
 
 const MESSAGES_MAX = 512
 const BYTES_MAX = 2 * 1024 * 1024
+/** A read covers what the client takes in this time at its recent pace, so that slow clients hold little. */
+const READ_FOR_MS = 1_000
+const READ_MESSAGES_MIN = 32
 
 export interface ReadAheadDeps {
   readonly link: Link
@@ -36,6 +39,7 @@ export class ReadAhead {
   #mayHaveGrown = false
   /** The average size of the messages of the last page. */
   #messageBytes = PACKET_BYTES
+  #lastRead: { readonly atMs: number; readonly next: number } | null = null
 
   constructor({ start, end }: { readonly start: number; readonly end: number }, deps: ReadAheadDeps) {
     this.#deps = deps
@@ -98,10 +102,16 @@ export class ReadAhead {
    */
   fill(room: number): void {
     if (this.reading || !(this.#mayHaveGrown || this.#readEnd < this.end)) return
-    const capacity = Math.min(MESSAGES_MAX, Math.floor(this.#bytesMax / this.#messageBytes))
+    const capacity = Math.floor(Math.min(MESSAGES_MAX, this.#bytesMax / this.#messageBytes, this.#paceMessages))
     const { length } = this.#ready
     const limit = length === 0 ? Math.max(room, capacity) : 2 * length <= capacity ? capacity - length : 0
     if (limit > 0) this.reading = this.#read(limit, room).catch((thrown: unknown) => this.#deps.link.fail(thrown))
+  }
+
+  get #paceMessages(): number {
+    if (!this.#lastRead) return Infinity
+    const { atMs, next } = this.#lastRead
+    return READ_MESSAGES_MIN + ((this.next - next) * READ_FOR_MS) / (1 + performance.now() - atMs)
   }
 
   get #bytesMax(): number {
@@ -117,9 +127,12 @@ export class ReadAhead {
     const { link, queue } = this.#deps
     const [from, endBefore] = [this.#readEnd, this.end]
     this.#mayHaveGrown = false
+    this.#lastRead = { atMs: performance.now(), next: this.next }
     const { messages, end } = await retryWhileOpen(link.client, () => queue.read(from, limit))
     this.reading = null
     if (link.client.closed) return
+    // After a recovery from quorum loss, sequence numbers can be used again. The next connection starts from the stored ones.
+    if (end !== null && end < endBefore) throw new Error(`the queue of client ${link.client.id} has lost messages`)
     this.end = Math.max(this.end, end ?? 0, (messages.at(-1)?.sequence ?? -1) + 1)
     // A node before release 0.7.0 shows the end of the queue only by an empty page.
     this.#mayHaveGrown ||= end === null && messages.length > 0
@@ -133,7 +146,8 @@ export class ReadAhead {
     if (messages.length === 0) return this.#skipTo(end)
     for (const one of messages) {
       if (one.sequence < this.#readEnd) continue
-      if (!this.#fits(one, this.#ready.length, room)) return
+      // A page that adds nothing would be read again at once.
+      if (one !== messages[0] && !this.#fits(one, this.#ready.length, room)) return
       this.#ready.push(one)
       this.bytes += one.bytes
       this.#skipTo(one.sequence + 1)

@@ -30,6 +30,7 @@ export class QueuedCopies {
   readonly #queued: readonly (string | number)[]
   readonly #offsets = new Map<unknown, number>()
   readonly #skipped: ReadonlySet<string>
+  #stored: { readonly live: LivePacket; readonly byQos: LivePacket[] } | null = null
 
   private constructor({ queued = [], overflowed = [], ...properties }: NonNullable<LivePacket['properties']>) {
     this.properties = properties
@@ -53,6 +54,12 @@ export class QueuedCopies {
     if (at === undefined) return undefined
     const [incarnation = 0, sequence = 0, qos = 1] = this.#queued.slice(at + 1, at + FIELDS) as number[]
     return { client, incarnation, sequence, qos }
+  }
+
+  /** The message as a queue holds it. Subscribers that are given the same object share the result, so do not change it. */
+  storedOf(live: LivePacket, qos: number): LivePacket {
+    if (this.#stored?.live !== live) this.#stored = { live, byQos: [] }
+    return (this.#stored.byQos[qos] ??= atQos({ ...live, properties: this.properties }, qos))
   }
 
   /** Whether the message is known not to be in the client's queue. */

@@ -1,7 +1,7 @@
 /** The last two steps of publishing: adding messages to queues, and emitting them to all brokers. */
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import { EmitOrder } from './emit-order.ts'
-import { enqueue, type Enqueued, type Route } from './enqueue.ts'
+import { type Enqueued, Enqueuer, type Route } from './enqueue.ts'
 import type { PublishingHost } from '../host.ts'
 import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
 import type { Done, LivePacket } from '../packets/packet.ts'
@@ -18,15 +18,13 @@ export interface Dispatched extends Enqueued {
 
 export class Dispatcher {
   readonly #broker: PublishingHost
-  readonly #tenant: string
-  readonly #state: BrokerState
+  readonly #queues: Enqueuer
   readonly #order: EmitOrder
   #lastNumber = 0
 
   constructor(broker: PublishingHost, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
     this.#broker = broker
-    this.#tenant = tenant
-    this.#state = state
+    this.#queues = new Enqueuer(tenant, state)
     this.#order = new EmitOrder(broker)
   }
 
@@ -39,7 +37,7 @@ export class Dispatcher {
   async #enqueue(batch: readonly Dispatched[]): Promise<void> {
     const first = this.#lastNumber + 1
     try {
-      await enqueue(this.#state, this.#tenant, batch)
+      await this.#queues.enqueue(batch)
     } catch (thrown) {
       for (const one of batch) if (one.packet.qos) one.error = thrown as Error
     }

@@ -11,8 +11,9 @@ import { atQos, type QueuedCopy } from '../packets/queued-copies.ts'
 export type Route = v1.Route.$Properties
 
 const { NO_SESSION, ABSENT, LIMIT_REACHED } = v1.InboxResult
-/** Bounds memory when a batch has a large fan-out. */
-const COPIES_AT_ONCE = 10_000
+/** These bound memory when a batch has a large fan-out. */
+const TARGETS_AT_ONCE = 10_000
+const COPIES_AT_ONCE = 100_000
 
 export interface Enqueued {
   readonly packet: Packet
@@ -28,12 +29,15 @@ export interface Enqueued {
   readonly hasAlternative?: boolean
 }
 
-interface Copy {
-  readonly of: Enqueued
-  readonly index: number
-  readonly qos: number
+/** Consecutive copies for one client, which one target of an insert stores. */
+interface Run {
   readonly client: string
+  readonly qos: number
+  /** The same for all its messages. */
   readonly routes: Route[]
+  readonly items: Enqueued[]
+  /** Of its messages in the request. */
+  readonly indexes: number[]
 }
 
 export const isQueuedRoute = ({ group, qos }: Route): boolean => !group && Boolean(qos)
@@ -73,49 +77,86 @@ export const queuedMessage = (packet: Packet): v1.QueuedMessage.$Properties => (
   expiresMs: packet.messageExpiry ?? 0,
 })
 
-/** Stores one copy for each client, in the order of the batch. */
-export async function enqueue({ inboxes }: BrokerState, tenant: string, batch: readonly Enqueued[]): Promise<void> {
-  let messages: v1.QueuedMessage.$Properties[] = []
-  let copies: Copy[] = []
-  const flush = async (): Promise<void> => {
-    while (copies.length > 0) {
-      const targets = copies.map(({ of, index, client, routes }) => {
-        return {
-          client,
-          filter: routes[0]?.filter ?? '',
-          messages: [index],
-          id: of.id,
-          hasAlternative: of.hasAlternative || null,
+const routesByClient = ({ routes, packet }: Enqueued): Map<string, Route[]> => {
+  const clients = new Map<string, Route[]>()
+  for (const route of routes) {
+    if (!isQueuedRoute(route) || (route.receiver === packet.clientId && hasNoLocal(route))) continue
+    const known = clients.get(route.receiver ?? '')
+    if (known) known.push(route)
+    else clients.set(route.receiver ?? '', [route])
+  }
+  return clients
+}
+
+/** A QoS 2 message has an ID of its own. */
+const continues = ({ qos, routes, items: [first] }: Run, item: Enqueued, own: readonly Route[]): boolean =>
+  qos === 1 &&
+  item.packet.qos === 1 &&
+  !first?.id &&
+  !item.id &&
+  item.hasAlternative === first?.hasAlternative &&
+  own.length === routes.length &&
+  own.every(({ filter }, at) => filter === routes[at]?.filter)
+
+export class Enqueuer {
+  readonly #tenant: string
+  readonly #state: BrokerState
+  /** Below feature level 5, a reply does not say which messages of a target were refused, so each needs its own. */
+  #formsRuns = false
+
+  constructor(tenant: string, state: BrokerState) {
+    this.#tenant = tenant
+    this.#state = state
+  }
+
+  /** Stores one copy for each client, in the order of the batch. */
+  async enqueue(batch: readonly Enqueued[]): Promise<void> {
+    let messages: v1.QueuedMessage.$Properties[] = []
+    let runs: Run[] = []
+    let copies = 0
+    const lastRuns = new Map<string, Run>()
+    for (const item of batch) {
+      const indexByQos: number[] = []
+      for (const [client, routes] of routesByClient(item)) {
+        // [MQTT-3.8.4-6], [MQTT-3.3.5-1]
+        const qos = item.packet.qos === 2 && routes.some((one) => one.qos === 2) ? 2 : 1
+        let run = lastRuns.get(client)
+        if (!run || !continues(run, item, routes)) {
+          runs.push((run = { client, qos, routes, items: [], indexes: [] }))
+          if (this.#formsRuns) lastRuns.set(client, run)
         }
+        run.items.push(item)
+        run.indexes.push((indexByQos[qos] ??= messages.push(queuedMessage(atQos(item.packet, qos))) - 1))
+        copies++
+      }
+      if (runs.length < TARGETS_AT_ONCE && copies < COPIES_AT_ONCE) continue
+      await this.#insert(messages, runs)
+      ;[messages, runs, copies] = [[], [], 0]
+      lastRuns.clear()
+    }
+    await this.#insert(messages, runs)
+  }
+
+  async #insert(messages: v1.QueuedMessage.$Properties[], all: readonly Run[]): Promise<void> {
+    for (let runs = all; runs.length > 0;) {
+      const targets = runs.map(({ client, routes, indexes, items: [first] }) => {
+        const filter = routes[0]?.filter ?? ''
+        return { client, filter, messages: indexes, id: first?.id, hasAlternative: first?.hasAlternative || null }
       })
-      const results = await inboxes.enqueue({ tenant, messages, targets })
-      copies = copies.filter(({ of, client, qos, routes }, at) => {
-        const { result, incarnation = 0, sequence = 0 } = results[at] ?? {}
-        if (incarnation > 0) of.queued.push({ client, incarnation, sequence, qos })
-        if (result === LIMIT_REACHED) of.overflowed.push(client)
+      const results = await this.#state.inboxes.enqueue({ tenant: this.#tenant, messages, targets })
+      runs = runs.filter(({ client, qos, routes, items }, at) => {
+        const { result, accepted } = results[at] ?? {}
+        const { incarnation = 0, sequence = 0, count = 0 } = accepted ?? {}
+        this.#formsRuns = Boolean(accepted)
+        for (const [offset, item] of items.entries()) {
+          if (offset < count) item.queued.push({ client, incarnation, sequence: sequence + offset, qos })
+          else if (result === LIMIT_REACHED) item.overflowed.push(client)
+        }
         if (result !== NO_SESSION && result !== ABSENT) return false
-        of.stale.push(...routes.splice(0, result === ABSENT ? 1 : routes.length))
+        const stale = routes.splice(0, result === ABSENT ? 1 : routes.length)
+        for (const item of items) item.stale.push(...stale)
         return routes.length > 0
       })
     }
-    messages = []
   }
-  for (const of of batch) {
-    const clients = new Map<string, Route[]>()
-    for (const route of of.routes.filter(isQueuedRoute)) {
-      if (route.receiver === of.packet.clientId && hasNoLocal(route)) continue
-      const known = clients.get(route.receiver ?? '')
-      if (known) known.push(route)
-      else clients.set(route.receiver ?? '', [route])
-    }
-    const indexByQos: number[] = []
-    for (const [client, routes] of clients) {
-      // [MQTT-3.8.4-6], [MQTT-3.3.5-1]
-      const qos = of.packet.qos === 2 && routes.some((one) => one.qos === 2) ? 2 : 1
-      const index = (indexByQos[qos] ??= messages.push(queuedMessage(atQos(of.packet, qos))) - 1)
-      copies.push({ of, index, qos, client, routes })
-    }
-    if (copies.length >= COPIES_AT_ONCE) await flush()
-  }
-  await flush()
 }

@@ -233,6 +233,7 @@ export class SessionLife {
       client,
       broker: session.broker ?? '',
       queueMax: queueMaxOf(session),
+      dropOldest: Boolean(session.dropOldest),
       expirySeconds: storedExpiry(expirySeconds),
       expiresAttached: true,
       rewrites: true,
