@@ -172,7 +172,7 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
     await checkRefusesStores(nodes, 'n2', release)
     await restart('n2', root)
     await assertBacklog(nodes.endpoints, 'accepted')
-    await checkRefusesBackups(nodes, release, [])
+    await checkRefusesBackups(nodes, release, [], allStores)
     await checkLevel4Works(oldClient, 'raised')
     expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
     await checkLevel2Samples(nodes, release, { samples, cursor })
@@ -368,14 +368,14 @@ async function checkRefusesStores(nodes: TestCluster, name: string, release: str
 }
 
 /** Both commands back up the cluster, and the release refuses to restore either backup. */
-async function checkRefusesBackups(nodes: TestCluster, release: string, flags: string[]): Promise<void> {
+async function checkRefusesBackups(nodes: TestCluster, release: string, flags: string[], env = {}): Promise<void> {
   await using target = await TestCluster.reserve({ nodes: 1 })
   for (const [index, checkout] of [root, release].entries()) {
     const backup = join(nodes.nodeFolder('n1'), `backup${index}`)
     await nodes.ok(['backup', 'create', backup, ...flags], { checkout })
     await nodes.ok(['backup', 'verify', backup])
     expect(
-      await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release }),
+      await runCli(['restore', backup, '--config', target.writeConfig('n1')], { checkout: release, env }),
     ).toMatchObject({
       code: 78,
       stderr: expect.stringContaining('start the newer base-kv'),
