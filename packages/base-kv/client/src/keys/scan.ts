@@ -34,6 +34,8 @@ export interface KeySpan {
 }
 
 export interface ScanRange extends KeySpan {
+  /** Resumes after this key in the order of the scan, so with `reverse` at the next lower key. It need not exist. */
+  readonly after?: Bytes | undefined
   /** Adds each key's revision, TTL and lease, once the cluster is upgraded. */
   readonly metadata?: boolean
   readonly limit?: number
@@ -55,7 +57,7 @@ export interface KeyValue extends Partial<KeyMetadata> {
 
 const RANGE_FIELDS: FieldRules = {
   noun: 'scan range field',
-  known: ['start', 'end', 'prefix', 'limit', 'keysOnly', 'reverse', 'metadata'],
+  known: ['start', 'end', 'prefix', 'after', 'limit', 'keysOnly', 'reverse', 'metadata'],
   isUnsafe: ({ name, meant, value }) =>
     name === 'snapshot' ? Boolean(value) : value !== null && SELECTOR.test(meant ?? name),
   hint: ({ name }) => (name === 'snapshot' ? 'it belongs in the second argument' : undefined),
@@ -78,14 +80,30 @@ export interface PageOptions extends Required<ReadOptions> {
 /** Up to this many keys, a scan shares the pipeline. A stream of its own would cost more than reading them. */
 export const SHORT_SCAN_KEYS = 512
 
-/** @throws KvError BadRequest */
-export function checkScan(range: ScanRange): Scan {
+/**
+ * @param defaults supplies the bounds that the range omits
+ * @throws KvError BadRequest
+ */
+export function checkScan(range: ScanRange, defaults: Boundary = wholeKeySpace): Scan {
   checkObject(range, 'the scan range', "{ prefix: 'user/' }")
   reportUnknownFields(range, RANGE_FIELDS)
   const keysOnly = coerceFlag(range.keysOnly, 'keysOnly')
   const reverse = coerceFlag(range.reverse, 'reverse')
   const metadata = coerceFlag(range.metadata, 'metadata')
-  return { span: intervalOf(coerceSpan(range)), limit: limitOf(range), flags: { keysOnly, reverse, metadata } }
+  const { after, ...bounds } = coerceBounds(range)
+  const { start, end } = intervalOf(bounds)
+  const span = { start: start ?? defaults.start, end: end ?? defaults.end }
+  return {
+    span: after ? remainder(span, after, reverse) : span,
+    limit: limitOf(range),
+    flags: { keysOnly, reverse, metadata },
+  }
+}
+
+/** The part of a span that a scan has yet to read once it has passed `key`. It may be empty. */
+function remainder({ start, end }: Boundary, key: Uint8Array, reverse: boolean): Boundary {
+  if (reverse) return { start, end: compareEnds(end, key) < 0 ? end : ownBytes(key) }
+  return { start: start !== null && compareKeys(start, key) > 0 ? start : keyAfter(key), end }
 }
 
 export const isEmptySpan = ({ start, end }: Boundary): boolean =>
@@ -236,9 +254,11 @@ export const toKeyValue = (item: v1.KeyValue.$Properties): KeyValue => ({
   ...metadataOf(item),
 })
 
-function coerceSpan(range: KeySpan): KeySpan {
-  const span: { -readonly [Name in keyof KeySpan]: Uint8Array } = {}
-  for (const name of ['start', 'end', 'prefix'] as const) {
+type Bounds = Partial<Record<keyof KeySpan | 'after', Uint8Array>>
+
+function coerceBounds(range: ScanRange): Bounds {
+  const span: Bounds = {}
+  for (const name of ['start', 'end', 'prefix', 'after'] as const) {
     if (range[name] === null) warnOnce(`${name} is null; omit it to scan without that bound`)
     else if (range[name] !== undefined) span[name] = coerceBound(range[name], name)
   }

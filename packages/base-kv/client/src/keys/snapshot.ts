@@ -122,10 +122,9 @@ class OpenSnapshot implements Snapshot {
   }
 
   async *scanPages(range: ScanRange = {}, options: CallOptions = {}): AsyncGenerator<KeyValue[], void, undefined> {
-    const scan = checkScan(range)
-    const span = { start: scan.span.start ?? this.#span.start, end: scan.span.end ?? this.#span.end }
-    this.#check(span, options)
-    yield* this.pages({ ...scan, span }, options)
+    const scan = checkScan(range, this.#span)
+    this.#check(scan.span, options)
+    yield* this.pages(scan, options)
   }
 
   pages(scan: Scan, options: CallOptions): AsyncGenerator<KeyValue[], void, undefined> {
