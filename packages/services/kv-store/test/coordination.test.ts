@@ -101,6 +101,21 @@ test('transact serializes conflicting transfers, and hides errors from inconsist
   expect(await metric(cluster, 'base_kv_txn_committed_total')).toBeGreaterThanOrEqual(12)
 })
 
+test('transact reads and writes JSON', async () => {
+  const { client } = await start()
+  const seen = await client.transact(async (tx) => {
+    const absent = await tx.getJson('basket')
+    tx.putJson('basket', { apples: 3 }, { ttlMs: 60_000 })
+    return [absent, await tx.getJson('basket')]
+  })
+  expect(seen).toEqual([undefined, { apples: 3 }])
+  expect(await client.getJson('basket')).toEqual({ apples: 3 })
+  expect((await client.getEntry('basket'))?.ttlMs).toBeGreaterThan(0)
+  await client.put('text', 'red')
+  await expect(client.transact((tx) => tx.getJson('text'))).rejects.toThrow('the value of "text" is not valid JSON')
+  await expect(client.transact((tx) => tx.putJson('basket', undefined))).rejects.toMatchObject(badRequest)
+})
+
 test('transact writes nothing after an error, a lost guard or too many conflicts', async () => {
   const { client } = await start()
   const failure = new Error('insufficient funds')

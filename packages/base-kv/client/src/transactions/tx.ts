@@ -13,6 +13,7 @@ import { joinScans } from './tx-span-checks.ts'
 import { idOf, type ReadSpan, spanOfKey, toKeySpan, toReadSpan } from './tx-spans.ts'
 import { TxWrites } from './tx-writes.ts'
 import { incrementToWire, type SpanCheck, tooManySpanKeys, type TxnCheck, type TxnWrite } from './txn.ts'
+import { encodeJson, jsonOf } from '../values.ts'
 
 interface FirstTxCalls {
   /** Sees this attempt's own writes, and returns the same value each time. */
@@ -32,6 +33,16 @@ declare namespace laterTxCalls {
   function count(span?: KeySpan): Promise<number>
   /** Like the client's. It conflicts with no other write, unless this attempt also reads the key. */
   function increment(key: Bytes, delta?: number, options?: Pick<IncrementOptions, 'ttlMs'>): void
+  /**
+   * Like `get`, parsed as JSON. The result is not checked against `T`.
+   * @throws KvError BadRequest if it is not JSON
+   */
+  function getJson<T = unknown>(key: Bytes): Promise<T | undefined>
+  /**
+   * Like `put`, serialized with `JSON.stringify`.
+   * @throws KvError BadRequest if the value has no JSON form
+   */
+  function putJson(key: Bytes, value: unknown, lifetime?: Lifetime): void
 }
 
 type LaterTxCalls = typeof laterTxCalls
@@ -41,7 +52,7 @@ export interface SpanTx extends FirstTxCalls, LaterTxCalls {}
 
 /**
  * The calls that an implementation for release 0.2.0 has.
- * @deprecated Use `SpanTx`. On this type, `scan`, `count` and `increment` are not checked.
+ * @deprecated Use `SpanTx`. On this type, later calls are not checked.
  */
 export interface Tx extends FirstTxCalls, Omissible<LaterTxCalls> {}
 
@@ -94,6 +105,12 @@ export class Attempt implements SpanTx {
     return written ? written.valueAfter(entry?.value) : entry && ownBytes(entry.value)
   }
 
+  readonly getJson = async <T = unknown>(name: Bytes, options?: object): Promise<T | undefined> => {
+    const key = this.#key(name, options, [])
+    const value = await this.get(key)
+    return value && (jsonOf(value, key) as T)
+  }
+
   readonly scan = (range: ScanRange = {}, options?: object): AsyncIterable<KeyValue> => {
     if (typeof options === 'object' && Object.keys(options ?? {}).length > 0)
       throw badRequest('a scan in a transaction takes no options', 'pass the limit and direction in its first argument')
@@ -124,6 +141,10 @@ export class Attempt implements SpanTx {
     if (lifetime !== undefined) checkObject(lifetime, 'the lifetime', '{ ttlMs: 30_000 }')
     const key = this.#key(name, lifetime, ['ttlMs', 'lease'])
     this.#writes.put(key, ownBytes(checkedValue(value, this.#deps.limit)), lifetime)
+  }
+
+  readonly putJson = (name: Bytes, value: unknown, lifetime?: Lifetime): void => {
+    this.put(name, encodeJson(value), lifetime)
   }
 
   readonly delete = (name: Bytes, options?: object): void => {
