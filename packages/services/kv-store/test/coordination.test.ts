@@ -222,6 +222,25 @@ test('without a quorum, a claim ends at its signal or waitMs, and leaves no key'
   expect(await client.count({ end: 'm' })).toBe(0)
 })
 
+for (const stopped of [2, 3]) {
+  test(`with ${stopped} of 3 nodes down, a former leader waits to lead again, and a new client fails`, async () => {
+    const cluster = await start()
+    const timeouts = { timeoutMs: 5_000, unreachablePatienceMs: 1_000 }
+    const client = cluster.openClient(timeouts)
+    const election = client.elect('leader')
+    const first = await election.campaign()
+    for (const node of cluster.nodes.slice(0, stopped)) node.crash()
+    await until('the leadership is lost', () => first.signal.aborted)
+    const waits = Promise.all([election.campaign(), client.lock('lock')])
+    await expect(client.lock('limited', { waitMs: 3_000 })).rejects.toMatchObject({ code: 'TryLater' })
+    await expect(cluster.openClient(timeouts).elect('leader').campaign()).rejects.toMatchObject({ name: 'KvError' })
+    await sleep(10_000)
+    await Promise.all(cluster.nodes.slice(0, stopped).map((node) => node.start()))
+    const [second] = await waits
+    expect(second.token).toBeGreaterThan(first.token)
+  })
+}
+
 test('metrics show stuck intents, aborted attempts and overdue keys', async () => {
   const cluster = await start()
   const { client, nodes } = cluster

@@ -11,7 +11,10 @@ import { StreamNodes } from '../connections/stream-nodes.ts'
 import type { Watch, WatchOptions, WatchSpan } from '../watch/watch.ts'
 
 export interface WaitOptions extends LockOptions {
-  /** Fails with `TryLater` after this time. Default: no limit, but the first request must succeed within `timeoutMs`. */
+  /**
+   * Fails with `TryLater` after this time. Default: no limit, but if no request of the client has succeeded yet, the
+   * first one must succeed within `timeoutMs`.
+   */
   readonly waitMs?: number | undefined
 }
 
@@ -48,11 +51,15 @@ export async function lock(name: Bytes, options: WaitOptions, deps: LockQueueDep
     )
   const waiter = new Waiter(key, stop.signal, deps)
   try {
-    const first = { isLock: true, yieldToWaiters: true, resolveUntil: waitMs === undefined ? undefined : stop.signal }
+    // A client that the cluster has never served may be misconfigured, so it reports a failure instead of waiting.
+    const { wasServed } = deps.router
+    const isPatient = wasServed || waitMs !== undefined
+    const first = { isLock: true, yieldToWaiters: true, resolveUntil: isPatient ? stop.signal : undefined }
     const next = { isLock: true, yieldToWaiters: false, resolveUntil: stop.signal }
     let held = await claim(key, claimed, first, deps).catch((thrown: unknown) => {
       const { code, reason } = toKvError(thrown)
-      if (waitMs === undefined || code === 'Unreachable' || reason === 'issuerUnavailable') throw thrown
+      const hasNoConnection = code === 'Unreachable' || reason === 'issuerUnavailable'
+      if (!isPatient || (hasNoConnection && !wasServed)) throw thrown
       return ignoreTransient(thrown)
     })
     if (!held) onAbort(stop.signal, reserveStream(deps.router))

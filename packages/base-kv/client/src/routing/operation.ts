@@ -12,6 +12,8 @@ import type { Request } from '../keys/request.ts'
 import { Alarm } from './wheel.ts'
 
 export interface OperationOwner {
+  /** Set by the first operation that succeeds. */
+  wasServed: boolean
   /** The operation's timer fired before it settled. */
   expired(operation: Operation): void
   settled(operation: Operation): void
@@ -129,6 +131,7 @@ export class Operation extends Alarm {
 
   answer(reply: Uint8Array): void {
     if (!this.#settle()) return
+    this.#owner.wasServed = true
     try {
       this.#resolve(reply)
     } catch (thrown) {

@@ -81,6 +81,8 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #clientId: string
   /** Sequence number of the latest write. */
   #sequence = 0
+  /** Whether any operation has succeeded, which shows that the endpoints and credentials are right. */
+  wasServed = false
 
   constructor(settings: Settings, deps: ClientDeps) {
     this.#settings = settings
