@@ -1,7 +1,15 @@
 import { KvError, type Timers } from '@base-kv/base/internal'
 
+/** For a read or a wait, which leaves nothing to check. */
 export const cancelled = (signal: AbortSignal): KvError =>
-  new KvError('Cancelled', 'the call was aborted', { cause: signal.reason })
+  new KvError('Cancelled', 'the call was aborted', {
+    hint: "the signal's reason is in the error's `cause`",
+    cause: signal.reason,
+  })
+
+/** Its hint says that the write may have been applied. */
+export const cancelledWrite = (reason: unknown): KvError =>
+  new KvError('Cancelled', 'the call was aborted', { cause: reason })
 
 /** One listener per signal: Node warns about a leak when many calls listen to the same one. */
 const subscribers = new WeakMap<AbortSignal, Set<() => void>>()

@@ -1,6 +1,7 @@
 /** Deletes by key and revision, so that a delayed request cannot delete what was written after the call returned. */
 import { KvError, limits, needsUpgrade, toKvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { cancelledWrite } from '../abort.ts'
 import { checkFields, checkFlag, checkObject } from '../arguments/check-arguments.ts'
 import type { CallOptions } from '../options.ts'
 import { badRequest, type Request, write } from './request.ts'
@@ -55,7 +56,8 @@ export async function deleteRange(span: DeleteSpan, { scan, send, onProgress }: 
     return count
   } catch (thrown) {
     const cause = toKvError(thrown)
-    if (count === 0 || cause.code === 'Cancelled') throw cause
+    if (count === 0) throw cause
+    if (cause.code === 'Cancelled') throw cancelledWrite(cause.cause)
     throw new KvError('OutcomeUnknown', `stopped after deleting ${count} keys: ${cause.message}`, {
       hint: 'repeat the call to delete the rest',
       cause,

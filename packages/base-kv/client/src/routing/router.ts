@@ -15,7 +15,7 @@ import {
 } from '@base-kv/base/internal'
 import type { Route } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { cancelled, onAbort } from '../abort.ts'
+import { cancelled, cancelledWrite, onAbort } from '../abort.ts'
 import { AddressBook, type Introduction } from '../connections/address-book.ts'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import { EpochGuard } from '../connections/epoch-guard.ts'
@@ -154,7 +154,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (signal)
       this.#unsubscribe.set(
         operation,
-        onAbort(signal, () => operation.fail(cancelled(signal))),
+        onAbort(signal, () => operation.fail(request.isWrite ? cancelledWrite(signal.reason) : cancelled(signal))),
       )
     this.#liveCount++
     this.#liveBytes += operation.bytes
