@@ -11,6 +11,7 @@ import {
   SCAN_OPTIONS,
 } from './arguments/call-options.ts'
 import { checkObject } from './arguments/check-arguments.ts'
+import { rejectionWithCallers } from './caller-stack.ts'
 import type { Client, SnapshotClient } from './client-calls.ts'
 import { coerceFlag, coerceTimeout, type FieldRules } from './arguments/coerce-arguments.ts'
 import { deleteRange, type DeleteRangeOptions, type DeleteSpan } from './keys/delete-range.ts'
@@ -339,11 +340,12 @@ class ClusterClient implements SnapshotClient {
     options?: CallOptions,
     rules?: FieldRules,
   ): Promise<T> {
-    return new Promise((resolve, reject) => {
+    return new Promise((resolve) => {
       // A request that is wrong throws, which rejects.
       const { timeoutMs = this.#settings.timeoutMs, signal } = coerceCallOptions(options, rules)
       const sent = request()
-      const fail = sent.feature ? (error: KvError) => reject(explainRefusal(sent, error)) : reject
+      const fail = (error: KvError): void =>
+        resolve(rejectionWithCallers(sent.feature ? explainRefusal(sent, error) : error))
       this.#router.begin(sent, timeoutMs, (reply) => resolve(decode(reply)), fail, signal)
     })
   }
