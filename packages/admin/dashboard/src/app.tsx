@@ -96,7 +96,7 @@ export function App() {
         </ClusterContext.Provider>
       </main>
       <footer class="empty">
-        <Hint text="If `base-kv` is not on your PATH, type `bin/base-kv` in a clone, or `npx base-kv` in a project." />
+        <Hint text="If `base-kv` is not on your PATH, type `bin/base-kv` in a clone, or `node_modules/.bin/base-kv` in a project." />
       </footer>
     </ThemeContext.Provider>
   )

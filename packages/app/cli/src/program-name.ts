@@ -18,5 +18,4 @@ export function programName(env: NodeJS.ProcessEnv = process.env): string {
 }
 
 /** Rewrites the commands that a message suggests. Nodes and libraries cannot know how the program was started. */
-export const asTyped = (message: string): string =>
-  message.replaceAll(/(?<=`)base-kv(?= )|\bnpx base-kv(?= )/g, () => programName())
+export const asTyped = (message: string): string => message.replaceAll(/(?<=`)base-kv(?= )/g, () => programName())

@@ -1,3 +1,3 @@
 /** Hints that several errors share. */
-export const clusterHint = 'is a cluster running? npx base-kv cluster up'
+export const clusterHint = 'is a cluster running? check the endpoints, or start a local one with `base-kv cluster up`'
 export const readBackHint = 'read the key to check its current value'
