@@ -1,10 +1,10 @@
 // A work queue: each job is completed once, and the job of a worker that has crashed goes to another.
+// Jobs start in approximately the order in which they were added.
 //   base-kv cluster up --detach
 //   node examples/work-queue/queue.ts                      # in a built clone, on Node.js 24
 //   node node_modules/base-kv/dist/examples/work-queue.js  # in a project that has installed base-kv
-import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { decodeText, type KeyAt, openClient, type SnapshotClient } from 'base-kv/client'
+import { decodeText, type KeyAt, type KeyValue, openClient, type SnapshotClient } from 'base-kv/client'
 
 const QUEUE = 'work-queue/'
 const [JOBS, CLAIMS, COMPLETED] = [`${QUEUE}jobs/`, `${QUEUE}claims/`, `${QUEUE}completed`]
@@ -18,28 +18,46 @@ interface Job {
   readonly claim: KeyAt
 }
 
+const idOf = (key: Uint8Array): string => decodeText(key).split('/').at(-1) ?? ''
+
 async function enqueue(client: SnapshotClient, task: string): Promise<void> {
   const id = String(await client.increment(`${QUEUE}last-id`)).padStart(16, '0')
   await client.put(JOBS + id, task)
 }
 
-/** Claims the oldest job that no worker has. @returns undefined if there is none */
+/** The oldest jobs that no worker had a moment ago. The more workers are busy, the more jobs it returns. */
+async function freeJobs(client: SnapshotClient): Promise<KeyValue[]> {
+  const claimed = new Set<string>()
+  for await (const { key } of client.scan({ prefix: CLAIMS, keysOnly: true })) claimed.add(idOf(key))
+  const free: KeyValue[] = []
+  for await (const job of client.scan({ prefix: JOBS, limit: 2 * claimed.size + 1 })) {
+    if (!claimed.has(idOf(job.key))) free.push(job)
+  }
+  return free
+}
+
+/**
+ * Claims one of the oldest free jobs, so jobs start only approximately in order. The scans are outside the transaction,
+ * and each worker picks at random; otherwise every claim would conflict with every other.
+ * @returns undefined if there is none
+ */
 async function claim(client: SnapshotClient): Promise<Job | undefined> {
-  const token = randomUUID()
-  const job = await client.transact(async (tx) => {
-    const claimed = new Set<string>()
-    for await (const { key } of tx.scan({ prefix: CLAIMS })) claimed.add(decodeText(key).slice(CLAIMS.length))
-    // Only the jobs that were read conflict, so producers can add others meanwhile.
-    for await (const { key, value } of tx.scan({ prefix: JOBS, limit: claimed.size + 1 })) {
-      const id = decodeText(key).slice(JOBS.length)
-      if (claimed.has(id)) continue
-      tx.put(CLAIMS + id, token, { ttlMs: CLAIM_TTL_MS })
-      return { id, task: decodeText(value) }
-    }
-    return undefined
-  })
-  const entry = job && (await client.getEntry(CLAIMS + job.id))
-  return job && entry && decodeText(entry.value) === token ? { ...job, claim: entry } : undefined
+  for (;;) {
+    const free = await freeJobs(client)
+    const job = free[Math.floor(Math.random() * free.length)]
+    if (!job) return undefined
+    const id = idOf(job.key)
+    const key = CLAIMS + id
+    const { succeeded, revision } = await client.txn({
+      // The job has not been completed, and has no claim.
+      checks: [
+        { key: job.key, relation: '>', revision: 0 },
+        { key, revision: 0 },
+      ],
+      writes: [{ put: { key, value: '', ttlMs: CLAIM_TTL_MS } }],
+    })
+    if (succeeded) return { id, task: decodeText(job.value), claim: { key, revision } }
+  }
 }
 
 /** Asks for more time. @returns false if the claim has expired */
