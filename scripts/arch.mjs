@@ -60,6 +60,7 @@ for (const [folder, spec] of Object.entries(packages)) {
     }),
     ...(spec.npm ?? []).map(pinned),
   ])
+  const unusedPeers = Object.keys(spec.peers ?? {}).filter((peer) => !(peer in dependencies))
   put(
     join(dir, 'package.json'),
     json({
@@ -81,6 +82,9 @@ for (const [folder, spec] of Object.entries(packages)) {
       dependencies,
       optionalDependencies: spec.optional && Object.fromEntries(spec.optional.map(pinned)),
       peerDependencies: spec.peers,
+      // npm would install a required peer, even one that the package does not load.
+      peerDependenciesMeta:
+        unusedPeers.length > 0 ? Object.fromEntries(unusedPeers.map((peer) => [peer, { optional: true }])) : undefined,
     }),
   )
   const own = spec.imports.map((other) => ({ path: relative(dir, join(root, 'packages', folderOf.get(other))) }))

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../launch/root.mjs'
+import { useClientAt } from './bundling.mjs'
 import { reachableDeclarations } from './declarations.mjs'
 import { bundleKeyCommands } from './key-commands.mjs'
 import { ignoreUnlinkedSources } from './linked-sources.mjs'
@@ -38,17 +39,7 @@ export async function assemble() {
   writeDeclarations(commonJsLibraries, join(dist, 'cjs'))
   write(join(root, 'packages/.npmignore'), ignoreUnlinkedSources())
   write(join(dist, 'cjs/package.json'), '{ "type": "commonjs" }\n')
-  const entries = commonJsLibraries.map((name) => [
-    name,
-    join(dist, folderOf(libraries[name] ?? name), 'dist/index.js'),
-  ])
-  await compile({
-    entryPoints: Object.fromEntries(entries),
-    outdir: join(dist, 'cjs'),
-    format: 'cjs',
-    bundle: true,
-    packages: 'external',
-  })
+  for (const name of commonJsLibraries) await bundleCommonJs(name)
   await compile({ entryPoints: EXAMPLES, outdir: join(dist, 'examples'), format: 'esm' })
   for (const { path, contents } of await bundleKeyCommands()) write(path, contents)
   for (const name of readdirSync(dist, { recursive: true, encoding: 'utf8' })) {
@@ -65,6 +56,25 @@ export async function assemble() {
 function writeDeclarations(names, folder) {
   const entries = names.map((name) => join(folderOf(libraries[name] ?? name), 'dist/index.d.ts'))
   for (const [path, text] of reachableDeclarations(entries, declarations)) write(join(folder, path), text)
+}
+
+/** @param {string} name of a library */
+async function bundleCommonJs(name) {
+  const entry = join(dist, folderOf(libraries[name] ?? name), 'dist/index.js')
+  // The test node finds its worker thread beside its ES module.
+  const url = `require('node:url').pathToFileURL(require('node:path').join(__dirname, '${relative(join(dist, 'cjs'), entry)}'))`
+  await compile({
+    entryPoints: { [name]: entry },
+    outdir: join(dist, 'cjs'),
+    format: 'cjs',
+    bundle: true,
+    packages: 'external',
+    ...(name === 'testing' && {
+      define: { 'import.meta.url': 'moduleUrl' },
+      banner: { js: `'use strict'\nconst moduleUrl = ${url}.href` },
+    }),
+    plugins: name === 'keyv' ? [useClientAt('./client.js')] : [],
+  })
 }
 
 /** @param {import('esbuild').BuildOptions} options */

@@ -22,6 +22,20 @@ export const omitProtoLoader = {
 }
 
 /**
+ * Makes an adapter's bundle load the client's bundle, so that both have one KvError class. The adapter may use only the
+ * client's documented values.
+ *
+ * @param {string} path of the client's bundle, relative to the adapter's
+ * @returns {import('esbuild').Plugin}
+ */
+export const useClientAt = (path) => ({
+  name: 'use-client',
+  setup({ onResolve }) {
+    onResolve({ filter: /\/base-kv\/client\/dist\/internal\.js$/ }, () => ({ path, external: true }))
+  },
+})
+
+/**
  * @param {import('esbuild').Metafile} metafile
  * @returns {string} the licenses of the third-party packages in a bundle
  */

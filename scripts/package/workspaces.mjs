@@ -15,6 +15,8 @@ export const libraries = {
   'abstract-level': 'abstract-level',
   'aedes-persistence': 'aedes-persistence',
   mqemitter: 'mqemitter',
+  keyv: 'keyv',
+  testing: 'test-node',
   balancer: 'runtime',
 }
 
@@ -44,7 +46,7 @@ export const shipped = new Set(['cli', 'chaos', ...Object.values(libraries)].map
 for (const folder of shipped) for (const name of workspaces[folder]?.imports ?? []) shipped.add(folderOf(name))
 
 /** The libraries that also have a CommonJS build, for versions of Node and TypeScript that cannot require() an ES module. */
-export const commonJsLibraries = ['client', 'balancer']
+export const commonJsLibraries = ['client', 'balancer', 'keyv', 'testing']
 
 /** @type {Set<string>} Folders of those libraries and everything they import. */
 export const commonJsFolders = new Set(commonJsLibraries.map((name) => folderOf(libraries[name] ?? name)))

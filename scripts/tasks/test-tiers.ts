@@ -69,6 +69,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
   ...filesIn('packages/services/kv-store/test', [
     'coordination',
+    'resumed-scans',
     'snapshots',
     'span-transactions',
     'transact-fairness',
@@ -106,7 +107,7 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('packages/app/mqtt-broker/test', ['bursts'], '.long'),
   ...filesIn('test/scenarios', ['scenarios'], '.long'),
   // Third-party clients.
-  ...filesIn('test/e2e', ['grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
+  ...filesIn('test/e2e', ['applications', 'grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
 ]
 
 const isEndToEnd = (file: string): boolean => file.startsWith('test/e2e/')

@@ -109,7 +109,7 @@ test('the package has its version and the .proto files, and brings no Node binar
 test('the libraries import without changing global state', async () => {
   const printed = await project.evaluate(`import protobuf from 'protobufjs/minimal.js'
     const globals = new Set(Object.keys(globalThis))
-    for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer']) await import('base-kv/' + name)
+    for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer', 'keyv', 'testing']) await import('base-kv/' + name)
     const { KvError } = await import('base-kv/client')
     const long = protobuf.Reader.create(protobuf.Writer.create().uint64('9007199254740993').finish()).uint64()
     console.log(KvError.name, String(long), Object.keys(globalThis).filter((name) => !globals.has(name)))`)

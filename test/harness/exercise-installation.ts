@@ -60,7 +60,8 @@ export async function exerciseInstallation(project: UserProject): Promise<void> 
       expect([response.status, await response.text()]).toEqual([200, expect.stringMatching(/base.kv/)])
     }
     const printed = await project.evaluate(`import { openClient } from 'base-kv/client'
-      for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer']) await import('base-kv/' + name)
+      for (const name of ['abstract-level', 'aedes-persistence', 'mqemitter', 'balancer', 'keyv']) await import('base-kv/' + name)
+      await (await (await import('base-kv/testing')).startTestNode()).stop()
       const client = openClient({ endpoints: ['${endpoint}'], timeoutMs: 30_000 })
       console.log(String(Buffer.from(await client.get('café'))))
       client.close()`)

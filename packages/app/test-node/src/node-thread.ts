@@ -1,0 +1,65 @@
+/** The worker thread of `startTestNode`. It posts the node's address once that is ready, and stops at the next message. */
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { KvError, pollUntil, silentLog } from '@base-kv/base/internal'
+import { realClock, realTimers } from '@base-kv/config/internal'
+import { loadNodeConfig, type RunningNode, startNode } from '@base-kv/daemon/internal'
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+
+const START_ATTEMPTS_MAX = 10
+const READY_POLL = { intervalMs: 10, timeoutMs: 60_000 }
+
+async function freeAddress(): Promise<string> {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  await once(server.close(), 'close')
+  return `127.0.0.1:${port}`
+}
+
+/** A node must know its address before it listens, so another process can take the port first. */
+async function startOnFreePorts(folder: string): Promise<RunningNode> {
+  for (let attempt = 1; ; attempt++) {
+    const overrides = {
+      'node.name': 'test',
+      dataDir: join(folder, String(attempt)),
+      stores: ['kv.store'],
+      'rpc.bind': await freeAddress(),
+      'admin.bind': await freeAddress(),
+      'storage.ballastBytes': 0,
+    }
+    try {
+      return await startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison: failThread })
+    } catch (thrown) {
+      const mayBeTakenPort = thrown instanceof KvError && thrown.code === 'BadConfig'
+      if (!mayBeTakenPort || attempt === START_ATTEMPTS_MAX) throw thrown
+    }
+  }
+}
+
+function failThread(error: KvError): void {
+  queueMicrotask(() => {
+    throw error
+  })
+}
+
+/** A new cluster enables its feature level shortly after it begins to serve. */
+async function untilReady({ stores }: RunningNode): Promise<void> {
+  const isReady = (): boolean => [...(stores.get('kv.store')?.ranges ?? [])].some(({ level }) => level === LATEST_LEVEL)
+  const succeeded = await pollUntil(isReady, READY_POLL, { clock: realClock, timers: realTimers })
+  if (!succeeded) throw new KvError('TryLater', `the test node was not ready within ${READY_POLL.timeoutMs} ms`)
+}
+
+const parent = parentPort as MessagePort
+const node = await startOnFreePorts(workerData as string)
+try {
+  await untilReady(node)
+  parent.postMessage(node.address)
+  await once(parent, 'message')
+} finally {
+  await node.stop()
+}
+// This ends only the thread.
+process.exit()
