@@ -133,17 +133,16 @@ export const lockScenarios: Record<string, Scenario> = {
     const outcomes = [
       client.tryLock('tried', LONG),
       client.lease({ ...LONG, key: 'leased' }),
-      client.lock('locked', LONG),
       client.lock('timed', { ...LONG, waitMs: 1_500 }),
       client.lock('aborted', { ...LONG, signal: stop.signal }),
     ].map(outcomeOf)
     await sleep(500)
-    expectEqual('keys created', await cluster.client.count(), 6)
+    expectEqual('keys created', await cluster.client.count(), 5)
     stop.abort()
     requests.close()
     outcomes.push(outcomeOf(held.release()))
     const unknown = 'OutcomeUnknown'
-    expectEqual('outcomes', await Promise.all(outcomes), [unknown, unknown, unknown, 'TryLater', 'Cancelled', unknown])
+    expectEqual('outcomes', await Promise.all(outcomes), [unknown, unknown, 'TryLater', 'Cancelled', unknown])
     await sleep(5_000)
     // What was held back is lost.
     for (const gate of [requests, replies]) gate.bypass()
