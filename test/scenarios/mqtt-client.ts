@@ -12,37 +12,46 @@ export interface MqttOptions extends Pick<IConnectPacket, 'will'> {
   readonly queueMax?: number
 }
 
+interface Broker {
+  handle(stream: Duplex): void
+}
+
 export class MqttClient {
   /** The time at which each payload arrived first. */
   readonly arrivedMs = new Map<string, number>()
   /** At QoS 2. */
   duplicates = 0
-  readonly #socket: Duplex
-  readonly #options: MqttOptions
+  readonly #id: string
+  #socket!: Duplex
+  #options: MqttOptions = {}
+  /** The identifiers of the received QoS 2 messages that await PUBREL. */
+  readonly #held = new Set<number | undefined>()
   readonly #queue: { readonly topic: string; readonly payload: string; readonly qos: QoS }[] = []
   readonly #answers = new Map<string, () => void>()
   #inFlight = 0
   #messageId = 0
   #freeAtMs = 0
 
-  private constructor(socket: Duplex, options: MqttOptions) {
-    this.#socket = socket
-    this.#options = options
-    const parser = mqtt.parser().on('packet', (packet) => this.#receive(packet))
-    socket.on('data', (bytes: Buffer) => parser.parse(bytes)).on('error', () => {})
+  private constructor(id: string) {
+    this.#id = id
   }
 
   /** With a persistent session. */
-  static async connect(
-    broker: { handle(stream: Duplex): void },
-    clientId: string,
-    options: MqttOptions = {},
-  ): Promise<MqttClient> {
+  static connect(broker: Broker, clientId: string, options: MqttOptions = {}): Promise<MqttClient> {
+    return new MqttClient(clientId).resume(broker, options)
+  }
+
+  /** Connects again, once the previous connection has closed. It does not resend what it was publishing. */
+  async resume(broker: Broker, options: MqttOptions): Promise<this> {
     const [near, far] = socketPair()
     broker.handle(far)
-    const client = new MqttClient(near, options)
-    await client.#ask({ cmd: 'connect', clientId, clean: false, keepalive: 0, will: options.will }, 'connack')
-    return client
+    this.#socket = near
+    this.#options = options
+    this.#freeAtMs = 0
+    const parser = mqtt.parser().on('packet', (packet) => this.#receive(packet))
+    near.on('data', (bytes: Buffer) => parser.parse(bytes)).on('error', () => {})
+    await this.#ask({ cmd: 'connect', clientId: this.#id, clean: false, keepalive: 0, will: options.will }, 'connack')
+    return this
   }
 
   async subscribe(topic: string, qos: QoS): Promise<this> {
@@ -71,15 +80,19 @@ export class MqttClient {
     const { cmd, messageId } = packet
     this.#answers.get(cmd)?.()
     if (cmd === 'pubrec') this.#send({ cmd: 'pubrel', messageId })
-    else if (cmd === 'pubrel') this.#send({ cmd: 'pubcomp', messageId })
-    else if (cmd === 'puback' || cmd === 'pubcomp') {
+    else if (cmd === 'pubrel') {
+      this.#held.delete(messageId)
+      this.#send({ cmd: 'pubcomp', messageId })
+    } else if (cmd === 'puback' || cmd === 'pubcomp') {
       this.#inFlight--
       this.#sendQueued()
     } else if (packet.cmd === 'publish') {
       const [payload, nowMs] = [String(packet.payload), performance.now()]
       if (!this.arrivedMs.has(payload)) this.arrivedMs.set(payload, nowMs)
-      else if (packet.qos === 2) this.duplicates++
-      const answer = (): void => this.#send({ cmd: packet.qos === 1 ? 'puback' : 'pubrec', messageId })
+      else if (packet.qos === 2 && !this.#held.has(messageId)) this.duplicates++
+      if (packet.qos === 2) this.#held.add(messageId)
+      const socket = this.#socket
+      const answer = (): void => this.#send({ cmd: packet.qos === 1 ? 'puback' : 'pubrec', messageId }, socket)
       const { perSecond } = this.#options
       if (!perSecond) return answer()
       this.#freeAtMs = Math.max(this.#freeAtMs, nowMs) + 1_000 / perSecond
@@ -92,8 +105,8 @@ export class MqttClient {
     return new Promise((resolve) => this.#answers.set(answer, resolve))
   }
 
-  #send(packet: Packet): void {
-    if (!this.#socket.destroyed) this.#socket.write(mqtt.generate(packet))
+  #send(packet: Packet, socket = this.#socket): void {
+    if (!socket.destroyed) socket.write(mqtt.generate(packet))
   }
 
   #nextId(): number {

@@ -6,9 +6,10 @@ import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
 import { allowEverything, ignoreEvents } from '../../packages/app/mqtt-broker/test/server-defaults.ts'
+import { ClientProcess } from '../../packages/testing/sim/src/scripted/client-process.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { MqttClient, type MqttOptions } from './mqtt-client.ts'
-import { Calls, type Case, type Measured, simulated, sleep, startCluster, times } from './scenario.ts'
+import { Calls, type Case, type Measured, rateOf, simulated, sleep, startCluster, times } from './scenario.ts'
 import { connectTo } from './simulated-rpc.ts'
 
 const STORES = ['kv.store', 'dist.worker', 'inbox.store', 'retain.store']
@@ -21,15 +22,15 @@ const TICK_MS = 250
 /** A message that has not arrived after this long without any arrival is lost. */
 const SILENCE_MS = 6_000
 
-async function startBroker(cluster: NodeCluster, id: string): Promise<MqttServer> {
+async function startBroker(cluster: NodeCluster, id: string, deps = cluster.clientDeps): Promise<MqttServer> {
   const endpoints = cluster.nodes.map(({ address }) => address)
   const config = loadBrokerConfig({ env: {}, overrides: { endpoints, 'mqtt.id': id } })
-  connectTo((address) => cluster.clientDeps.openChannel(address, {}))
+  connectTo((address) => deps.openChannel(address, {}))
   const unset = { inFlightMax: IN_FLIGHT_DEFAULT, expirySeconds: 0, keepAliveMaxSeconds: 0, disconnectOnRefusal: false }
   const server = new MqttServer(
     { ...unset, ...config },
     {
-      state: openBrokerState({ endpoints }, cluster.clientDeps),
+      state: openBrokerState({ endpoints }, deps),
       emitter: new ClusterEmitter({ endpoints, tenant: config.tenant }),
       permissions: allowEverything(),
       events: ignoreEvents(),
@@ -44,18 +45,22 @@ class Site {
   readonly calls = new Calls()
   /** The time at which each payload was published. */
   readonly #publishedMs = new Map<string, number>()
+  /** The client that published each payload. */
+  readonly #sources = new Map<string, MqttClient>()
+  readonly cluster: NodeCluster
   readonly #brokers: readonly MqttServer[]
   #archive!: MqttClient
   #bridge!: MqttClient
   #sensors!: MqttClient[]
 
-  private constructor(brokers: readonly MqttServer[]) {
+  private constructor(cluster: NodeCluster, brokers: readonly MqttServer[]) {
+    this.cluster = cluster
     this.#brokers = brokers
   }
 
   static async start(): Promise<Site> {
     const cluster = await startCluster(3, { settings: { stores: STORES } })
-    const site = new Site([await startBroker(cluster, 'b1'), await startBroker(cluster, 'b2')])
+    const site = new Site(cluster, [await startBroker(cluster, 'b1'), await startBroker(cluster, 'b2')])
     site.#archive = await site.subscriber('archive', 'site/#')
     site.#bridge = await site.#publisher('bridge', { queueMax: BRIDGE_QUEUE })
     site.#sensors = await Promise.all(times(SENSORS, (at) => site.#publisher(`sensor-${at}`)))
@@ -88,7 +93,7 @@ class Site {
     await this.expectAll('the archive', () => arrivedMs.size)
     const rate = (1_000 * arrivedMs.size) / (Math.max(...arrivedMs.values()) - Math.min(...this.#publishedMs.values()))
     for (const [payload, atMs] of arrivedMs) this.calls.took(atMs - this.#publishedMs.get(payload)!)
-    this.calls.fail('the archive got a message twice at QoS 2', this.#archive.duplicates)
+    this.expectOnceInOrder('the archive', this.#archive)
     this.#sensors[0]!.vanish()
     await this.calls.measure('a will', () => until('it arrives', () => arrivedMs.has('sensor-0')))
     const { failures, slowestMs } = this.calls
@@ -104,6 +109,15 @@ class Site {
     this.calls.fail(`${who} lost a message`, this.#publishedMs.size - count())
   }
 
+  /** The messages of each publisher must arrive in order, and only those at QoS 1 may be repeated. */
+  expectOnceInOrder(who: string, { arrivedMs, duplicates }: MqttClient): void {
+    this.calls.fail(`${who} got a message twice at QoS 2`, duplicates)
+    for (const payloads of Map.groupBy(arrivedMs.keys(), (payload) => this.#sources.get(payload)).values()) {
+      const late = payloads.filter((payload, at) => Number(payload) < Number(payloads[at - 1]))
+      this.calls.fail(`${who} got a message out of order`, late.length)
+    }
+  }
+
   #publisher(id: string, options?: MqttOptions): Promise<MqttClient> {
     const will = { topic: 'site/offline', payload: Buffer.from(id), qos: 1 } as const
     return MqttClient.connect(this.#brokers[0]!, id, { will, ...options })
@@ -112,6 +126,7 @@ class Site {
   #publish(client: MqttClient, topic: string, qos: 1 | 2): void {
     const payload = String(this.#publishedMs.size)
     this.#publishedMs.set(payload, performance.now())
+    this.#sources.set(payload, client)
     client.publish(topic, payload, qos)
   }
 }
@@ -158,9 +173,51 @@ async function slowGroupMember(): Promise<Measured> {
   return { ...(await site.finish()), ...LIVE }
 }
 
+/** A broker in a process of its own. */
+async function startOwnBroker({ cluster }: Site) {
+  const process = new ClientProcess(cluster)
+  const server = await startBroker(cluster, 'b3', process.deps)
+  // The script must not go on as that process, or a kill would end it too.
+  await sleep(0)
+  return { process, server }
+}
+
+/** A slow subscriber has about 1,500 messages waiting while its broker fails in three ways. The rate is that of its catch-up. */
+async function failingBroker(): Promise<Measured> {
+  const site = await Site.start()
+  const slow = { perSecond: 25 }
+  let broker = await startOwnBroker(site)
+  const laptop = await (await MqttClient.connect(broker.server, 'laptop', slow)).subscribe('site/#', 2)
+  site.burst(15, 2)
+  site.burst(15, 1)
+  await site.publishFor(1.5)
+
+  // The broker's connections to the nodes break, and then that to the client.
+  broker.process.resetConnections()
+  await site.publishFor(1)
+  laptop.vanish()
+  await laptop.resume(broker.server, slow)
+
+  for (const isKilled of [false, true]) {
+    await site.publishFor(0.5)
+    if (!isKilled) await broker.server.close().then(() => sleep(0))
+    broker.process.kill()
+    laptop.vanish()
+    await site.publishFor(0.5)
+    broker = await startOwnBroker(site)
+    await laptop.resume(broker.server, isKilled ? {} : slow)
+  }
+
+  const count = (): number => laptop.arrivedMs.size
+  const rate = await rateOf(count, () => site.expectAll('the laptop', count))
+  site.expectOnceInOrder('the laptop', laptop)
+  return { ...(await site.finish()), rate, ...LIVE }
+}
+
 export const sensors: Case[] = [
   simulated('sensors/slow-phone', slowPhone),
   simulated('sensors/backlog', returningSubscriber),
   simulated('sensors/qos-2-burst', burst),
   simulated('sensors/slow-worker', slowGroupMember),
+  simulated('sensors/failing-broker', failingBroker),
 ]

@@ -88,6 +88,12 @@ export class Wiring {
     this.reset(other, one)
   }
 
+  /** Resets the connections of a client's process to all machines. */
+  resetCaller(caller: Caller): void {
+    for (const { number } of this.#world.machines)
+      this.#world.heap.after(0, () => caller.enter(() => this.#exchange.giveUp(caller.name, addressOf(number))))
+  }
+
   /** A process has ended, and its machine resets the connections to it. */
   ended(process: Process): void {
     this.#servers.get(process)?.vanish()

@@ -36,6 +36,11 @@ export class ClientProcess implements Actor, Caller {
     if (this.#isAlive) runAs(this, run)
   }
 
+  /** Breaks its connections to the nodes. It may connect again at once. */
+  resetConnections(): void {
+    this.#wiring.resetCaller(this)
+  }
+
   /** As a SIGSTOP that never ends: its connections stay open. */
   freeze(): void {
     this.#isAlive = false
