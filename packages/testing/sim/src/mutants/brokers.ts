@@ -86,6 +86,27 @@ export const brokersMutants: readonly Mutant[] = [
     seed: 6,
   },
   {
+    id: 'cursor-passes-expired',
+    bug: 'an expired message counts as sent once the cursor has passed it',
+    among: 'inbox.store',
+    edits: [
+      {
+        package: 'inbox-store',
+        file: 'deliver.ts',
+        find: 'if (isExpired && usesCursor) queue.remove(message)',
+        replace: '',
+      },
+    ],
+    seed: 1,
+  },
+  {
+    id: 'backlog-ignores-drop-oldest',
+    bug: 'a queue that drops its oldest messages grows beyond its limit',
+    among: 'inbox.store',
+    edits: [{ package: 'broker-state', file: 'backlog.ts', find: ' && !session.dropOldest', replace: '' }],
+    seed: 1,
+  },
+  {
     id: 'page-skips-message',
     bug: 'a page of a queue begins one message too late',
     among: 'inbox.store',

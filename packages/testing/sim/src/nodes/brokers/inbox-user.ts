@@ -2,11 +2,11 @@
  * Checks inbox.store against arrays, for a client whose session moves between brokers. Requests from a broker that has lost
  * the session must be rejected without effect.
  */
+import { usualIdOf } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { nameText } from '@base-kv/topics/internal'
-import { QueueModel } from './queue-model.ts'
+import { describeQueued, QueueModel } from './queue-model.ts'
 import {
-  describeLife,
   endOf,
   inAnyRanges,
   isShort,
@@ -24,6 +24,8 @@ const CLIENT = 'c'
 const QUEUE_MAX = 6
 /** Messages per fetch; fewer than a queue holds. */
 const PAGE = 4
+/** The identifiers that an update assigns begin here, above those that follow from sequence numbers. */
+const OWN_IDS_FROM = 40_000
 const HEIRS = ['one', 'two']
 
 interface Will {
@@ -46,6 +48,7 @@ class InboxUser implements User {
   #expirySeconds = 0
   #will: Will | null = null
   #dropOldest = false
+  #allowsBacklog = false
   #queue = new QueueModel()
   #qos0 = new QueueModel()
   #filters = new Set<string>()
@@ -73,6 +76,7 @@ class InboxUser implements User {
       () => this.#leaves(),
       () => this.#confirms(),
       () => this.#commits(),
+      () => this.#sends(),
       () => this.#subscribes(),
       () => this.#receives(),
       () => this.#idles(),
@@ -81,6 +85,10 @@ class InboxUser implements User {
       () => this.#getsMessages(),
       () => this.#getsMessages(),
     ]
+  }
+
+  get #hasBacklog(): boolean {
+    return this.#queue.messages.length > QUEUE_MAX
   }
 
   /**
@@ -92,14 +100,19 @@ class InboxUser implements User {
     const { inboxes } = state
     const former = this.#version
     const broker = `b${++this.#count}`
-    const dropOldest = random.below(2) === 0
+    // Whether a backlog with expired messages is still full depends on the last sweep, so it must go on accepting messages.
+    const mustAccept = this.#hasBacklog && this.#queue.messages.some(({ isOver }) => isOver)
+    const dropOldest = !mustAccept && random.below(2) === 0
+    // A clock that jumps makes a brief absence a long one.
+    const allowsBacklog = mustAccept || (!this.#deps.areClocksSet && random.below(3) > 0)
     const expirySeconds = someLife(this.#deps)
-    const settings = { queueMax: QUEUE_MAX, dropOldest, expirySeconds }
+    const settings = { queueMax: QUEUE_MAX, dropOldest, allowsBacklog, expirySeconds }
     const { session } = await inboxes.attach({ ...this.#of, broker, clean, ...settings })
     const isNew = clean || this.#is === 'over'
     this.#version = session?.version ?? null
     this.#is = 'there'
     this.#dropOldest = dropOldest
+    this.#allowsBacklog = allowsBacklog
     this.#expirySeconds = expirySeconds
     if (isNew) {
       this.#will = null
@@ -150,16 +163,22 @@ class InboxUser implements User {
   /** Enqueues several messages with the same lifetime. */
   async #getsMessages(): Promise<void> {
     const { random, state } = this.#deps
-    const life = someLife(this.#deps)
+    const acceptsBacklog = this.#allowsBacklog && !this.#dropOldest
+    // As in `#moves`, a full backlog must hold no expired message.
+    const life = this.#hasBacklog && !acceptsBacklog ? 0 : someLife(this.#deps)
     const expiresMs = endOf(life, this.#deps)
     const messages = Array.from({ length: 1 + random.below(3) }, () => {
-      return { topic: 't', qos: random.below(3), broker: 'b', brokerCounter: ++this.#count, expiresMs }
+      const brokerCounter = ++this.#count
+      const packet = Buffer.from(String(brokerCounter))
+      return { topic: 't', qos: random.below(3), broker: 'b', brokerCounter, packet, expiresMs }
     })
     const targets = [{ client: CLIENT, messages: messages.map((_, at) => at) }]
     const { results } = await state.inboxes.insert({ tenant: this.#of.tenant, messages, targets })
     if (this.#is === 'over') return mustBe('what becomes of messages to nobody', results ?? [], [NO_SESSION])
-    const room = { queueMax: QUEUE_MAX, dropOldest: this.#dropOldest }
-    const added = messages.map(({ qos, brokerCounter }) => this.#queueOf(qos === 0).add(brokerCounter, life > 0, room))
+    const added = messages.map(({ qos, brokerCounter }) => {
+      const room = { queueMax: QUEUE_MAX, dropOldest: this.#dropOldest, acceptsBacklog: acceptsBacklog && qos > 0 }
+      return this.#queueOf(qos === 0).add(brokerCounter, life > 0, room)
+    })
     mustBe('what becomes of messages', results ?? [], [added.includes(false) ? LIMIT_REACHED : INBOX_DONE])
     if (!isShort(life)) return
     for (const { qos, brokerCounter } of messages) this.#queueOf(qos === 0).end(brokerCounter)
@@ -180,7 +199,7 @@ class InboxUser implements User {
       const { result } = await inboxes.acknowledge({ ...owned, messageId: 65_000 })
       mustBe('what becomes of an unknown confirmation', [result], [ABSENT])
     } else if (message.id === null) {
-      const id = ++this.#count % 60_000
+      const id = OWN_IDS_FROM + (++this.#count % 20_000)
       await inboxes.update({ ...owned, broker: 'b', brokerCounter: message.counter, messageId: id })
       message.id = id
     } else {
@@ -188,6 +207,28 @@ class InboxUser implements User {
       mustBe('the confirmed message', [gone?.brokerCounter], [message.counter])
       this.#queue.messages = messages.filter((each) => each !== message)
     }
+  }
+
+  /** Marks messages as sent by the session's cursor, which also covers those before the first that it asks for. */
+  async #sends(): Promise<void> {
+    const { random, state } = this.#deps
+    const owned = { ...this.#of, version: this.#version }
+    const { messages } = await state.inboxes.fetch({ ...owned, limit: 100 })
+    const sequences = (messages ?? []).map(({ sequence }) => sequence ?? 0)
+    if (sequences.length === 0) return
+    const [skipped, limit] = [random.below(sequences.length), 1 + random.below(PAGE)]
+    const knownEnd = one(random, sequences) + 1
+    const { deliveries } = await state.inboxes.deliver({ ...owned, from: sequences[skipped] ?? 0, limit, knownEnd })
+    const wanted = this.#queue.send(skipped + limit).map((message, at) => {
+      const sequence = sequences[at] ?? 0
+      const dup = message.id !== null
+      message.id ??= usualIdOf(sequence)
+      return [sequence, message.id, dup, sequence < knownEnd ? '' : message.counter].join(' ')
+    })
+    const found = (deliveries ?? []).map(({ sequence, messageId, dup, packet }) =>
+      [sequence, messageId, dup, Buffer.from(packet ?? []).toString()].join(' '),
+    )
+    mustBe('what is sent', found, wanted.slice(skipped))
   }
 
   async #commits(): Promise<void> {
@@ -291,7 +332,11 @@ class InboxUser implements User {
     for (let after: number | null = null; ;) {
       const { messages } = await inboxes.fetch({ ...this.#of, version: this.#version, qos0, after, limit: PAGE })
       if (!messages?.length) return found
-      found.push(...messages.map(({ brokerCounter, expiresMs }) => describeLife(brokerCounter, Boolean(expiresMs))))
+      found.push(
+        ...messages.map(({ brokerCounter, messageId, expiresMs }) =>
+          describeQueued(brokerCounter, messageId ?? null, Boolean(expiresMs)),
+        ),
+      )
       after = messages.at(-1)?.sequence ?? null
     }
   }
