@@ -13823,6 +13823,9 @@ export namespace basekv {
             /** RawInsertRequest expirySeconds. */
             expirySeconds: number;
 
+            /** RawInsertRequest absentBacklogBytesMax. */
+            absentBacklogBytesMax: number;
+
             /** RawInsertRequest backlogBytesMax. */
             backlogBytesMax: number;
 
@@ -13876,6 +13879,9 @@ export namespace basekv {
 
                 /** RawInsertRequest expirySeconds */
                 expirySeconds?: (number|null);
+
+                /** RawInsertRequest absentBacklogBytesMax */
+                absentBacklogBytesMax?: (number|null);
 
                 /** RawInsertRequest backlogBytesMax */
                 backlogBytesMax?: (number|null);

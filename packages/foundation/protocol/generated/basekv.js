@@ -21467,6 +21467,7 @@ export const basekv = $root.basekv = (() => {
             RawInsertRequest.prototype.queueMax = 0;
             RawInsertRequest.prototype.nowMs = 0;
             RawInsertRequest.prototype.expirySeconds = 0;
+            RawInsertRequest.prototype.absentBacklogBytesMax = 0;
             RawInsertRequest.prototype.backlogBytesMax = 0;
             RawInsertRequest.prototype.callerMs = 0;
             RawInsertRequest.prototype.defaults = null;
@@ -21494,6 +21495,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(48).uint64(message.nowMs);
                 if (message.expirySeconds != null && $Object.hasOwnProperty.call(message, "expirySeconds") && message.expirySeconds !== 0)
                     writer.uint32(56).uint32(message.expirySeconds);
+                if (message.absentBacklogBytesMax != null && $Object.hasOwnProperty.call(message, "absentBacklogBytesMax") && (typeof message.absentBacklogBytesMax === "object" ? message.absentBacklogBytesMax.low || message.absentBacklogBytesMax.high : message.absentBacklogBytesMax !== 0))
+                    writer.uint32(96).uint64(message.absentBacklogBytesMax);
                 if (message.backlogBytesMax != null && $Object.hasOwnProperty.call(message, "backlogBytesMax") && (typeof message.backlogBytesMax === "object" ? message.backlogBytesMax.low || message.backlogBytesMax.high : message.backlogBytesMax !== 0))
                     writer.uint32(104).uint64(message.backlogBytesMax);
                 if (message.callerMs != null && $Object.hasOwnProperty.call(message, "callerMs") && (typeof message.callerMs === "object" ? message.callerMs.low || message.callerMs.high : message.callerMs !== 0))
@@ -21592,6 +21595,15 @@ export const basekv = $root.basekv = (() => {
                                 message.expirySeconds = value;
                             else
                                 delete message.expirySeconds;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.absentBacklogBytesMax = value;
+                            else
+                                delete message.absentBacklogBytesMax;
                             continue;
                         }
                     case 13: {

@@ -12,6 +12,8 @@ import type { DiskSpace } from '@base-kv/storage/internal'
 import type { Session } from './session.ts'
 
 const DISK_SHARE = 0.1
+/** A client that never returns keeps its backlog, so absent clients leave half of the room to connected ones. */
+const ABSENT_DISK_SHARE = DISK_SHARE / 2
 /** Backlogs leave this multiple of the free space at which a node rejects writes, because compactions free space late. */
 const LOW_MARK_FACTOR = 1.25
 
@@ -27,14 +29,21 @@ export class Backlogs {
 
   /** How much more all backlogs together may take. */
   get roomBytes(): number {
-    const { freeBytes, totalBytes, lowBelowBytes = 0 } = this.#space()
-    const bytes = Math.min(DISK_SHARE * totalBytes - this.bytes, freeBytes - LOW_MARK_FACTOR * lowBelowBytes)
-    return Math.max(0, Math.floor(bytes))
+    return this.#roomWithin(DISK_SHARE)
   }
 
-  /** The size up to which one backlog may grow now. */
-  get allowanceBytes(): number {
-    return Math.min(backlogLimits.bytesMax, this.roomBytes)
+  /** The sizes up to which one backlog may grow now. */
+  get allowances(): Record<'backlogBytesMax' | 'absentBacklogBytesMax', number> {
+    return {
+      backlogBytesMax: Math.min(backlogLimits.bytesMax, this.roomBytes),
+      absentBacklogBytesMax: Math.min(backlogLimits.bytesMax, this.#roomWithin(ABSENT_DISK_SHARE)),
+    }
+  }
+
+  #roomWithin(diskShare: number): number {
+    const { freeBytes, totalBytes, lowBelowBytes = 0 } = this.#space()
+    const bytes = Math.min(diskShare * totalBytes - this.bytes, freeBytes - LOW_MARK_FACTOR * lowBelowBytes)
+    return Math.max(0, Math.floor(bytes))
   }
 }
 

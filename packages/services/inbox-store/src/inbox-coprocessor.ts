@@ -309,8 +309,8 @@ export class InboxCoprocessor implements Coprocessor {
 
   #completeInsert(body: Uint8Array, level: number): Uint8Array {
     const { callerMs } = this.#insert
-    const backlogBytesMax = hasBacklogs({ level }) ? this.#backlogs.allowanceBytes : null
-    const always = v1.RawInsertRequest.encode({ ...twoClocks(callerMs, this.#clock), backlogBytesMax }).finish()
+    const allowances = hasBacklogs({ level }) ? this.#backlogs.allowances : {}
+    const always = v1.RawInsertRequest.encode({ ...twoClocks(callerMs, this.#clock), ...allowances }).finish()
     return withDefaults(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), {
       defaults: this.#defaults,
       always,

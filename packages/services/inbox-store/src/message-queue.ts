@@ -54,7 +54,7 @@ export function markSent(message: v1.QueuedMessage, sequence: number): v1.Queued
 }
 
 /** What decides whether a queue has room, besides the session. */
-export type Admission = Pick<v1.RawInsertRequest, 'nowMs' | 'backlogBytesMax'>
+export type Admission = Pick<v1.RawInsertRequest, 'nowMs' | 'backlogBytesMax' | 'absentBacklogBytesMax'>
 
 export class MessageQueue {
   readonly #session: Session
@@ -80,8 +80,10 @@ export class MessageQueue {
   add({ origin, expiresMs, encoded }: EncodedMessage, admission: Admission, hasAlternative: boolean): boolean {
     const queue = this.#queue
     const { dropOldest } = this.#session
+    const { count } = queue
     if (this.#isFull(admission)) this.#dropExpired(admission.nowMs)
-    if (this.#isFull(admission)) {
+    // A backlog stays above its limit when a message expires, but the new one can take that place.
+    if (!(queue.count < count && hasBacklogs(this.#state)) && this.#isFull(admission)) {
       if (dropOldest || !hasAlternative) queue.dropped++
       if (!dropOldest) return false
       this.#dropFirst()
@@ -186,11 +188,12 @@ export class MessageQueue {
     this.#state.put(this.#keys.idIndex(messageId), v1.StoredPlaces.encode({ sequences }).finish())
   }
 
-  #isFull({ nowMs, backlogBytesMax }: Admission): boolean {
+  #isFull({ nowMs, backlogBytesMax, absentBacklogBytesMax }: Admission): boolean {
     const session = this.#session
     const { count } = this.#queue
     if (count < session.queueMax) return false
-    const hasRoom = count < backlogLimits.messagesMax && session.queuedBytes < backlogBytesMax
+    const bytesMax = session.detachedMs ? absentBacklogBytesMax : backlogBytesMax
+    const hasRoom = count < backlogLimits.messagesMax && session.queuedBytes < bytesMax
     return this.#isQos0 || !hasRoom || !acceptsBacklog(session, nowMs)
   }
 

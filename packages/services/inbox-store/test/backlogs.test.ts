@@ -75,6 +75,30 @@ test('backlogs stop before the disk is low, and every queue still takes queueMax
   expect(await fill('d')).toEqual([2])
 })
 
+test('clients that never return leave half of the room to connected ones', async () => {
+  const { inboxes, attach, fill } = await start()
+  for (const client of ['a', 'b', 'c', 'd', 'e', 'f']) {
+    await attach(client)
+    await inboxes.detach({ tenant, client })
+    await fill(client)
+  }
+  await attach('connected')
+  expect((await fill('connected'))[0]).toBeGreaterThan(20)
+})
+
+test('a new message takes the place of an expired one in a backlog that may not grow', async () => {
+  const { service, inboxes, attach, add } = await start()
+  await attach('c')
+  for (let count = 0; count < 5; count++) await add('c', { expiresMs: service.time.nowMs + 1_000 })
+  await inboxes.detach(c)
+  service.time.nowMs += backlogLimits.absenceMs
+  const messages = Array.from({ length: 7 }, () => ({ qos: 1 }))
+  const targets = [{ client: 'c', messages: messages.map((_, at) => at) }]
+  expect(await inboxes.enqueue({ tenant, messages, targets })).toMatchObject([
+    { result: LIMIT_REACHED, accepted: { sequence: 5, count: 5 } },
+  ])
+})
+
 test('a backlog stops growing ten minutes after its client has left', async () => {
   const { service, inboxes, attach, add } = await start()
   await attach('c')
