@@ -12,14 +12,15 @@ type Found = Parameters<typeof handOverJobs>[1]
 
 /**
  * Gives the jobs in a session's queue to the other members of their groups.
- * @returns false if a connection has taken the session meanwhile
+ * @returns the number of jobs for which no member had room, or null if a connection has taken the session meanwhile
  */
 export async function passOnSessionJobs(
   client: string,
   found: Found,
   state: BrokerState,
   options: EmitterOptions,
-): Promise<boolean> {
+): Promise<number | null> {
+  let lost = 0
   let emitter: ClusterEmitter | undefined
   const mq: Emitter = {
     on() {},
@@ -38,10 +39,10 @@ export async function passOnSessionJobs(
     },
   }
   try {
-    await handOverJobs(client, found, { tenant: options.tenant, state, mq })
-    return true
+    await handOverJobs(client, found, { tenant: options.tenant, state, mq, overflowed: () => void lost++ })
+    return lost
   } catch (thrown) {
-    if (thrown instanceof SessionLost) return false
+    if (thrown instanceof SessionLost) return null
     throw thrown
   } finally {
     emitter?.close()

@@ -104,7 +104,12 @@ test('an operator can pass the jobs of a session on', async () => {
   await sendBurst(one, { count: 600, bytes: 10, qos: 1 })
   const heir = await (await one.connect('heir')).subscribe('$share/g/a/b', 1)
   const { state, mq } = cluster.access()
-  await handOverJobs('gone', await state.inboxes.getSession({ tenant, client: 'gone' }), { tenant, state, mq })
+  await handOverJobs('gone', await state.inboxes.getSession({ tenant, client: 'gone' }), {
+    tenant,
+    state,
+    mq,
+    overflowed() {},
+  })
   expect([await countInOrder(heir), (await cluster.session('gone'))?.qos12?.count]).toEqual([600, 0])
 })
 

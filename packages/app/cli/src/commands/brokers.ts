@@ -72,7 +72,9 @@ async function passOnJobs(
   flags: BrokerFlags,
 ): Promise<boolean> {
   const { passOnSessionJobs } = await import('@base-kv/mqtt-broker/internal')
-  return passOnSessionJobs(client, found, state, { ...(await clientOptions(flags)), tenant: flags.tenant })
+  const lost = await passOnSessionJobs(client, found, state, { ...(await clientOptions(flags)), tenant: flags.tenant })
+  if (lost) printWarning(`${lost} of its jobs were dropped, because the queues of the other members are full`)
+  return lost !== null
 }
 
 export async function inboxDel(client: string, flags: BrokerFlags): Promise<void> {

@@ -13,6 +13,8 @@ export interface OperatorHandoverDeps {
   readonly tenant: string
   readonly state: BrokerState
   readonly mq: Emitter
+  /** Called for each job for which no other member has room. */
+  readonly overflowed: () => void
 }
 
 /**
@@ -24,9 +26,16 @@ export function handOverJobs(
   found: v1.GetSessionReply.$Properties,
   deps: OperatorHandoverDeps,
 ): Promise<void> {
-  const { tenant, state, mq } = deps
+  const { tenant, state, mq, overflowed } = deps
   let number = 0
-  const broker: PublishingHost = { id: randomUUID(), mq, heartbeatMs: 0, nextNumber: () => ++number, failed() {} }
+  const broker: PublishingHost = {
+    id: randomUUID(),
+    mq,
+    heartbeatMs: 0,
+    nextNumber: () => ++number,
+    overflowed,
+    failed() {},
+  }
   const isLeaving = (): boolean => false
   const members = new MemberStates({ tenant, state, detector: new FailureDetector(broker), isLeaving })
   const dispatcher = new Dispatcher(broker, { tenant, state })
