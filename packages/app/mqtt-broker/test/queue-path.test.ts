@@ -94,6 +94,30 @@ test("a late live message for a client's earlier session does not replace one of
   expect(await next.payloadsUpTo('new')).toEqual(['new'])
 })
 
+test('a late live message does not repeat a QoS 2 message that an earlier connection has released', async () => {
+  const { one, two, client, source } = await start({}, ['pubrel'], 2)
+  const held: (() => void)[] = []
+  one.faults.aroundLive = ({ topic }, run) => void (topic === 'a/b' ? held.push(run) : run())
+  source.send(publish('once', 2))
+  await client.expect('pubrel')
+  two.kill()
+  one.faults.around = ({ kind, write }, run) =>
+    !write && kind === inboxCalls.fetch.kind ? sleep(100).then(run) : run()
+  const next = await one.connect('c')
+  for (const run of held) run()
+  await next.expect('pubrel')
+  expect(next.payloads).toEqual([])
+})
+
+test('a burst for several groups is stored in parts', async () => {
+  const { one, source } = await start()
+  const workers = await Promise.all(
+    numbers(5).map(async (id) => (await one.connect(id)).subscribe(`$share/${id}/a/b`, 1)),
+  )
+  source.send(...numbers(600).map((payload) => publish(payload)))
+  for (const worker of workers) expect(await worker.payloadsUpTo('599')).toEqual(numbers(600))
+})
+
 test('with dropOldest, a stalled client gets the newest messages, and none that counts as dropped', async () => {
   const { cluster, client, source } = await start({ queueMax: 10, dropOldest: true, inFlightMax: 1 }, ['publish'])
   for (const payload of numbers(50)) {

@@ -10,11 +10,11 @@ import { checkAcknowledgement } from '../packets/acknowledgements.ts'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
 import type { JobHandover } from '../groups/job-handover.ts'
-import { bufferedBytes } from '../packets/message-limits.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
 import {
   BURST_BYTES_MAX,
   BURST_MESSAGES_MAX,
+  MemoryAccount,
   type MemoryBudget,
   type MemoryHolder,
   UNSENT_BYTES_MAX,
@@ -63,22 +63,21 @@ export class Outbound implements MemoryHolder {
   readonly #buffer: SendBuffer
   /** Of the persistent session. */
   readonly #incarnation: number | undefined
-  /** The connection is being closed for the memory that it holds. */
-  #isOverLimit = false
+  /** The messages of the send buffer, and the deferred ones. */
+  readonly #unsent: MemoryAccount
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
   readonly #seen = new Map<string, SeenTokens>()
   /** Live messages that wait while delivery is paused, as it is until CONNACK. */
-  #deferred: { readonly deliveries: (readonly [LivePacket, atQos0: boolean])[]; bytes: number } | null = {
-    deliveries: [],
-    bytes: 0,
-  }
+  #deferred: (readonly [LivePacket, atQos0: boolean])[] | null = []
 
   constructor(link: Link, stored: StoredDeliveries | null, deps: OutboundDeps) {
     const { broker, memory } = deps
     this.#deps = deps
     this.#link = link
+    this.#unsent = new MemoryAccount(memory)
+    if (!link.client.closed) memory.holders.add(this)
     this.#incarnation = stored?.attached.incarnation
     this.subscriptions = new SubscriptionIndex(link)
     const record = (this.#record = stored?.record ?? null)
@@ -89,6 +88,7 @@ export class Outbound implements MemoryHolder {
     const buffer = (this.#buffer = new SendBuffer(stored ? QUEUED_ID_MAX + 1 : 1, {
       link,
       record,
+      memory: this.#unsent,
       isTaken,
       expired,
       allWritten: () => this.sender?.schedule(),
@@ -108,7 +108,6 @@ export class Outbound implements MemoryHolder {
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
         passOn: (job) => deps.jobs.afterRefusal(link.client.id, this.#refused(job)),
-        memoryChanged: () => memory.update(this),
       })
     this.retained = new RetainedSender({
       broker,
@@ -123,7 +122,7 @@ export class Outbound implements MemoryHolder {
 
   get backlog(): Backlog {
     const { inFlight, buffered } = this.#buffer.backlog
-    return { inFlight, buffered: buffered + (this.#deferred?.deliveries.length ?? 0) }
+    return { inFlight, buffered: buffered + (this.#deferred?.length ?? 0) }
   }
 
   /** Continues the exchanges that an earlier connection has recorded. */
@@ -145,35 +144,36 @@ export class Outbound implements MemoryHolder {
 
   /** Defers everything except retained messages. */
   pause(): void {
-    this.#deferred ??= { deliveries: [], bytes: 0 }
+    this.#deferred ??= []
     this.sender?.pause()
   }
 
   resume(): void {
-    const deferred = this.#deferred?.deliveries ?? []
+    const deferred = this.#deferred ?? []
     this.#deferred = null
+    for (const [packet] of deferred) this.#unsent.remove(packet)
     for (const [packet, atQos0] of deferred) this.#deliver(packet, atQos0, true)
     this.sender?.resume()
   }
 
   close(): void {
-    const deferred = (this.#deferred?.deliveries ?? []).map(([packet]) => packet)
+    const deferred = (this.#deferred ?? []).map(([packet]) => packet)
     this.#deferred = null
     this.unfinishedJobs = [
       ...this.#buffer.close(),
       ...deferred.filter((one) => this.#isJob(one)),
       ...this.unfinishedJobs,
     ]
-    this.#deps.memory.update(this)
+    this.#releaseMemory()
   }
 
   get heldBytes(): number {
-    return this.#isOverLimit || this.#link.client.closed ? 0 : this.#bufferedBytes + (this.sender?.ahead.bytes ?? 0)
+    return this.#unsent.bytes + (this.sender?.ahead.held.bytes ?? 0)
   }
 
   /** Begins with what the client loses least by. */
   shed(): void {
-    if (this.sender?.ahead.bytes) return this.sender.ahead.clear()
+    if (this.sender?.ahead.held.bytes) return this.sender.ahead.clear()
     const dropped = this.#buffer.dropQos0()
     for (let left = dropped; left > 0; left--) this.#deps.broker.overflowed?.(this.#link.client.id, 'memory')
     if (dropped === 0) this.#disconnectSlow()
@@ -181,7 +181,7 @@ export class Outbound implements MemoryHolder {
 
   /** Takes a message from the emitter, and leaves it unchanged for other clients. */
   deliverLive(shared: LivePacket): void {
-    const found = !this.#offer(shared) && this.subscriptions.find(shared)
+    const found = !this.#link.client.closed && !this.#offer(shared) && this.subscriptions.find(shared)
     if (!found) return
     const packet = { ...shared, qos: Math.min(shared.qos ?? 0, found.qos), retain: Boolean(shared.retain) && found.rap }
     // The publisher's broker may have another time.
@@ -195,7 +195,7 @@ export class Outbound implements MemoryHolder {
    * @param done called when the socket can take more
    */
   deliver(packet: LivePacket, atQos0: boolean, done: () => void): void {
-    if (!this.#offer(packet)) this.#accept(packet, atQos0)
+    if (!this.#link.client.closed && !this.#offer(packet)) this.#accept(packet, atQos0)
     this.#buffer.afterDrain(done)
   }
 
@@ -231,10 +231,6 @@ export class Outbound implements MemoryHolder {
     return null
   }
 
-  get #bufferedBytes(): number {
-    return this.#buffer.bytes + (this.#deferred?.bytes ?? 0)
-  }
-
   /** Gives the sender a live message whose position in this session's queue is known. */
   #offer(packet: LivePacket): boolean {
     const copies = this.sender && QueuedCopies.of(packet)
@@ -253,10 +249,10 @@ export class Outbound implements MemoryHolder {
     if (this.sender && copies?.skips(this.#link.client.id) && qos() > 0) this.#countDenied(packet)
     else if (!deferred) this.#deliver(packet, atQos0)
     else if (this.#admit(packet, qos())) {
-      deferred.bytes += bufferedBytes(packet)
-      deferred.deliveries.push([packet, atQos0])
+      this.#unsent.add(packet)
+      deferred.push([packet, atQos0])
     }
-    this.#deps.memory.update(this)
+    this.#deps.memory.enforce()
   }
 
   #deliver(packet: LivePacket, atQos0: boolean, wasDeferred = false): void {
@@ -309,7 +305,7 @@ export class Outbound implements MemoryHolder {
    * loses one above QoS 0, so that the client knows.
    */
   #admit(packet: LivePacket, qos: number): boolean {
-    const bytes = this.#bufferedBytes
+    const { bytes } = this.#unsent
     if (qos === 0 ? bytes <= UNSENT_BYTES_MAX : bytes < BURST_BYTES_MAX && this.backlog.buffered < BURST_MESSAGES_MAX)
       return true
     const isQueued = qos > 0 && this.sender && packet.brokerId
@@ -320,9 +316,15 @@ export class Outbound implements MemoryHolder {
   }
 
   #disconnectSlow(): void {
-    const message = `the client is too slow: ${this.#bufferedBytes} bytes of messages are waiting for it`
-    this.#isOverLimit = true
+    const message = `the client is too slow: ${this.#unsent.bytes} bytes of messages are waiting for it`
     this.#link.fail(reasonError(Reason.quotaExceeded, message))
+    this.#releaseMemory()
+  }
+
+  #releaseMemory(): void {
+    this.#deps.memory.holders.delete(this)
+    this.#unsent.clear()
+    this.sender?.ahead.clear()
   }
 
   #noteSent(packet: LivePacket): void {
@@ -335,7 +337,7 @@ export class Outbound implements MemoryHolder {
     // For the record, so that a resend can be checked against the current version.
     if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
     this.#send(this.#authorize(packet, qosOf(packet, found, false), found))
-    this.#deps.memory.update(this)
+    this.#deps.memory.enforce()
   }
 
   #isRetransmission({ properties }: LivePacket): boolean {

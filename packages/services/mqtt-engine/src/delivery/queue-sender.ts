@@ -20,6 +20,8 @@ const WINDOW_MESSAGES = 1_000
 const WINDOW_BYTES = 8 * 1024 * 1024
 /** How long acknowledgements wait to share a write. */
 const PROGRESS_MS = 500
+/** A queue that drops its oldest messages counts those too whose acknowledgements are not stored yet. */
+const DROP_OLDEST_PROGRESS_MS = 100
 /** This many are written without delay, because they occupy the queue. */
 const PROGRESS_MESSAGES = 256
 /** The stored cursor is kept between one and two times this far ahead of the sent messages. */
@@ -47,8 +49,6 @@ export interface QueueSenderDeps {
   isUnwritten(messageId: number): boolean
   /** What the Receive Maximum and the socket leave for queued messages. The others stay in the queue, where they can expire. */
   receiveMax(): number
-  /** The messages in memory may have changed. */
-  memoryChanged(): void
 }
 
 interface InFlight extends QueueEntry {
@@ -109,6 +109,8 @@ export class QueueSender {
 
   /** Call it for a live message that is in the queue. */
   offer(one: Fetched): void {
+    // An earlier connection may have begun to deliver it, which only the queue shows.
+    if (one.sequence < this.#deps.attached.end || this.#flow === 'ended') return
     this.ahead.offer(one, this.#room)
     this.schedule()
   }
@@ -222,7 +224,7 @@ export class QueueSender {
     if (!this.#round?.marks) this.#sendRepeatable()
     if (this.#flow === 'sending') this.ahead.fill(this.#room)
     if (!this.#round) this.#startRound()
-    this.#deps.memoryChanged()
+    this.#deps.memory.enforce()
   }
 
   /** A failure repeats the messages whose acknowledgements are not stored, so their number is bounded too. */
@@ -262,10 +264,13 @@ export class QueueSender {
         })
       this.#round = { ended, marks: limit > 0 }
     } else if (this.#remove.length > 0) {
-      this.#progressWait ??= setTimeout(() => {
-        this.#progressWait = 'due'
-        this.schedule()
-      }, PROGRESS_MS)
+      this.#progressWait ??= setTimeout(
+        () => {
+          this.#progressWait = 'due'
+          this.schedule()
+        },
+        this.#deps.attached.dropsOldest ? DROP_OLDEST_PROGRESS_MS : PROGRESS_MS,
+      )
     }
   }
 

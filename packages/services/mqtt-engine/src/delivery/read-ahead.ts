@@ -4,7 +4,7 @@
  */
 import { SlidingList } from '@base-kv/base/internal'
 import type { Link } from '../host.ts'
-import type { MemoryBudget } from './memory-budget.ts'
+import { MemoryAccount, type MemoryBudget } from './memory-budget.ts'
 import { PACKET_BYTES } from '../packets/message-limits.ts'
 import { retryWhileOpen } from '../retry.ts'
 import type { Fetched, StoredQueue } from './stored-queue.ts'
@@ -24,8 +24,7 @@ export interface ReadAheadDeps {
 }
 
 export class ReadAhead {
-  /** The size of the messages that it holds. */
-  bytes = 0
+  readonly held: MemoryAccount
   /** The queue is known to have had the sequence numbers below this one. */
   end: number
   /** The read in flight. It never rejects. */
@@ -43,6 +42,7 @@ export class ReadAhead {
 
   constructor({ start, end }: { readonly start: number; readonly end: number }, deps: ReadAheadDeps) {
     this.#deps = deps
+    this.held = new MemoryAccount(deps.memory)
     this.#readEnd = start
     this.end = end
   }
@@ -78,14 +78,14 @@ export class ReadAhead {
     this.end = Math.max(this.end, one.sequence + 1)
     const distance = one.sequence - this.next
     if (one.sequence < this.#readEnd || this.#early.has(one.sequence) || !this.#fits(one, distance, room)) return
-    this.bytes += one.bytes
+    this.held.add(one.stored)
     this.#early.set(one.sequence, one)
     this.#skipTo(this.#readEnd)
   }
 
   /** Removes the messages below a sequence number. */
   removeBefore(sequence: number): void {
-    while (this.next < sequence && this.first) this.bytes -= this.#ready.shift()?.bytes ?? 0
+    for (let one; (one = this.first) && one.sequence < sequence; this.#ready.shift()) this.held.remove(one.stored)
     this.#skipTo(sequence)
   }
 
@@ -93,7 +93,7 @@ export class ReadAhead {
     this.#readEnd = this.next
     this.#ready.clear()
     this.#early.clear()
-    this.bytes = 0
+    this.held.clear()
   }
 
   /**
@@ -120,7 +120,7 @@ export class ReadAhead {
 
   /** @param distance the number of messages that will be sent before it */
   #fits({ bytes }: Fetched, distance: number, room: number): boolean {
-    return distance < room || (distance < MESSAGES_MAX && this.bytes + bytes <= this.#bytesMax)
+    return distance < room || (distance < MESSAGES_MAX && this.held.bytes + bytes <= this.#bytesMax)
   }
 
   async #read(limit: number, room: number): Promise<void> {
@@ -149,7 +149,7 @@ export class ReadAhead {
       // A page that adds nothing would be read again at once.
       if (one !== messages[0] && !this.#fits(one, this.#ready.length, room)) return
       this.#ready.push(one)
-      this.bytes += one.bytes
+      this.held.add(one.stored)
       this.#skipTo(one.sequence + 1)
     }
   }
@@ -157,8 +157,8 @@ export class ReadAhead {
   /** Notes that no further message is below `sequence`, and appends the live messages that then follow without a gap. */
   #skipTo(sequence: number): void {
     if (sequence > this.#readEnd) {
-      for (const [passed, { bytes }] of this.#early)
-        if (passed < sequence && this.#early.delete(passed)) this.bytes -= bytes
+      for (const [passed, { stored }] of this.#early)
+        if (passed < sequence && this.#early.delete(passed)) this.held.remove(stored)
       this.#readEnd = sequence
     }
     for (let one; (one = this.#early.get(this.#readEnd)); this.#early.delete(this.#readEnd++)) this.#ready.push(one)

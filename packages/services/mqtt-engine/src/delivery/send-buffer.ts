@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from '../host.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
-import { bufferedBytes } from '../packets/message-limits.ts'
+import type { MemoryAccount } from './memory-budget.ts'
 import { SendOrder } from './send-order.ts'
 import { UnreleasedTopics } from './unreleased-topics.ts'
 
@@ -20,6 +20,8 @@ export interface SendBufferDeps {
   readonly link: Link
   /** Null for a clean session. */
   readonly record: ExchangeRecord | null
+  /** Gets the messages that are not yet written, and the unacknowledged jobs. The callers bound it. */
+  readonly memory: MemoryAccount
   /** Whether a message from the session's queue has this identifier. */
   isTaken(messageId: number): boolean
   /** The highest QoS of the subscriptions that match the message now, if any does. */
@@ -58,7 +60,6 @@ export class SendBuffer {
   #added: LinkPacket | null = null
   /** The identifiers of the waiting packets that have one. */
   readonly #unwritten = new Set<number>()
-  #bytes = 0
   #isSocketFull = false
   #isRecording = false
   /** By the identifiers that are assigned here. */
@@ -77,11 +78,6 @@ export class SendBuffer {
     this.#deps = deps
     this.#firstId = firstId
     this.#lastId = randomInt(firstId, ID_MAX)
-  }
-
-  /** Size of the messages that are not yet written, and of unacknowledged jobs. The callers bound it. */
-  get bytes(): number {
-    return this.#bytes
   }
 
   get backlog(): Backlog {
@@ -127,7 +123,7 @@ export class SendBuffer {
     if (!this.#added) return
     this.#added = null
     this.#waitingCount++
-    this.#bytes += bufferedBytes(packet)
+    this.#deps.memory.add(packet)
     if (packet.messageId) this.#unwritten.add(packet.messageId)
   }
 
@@ -168,7 +164,7 @@ export class SendBuffer {
   dropQos0(): number {
     const dropped = this.#waiting.dropQos0()
     this.#waitingCount -= dropped.length
-    for (const packet of dropped) this.#bytes -= bufferedBytes(packet)
+    for (const packet of dropped) this.#deps.memory.remove(packet)
     return dropped.length
   }
 
@@ -180,7 +176,7 @@ export class SendBuffer {
     const waiting = this.#waiting.clear()
     for (const packet of waiting) if (this.#isRecordedAhead(packet)) this.#deps.record?.set(packet, true)
     const jobs = [...this.#exchanges.values(), ...waiting].flatMap(({ job }) => job ?? [])
-    this.#bytes = this.#waitingCount = 0
+    this.#waitingCount = 0
     this.#drained()
     return jobs
   }
@@ -211,7 +207,7 @@ export class SendBuffer {
     // A failed write closes the connection, which resets the counts.
     if (this.#deps.link.client.closed) return true
     this.#waitingCount--
-    this.#bytes -= bufferedBytes(packet)
+    this.#deps.memory.remove(packet)
     if (this.#unwritten.delete(packet.messageId ?? 0) && !this.hasUnwritten) this.#deps.allWritten()
     return true
   }
@@ -309,7 +305,7 @@ export class SendBuffer {
     const job = qos === 1 ? packet.job : undefined
     this.#exchanges.set(messageId, { cmd, qos, retain, job })
     if (retain) this.#retainedInFlight++
-    if (job) this.#bytes += bufferedBytes(job)
+    if (job) this.#deps.memory.add(job)
     this.#deps.record?.set(packet)
   }
 
@@ -318,7 +314,7 @@ export class SendBuffer {
     if (!exchange) return
     this.#exchanges.delete(messageId)
     if (exchange.retain) this.#retainedInFlight--
-    if (exchange.job) this.#bytes -= bufferedBytes(exchange.job)
+    if (exchange.job) this.#deps.memory.remove(exchange.job)
     this.#deps.record?.delete(messageId)
   }
 }

@@ -4,6 +4,7 @@
  */
 import { allPages, type BrokerState, type PublishId } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import { stateLimits } from '@base-kv/topics/internal'
 import type { Packet, Subscription } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import { atQos, type QueuedCopy } from '../packets/queued-copies.ts'
@@ -129,7 +130,9 @@ export class Enqueuer {
         run.indexes.push((indexByQos[qos] ??= messages.push(queuedMessage(atQos(item.packet, qos))) - 1))
         copies++
       }
-      if (runs.length < TARGETS_AT_ONCE && copies < COPIES_AT_ONCE) continue
+      // The next item can add a message at each QoS.
+      if (runs.length < TARGETS_AT_ONCE && copies < COPIES_AT_ONCE && messages.length + 2 <= stateLimits.itemsMax)
+        continue
       await this.#insert(messages, runs)
       ;[messages, runs, copies] = [[], [], 0]
       lastRuns.clear()
