@@ -42,7 +42,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'const last = Math.min(upTo - 1, queue.next - 1)',
       },
     ],
-    seed: 4,
+    seed: 1,
   },
   {
     id: 'drops-newest',
@@ -69,7 +69,7 @@ export const brokersMutants: readonly Mutant[] = [
   #dropFirst(): void {`,
       },
     ],
-    seed: 5,
+    seed: 1,
   },
   {
     id: 'living-gives-way',
@@ -83,7 +83,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 6,
+    seed: 1,
   },
   {
     id: 'cursor-passes-expired',
@@ -111,7 +111,7 @@ export const brokersMutants: readonly Mutant[] = [
     bug: 'a page of a queue begins one message too late',
     among: 'inbox.store',
     edits: [{ package: 'inbox-store', file: 'fetch.ts', find: 'after + 1', replace: 'after + 2' }],
-    seed: 4,
+    seed: 1,
   },
   {
     id: 'will-claimed-twice',
@@ -125,7 +125,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'if ((broker && !will.claimed && will.broker !== broker)',
       },
     ],
-    seed: 4,
+    seed: 1,
   },
   {
     id: 'unclaimed-will-taken',
@@ -139,7 +139,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 4,
+    seed: 1,
   },
   {
     id: 'attached-session-expires',
@@ -167,7 +167,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'expirySeconds ?? 0',
       },
     ],
-    seed: 6,
+    seed: 1,
   },
   {
     id: 'replace-forgets-expiry',
