@@ -12,10 +12,10 @@ const main = new URL('../../dist/app/cli/main.mjs', import.meta.url)
 export async function runInstalled(args) {
   const { isBundledCommand, runBundle } = await import(new URL('dist/startup/key-bundle.js', main).href)
   if (isBundledCommand(args)) return runBundle()
-  if (args[0] !== 'node' || args[1] !== 'start') return import(main.href)
+  if (!['node', 'mqtt'].includes(args[0] ?? '') || args[1] !== 'start') return import(main.href)
   const { requireUtf8 } = await import(new URL('dist/startup/require-utf8.js', main).href)
   requireUtf8(args)
-  // A node needs V8 flags and allocator settings that take effect only when a process starts.
+  // A node or broker needs V8 flags and allocator settings that take effect only when a process starts.
   const { nodeProcess } = await import(new URL('dist/startup/node-process.js', main).href)
   /** @type {{ flags: string[], environment: Record<string, string> }} */
   const { flags, environment } = nodeProcess()

@@ -86,7 +86,7 @@ export async function launch(name, args) {
     if (name !== 'base-kv' && name !== 'start' && name !== 'tour') process.chdir(root)
     const serves = name === 'base-kv' && args[0] === 'node' && args[1] === 'start'
     const brokers = name === 'base-kv' && args[0] === 'mqtt' && args[1] === 'start'
-    if (serves) {
+    if (serves || brokers) {
       const { nodeProcess } = await import('../../packages/app/cli/dist/startup/node-process.js')
       const { flags, environment } = nodeProcess()
       parts.unshift(...flags)

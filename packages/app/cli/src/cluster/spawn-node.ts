@@ -32,12 +32,13 @@ export function spawnNode(
   try {
     const isBroker = isBrokerName(name)
     const { flags, environment } = nodeProcess()
-    const program = isBroker ? [main, 'mqtt', 'start'] : [...flags, main, 'node', 'start']
+    const program = [...flags, main, isBroker ? 'mqtt' : 'node', 'start']
     const command = [...through, process.execPath, ...program, '--config', configPath(folder, name)]
     return spawnSupervised(name, command, supervisor ?? inheritedSupervisor(), {
       output,
       env: {
-        ...(isBroker ? environmentForBrokers(process.env) : { ...environment, ...environmentForNodes(process.env) }),
+        ...environment,
+        ...(isBroker ? environmentForBrokers(process.env) : environmentForNodes(process.env)),
         BASE_KV_EXIT_FILE: exitPath(folder, name),
       },
     })

@@ -1,5 +1,5 @@
 /**
- * The V8 flags and allocator settings of a node, which take effect only when a process starts.
+ * The V8 flags and allocator settings of a node or an MQTT broker, which take effect only when a process starts.
  *
  * Each gRPC call allocates many short-lived objects, so the young generation is large from the start. It is collected on the main
  * thread, which then never waits for a helper thread on a busy core. The old generation's growth is limited to bound peak memory.
