@@ -2,9 +2,9 @@
  * The adapter implements the contract of Keyv 5, in which a write has a relative TTL. Keyv 6 wraps such an adapter, and
  * leaves namespaces to it only if it has `namespace` and all of the methods below, declared as `async`.
  */
-import { inParallel } from '@base-kv/base/internal'
+import { inParallel, limits } from '@base-kv/base/internal'
 import { type AnyClientOptions, type CurrentClient, decodeText, openClient } from '@base-kv/client/internal'
-import { decodeValue, encodeValue } from './stored-value.ts'
+import { decodeValue, encodeValue, liveCheck } from './stored-value.ts'
 
 type StoreClient = Pick<CurrentClient, 'get' | 'put' | 'txn' | 'scan' | 'deleteRange' | 'close'>
 
@@ -17,6 +17,8 @@ interface NewEntry {
 
 /** Keeps a call with many keys below the client's limit on concurrent operations. */
 const CONCURRENT_KEYS_MAX = 256
+/** The same for the client's limit on their bytes. A character takes up to three. */
+const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
 /** A store for Keyv 5 or 6. Give each Keyv instance a store of its own; stores can share a client. */
 export class KeyvBaseKv {
@@ -70,15 +72,19 @@ export class KeyvBaseKv {
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
     // Concurrent writes of one key could be applied in any order, so only the last is sent.
     const latest = new Map(entries.map((entry) => [entry.key, entry]))
-    await mapKeys([...latest.values()], ({ key, value, ttl }) => this.set(key, value, ttl))
+    const longest = entries.reduce((most, { value }) => Math.max(most, typeof value === 'string' ? value.length : 0), 1)
+    const concurrency = Math.min(latest.size, CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
+    await inParallel(latest.values(), concurrency, ({ key, value, ttl }) => this.set(key, value, ttl))
     return entries.map(() => true)
   }
 
   /** @returns whether the entry existed and had not expired */
   async delete(key: string): Promise<boolean> {
     const stored = this.#prefix + key
-    const { entries } = await this.#client.txn({ gets: [stored], writes: [{ delete: { key: stored } }] })
-    return decodeValue(entries[0]?.value) !== undefined
+    const writes = [{ delete: { key: stored } }]
+    // A check instead of a get, because a response with a large value is not kept for a retry.
+    const { succeeded } = await this.#client.txn({ checks: [liveCheck(stored)], writes, otherwise: writes })
+    return succeeded
   }
 
   /** @returns for Keyv 6 whether each entry existed, and for Keyv 5 whether all did */
