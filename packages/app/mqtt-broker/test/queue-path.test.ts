@@ -60,6 +60,23 @@ test('a burst takes one target for each client, and each refused message of it i
   expect(await (await one.connect('c')).payloadsUpTo('10')).toEqual(numbers(10, 1))
 })
 
+test('the positions in live messages omit absent clients, and cannot fill the emitter', async () => {
+  const { one, two, source } = await start()
+  await (await (await two.connect('absent')).subscribe('a/b', 1)).disconnect()
+  const named = await Promise.all(
+    numbers(40).map(async (id) => (await two.connect(id.padEnd(1_000, 'x'))).subscribe('a/b', 1)),
+  )
+  const { emit } = one.mq
+  const listed: unknown[][] = []
+  one.mq.emit = (packet, done) => {
+    if (packet.topic === 'a/b') listed.push(packet.properties.queued)
+    emit(packet, () => setTimeout(done, 1_000))
+  }
+  source.send(...numbers(150).map((payload) => publish(payload)))
+  for (const client of named) expect(await client.payloadsUpTo('149')).toEqual(numbers(150))
+  expect([listed.flat().includes('absent'), listed[0]?.includes('c'), listed.at(-1)]).toEqual([false, true, []])
+})
+
 test('a slow client is read little of its backlog at a time', async () => {
   const { two, client, source } = await start({ inFlightMax: 1 }, ['publish'])
   source.send(...numbers(1_000).map((payload) => publish(payload)))

@@ -123,7 +123,7 @@ function insertOne(
     if (one && !new MessageQueue(session, one.isQos0, contents, state).add(one, request, isKept)) result = LIMIT_REACHED
   }
   if (places) {
-    places.incarnations[index] = session.version.incarnation
+    places.incarnations[index] = session.detachedMs ? 0 : session.version.incarnation
     places.sequences[index] = sequence
     places.counts[index] = session.qos12.next - sequence
     // Otherwise a retransmission would be answered as if the queue had the message.

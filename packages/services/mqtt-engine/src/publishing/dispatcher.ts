@@ -7,6 +7,9 @@ import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
 import type { Done, LivePacket } from '../packets/packet.ts'
 import { COPY_BYTES, listOf } from '../packets/queued-copies.ts'
 
+/** The lists of copies in the emitter's send buffer. They only save reads, and so must not fill it. */
+const LISTS_BYTES_MAX = 8 * 1024 * 1024
+
 export interface Dispatched extends Enqueued {
   readonly packet: LivePacket
   readonly bytes: number
@@ -21,6 +24,7 @@ export class Dispatcher {
   readonly #queues: Enqueuer
   readonly #order: EmitOrder
   #lastNumber = 0
+  #listsBytes = 0
 
   constructor(broker: PublishingHost, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
     this.#broker = broker
@@ -48,12 +52,23 @@ export class Dispatcher {
 
   emit({ packet, id, bytes, overflowed, queued, withheld = [] }: Dispatched, done: Done): void {
     for (const client of overflowed) this.#broker.overflowed?.(client, 'queue')
+    let listBytes = 0
     if (id || overflowed.length + withheld.length + queued.length > 0) {
       let room = MESSAGE_BYTES_MAX - bytes
       const listed = [...overflowed, ...withheld].filter((name) => (room -= 2 * name.length + 4) >= 0)
-      const copies = queued.filter(({ client }) => (room -= 2 * client.length + COPY_BYTES) >= 0)
-      packet.properties = { ...packet.properties, publishId: id, overflowed: listed, queued: listOf(copies) }
+      listBytes = queued.reduce((sum, { client }) => sum + 2 * client.length + COPY_BYTES, 0)
+      if (listBytes > Math.min(room, LISTS_BYTES_MAX - this.#listsBytes)) listBytes = 0
+      packet.properties = {
+        ...packet.properties,
+        publishId: id,
+        overflowed: listed,
+        queued: listBytes > 0 ? listOf(queued) : [],
+      }
     }
-    this.#broker.mq.emit(packet, done)
+    this.#listsBytes += listBytes
+    this.#broker.mq.emit(packet, (error) => {
+      this.#listsBytes -= listBytes
+      done(error)
+    })
   }
 }

@@ -152,8 +152,8 @@ export class Enqueuer {
         const { incarnation = 0, sequence = 0, count = 0 } = accepted ?? {}
         this.#formsRuns = Boolean(accepted)
         for (const [offset, item] of items.entries()) {
-          if (offset < count) item.queued.push({ client, incarnation, sequence: sequence + offset, qos })
-          else if (result === LIMIT_REACHED) item.overflowed.push(client)
+          if (offset >= count && result === LIMIT_REACHED) item.overflowed.push(client)
+          if (offset < count && incarnation) item.queued.push({ client, incarnation, sequence: sequence + offset, qos })
         }
         if (result !== NO_SESSION && result !== ABSENT) return false
         const stale = routes.splice(0, result === ABSENT ? 1 : routes.length)
