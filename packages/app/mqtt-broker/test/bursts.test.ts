@@ -128,6 +128,16 @@ test('below level 5, only a connected session has a raised queueMax', async () =
   expect(await queueMax()).toBe(1_000)
 })
 
+test('a raised queueMax that a broker of an earlier release has left behind is restored', async () => {
+  const cluster = await startCluster(4)
+  const { inboxes } = cluster.access().state
+  await inboxes.attach({ tenant, client: 'c', broker: 'old', queueMax: QUEUE_MAX_RAISE + 7 })
+  await inboxes.detach({ tenant, client: 'c' })
+  await cluster.broker()
+  await sleep(2 * backlogLimits.absenceMs)
+  expect(await cluster.session('c')).toMatchObject({ queueMax: 7, detachedMs: expect.any(Number) })
+})
+
 test('a changed queueMax reaches a session when it reconnects', async () => {
   const cluster = await startCluster()
   await (await (await cluster.broker({ queueMax: 7 })).connect('c')).disconnect()

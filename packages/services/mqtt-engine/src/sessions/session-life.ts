@@ -193,7 +193,8 @@ export class SessionLife {
     const settled = [...this.#disconnections].filter(([client]) => !isConnected(client))
     const failed = (thrown: unknown): void => void failures.push(thrown)
     const release = async ({ client, session }: v1.ListedSession.$Properties): Promise<void> => {
-      if (!client || !session?.broker || session.detachedMs) return
+      // A broker of an earlier release detaches a session without restoring its `queueMax`.
+      if (!client || !session?.broker || (session.detachedMs && !isQueueMaxRaised(session))) return
       const known = this.#disconnectionOf(client, session.version)
       const expiry = known?.expirySeconds ?? expiryOf(session)
       const deadSeconds = Math.floor((known ? performance.now() - known.atMs : this.#disconnectedMs(session)) / 1_000)
@@ -202,7 +203,7 @@ export class SessionLife {
           ? !isConnected(client)
           : detector.isDead(session.broker) &&
             (expiry <= DEAD_BROKER_GRACE_SECONDS || deadSeconds >= DEAD_BROKER_GRACE_SECONDS)
-      if (!isOrphan) return
+      if (!isOrphan && !session.detachedMs) return
       // An expired session is detached too, because deleting it would delete a will that is not yet published.
       const owned = { tenant, client, version: session.version ?? null }
       await this.release(owned, Math.max(1, expiry - deadSeconds), isQueueMaxRaised(session))
