@@ -1,6 +1,6 @@
 /** What `mqtt session del` does with the session's jobs. */
 import { KvError } from '@base-kv/base/internal'
-import type { BrokerState } from '@base-kv/broker-state/internal'
+import { type BrokerState, membershipOf } from '@base-kv/broker-state/internal'
 import { ClusterEmitter } from '@base-kv/mqemitter/internal'
 import { type Emitter, handOverJobs, SessionLost } from '@base-kv/mqtt-engine/internal'
 
@@ -39,6 +39,9 @@ export async function passOnSessionJobs(
     },
   }
   try {
+    const isMember = found.subscriptions?.some(({ filter }) => membershipOf(client, filter ?? ''))
+    // The handover first removes the member's subscriptions, so find out before that whether it can look up the others.
+    if (isMember && found.session?.qos12?.count) await state.routes.list({ tenant: options.tenant, limit: 1 })
     await handOverJobs(client, found, { tenant: options.tenant, state, mq, overflowed: () => void lost++ })
     return lost
   } catch (thrown) {
