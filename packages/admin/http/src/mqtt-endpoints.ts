@@ -72,7 +72,7 @@ const client = named(
     queue: orNull(
       record({
         messages: integer('Queued messages, including those in flight'),
-        capacity: integer('The most that the queue holds'),
+        capacity: integer('The number that the queue always accepts. A backlog exceeds it'),
         dropped: integer('Messages dropped because the queue was full'),
       }),
     ),

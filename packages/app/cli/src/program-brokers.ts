@@ -66,7 +66,7 @@ function sessionCommand(name: string): Command {
   const show = command('show', 'Show a session and its subscriptions; exit code 3 if not found')
     .argument('<client>', 'MQTT client ID')
     .action(async (client: string, flags) => (await load()).inboxShow(client, flags))
-  const del = command('del', 'Delete a session with its subscriptions, queue and will; exit code 3 if not found')
+  const del = command('del', 'Delete a session, and give its shared jobs to other members; exit code 3 if not found')
     .argument('<client>', 'MQTT client ID')
     .action(async (client: string, flags) => (await load()).inboxDel(client, flags))
   const group = command(name, 'Inspect and delete persistent sessions')

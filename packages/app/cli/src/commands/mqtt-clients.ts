@@ -77,10 +77,15 @@ function factsOf({ client, broker, state, session, connection, subscriptionCount
       since: new Date(connection.connectedMs).toISOString(),
       'in flight': `${connection.inFlight}, and ${connection.buffered} waiting in the broker`,
     }),
-    queue: queue ? `${queue.messages} of ${queue.capacity} messages, ${queue.dropped} dropped` : 'none',
+    queue: queue ? `${describeLength(queue)}, ${queue.dropped} dropped` : 'none',
     subscriptions: state === 'unknown' && session === 'clean' ? 'unknown' : `${subscriptionCount}`,
   }
   return Object.entries(facts)
     .map(([name, value]) => `${`${name}:`.padEnd(15)}${escapeControls(value)}\n`)
     .join('')
 }
+
+const describeLength = ({ messages, capacity }: { readonly messages: number; readonly capacity: number }): string =>
+  messages > capacity
+    ? `a backlog of ${messages} messages (queueMax is ${capacity})`
+    : `${messages} of ${capacity} messages`
