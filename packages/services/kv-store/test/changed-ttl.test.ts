@@ -1,6 +1,5 @@
 /** Locks, leases and elections whose TTL changes, on simulated nodes. */
 import { expect } from '@jest/globals'
-import { v1 } from '@base-kv/protocol/internal'
 import { type NodeCluster, noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 
@@ -103,16 +102,4 @@ test('under random changes by its holder and an operator, a lock never reports m
     expect(lock.validForMs).toBeGreaterThan(0)
     expect(lock.validForMs).toBeLessThanOrEqual(entry!.ttlMs!)
   }
-})
-
-test('a node refuses a renewal without a revision, and the library finds no key at revision 0', async () => {
-  const cluster = await start()
-  const { client } = cluster
-  const { key } = await client.lease()
-  const body = v1.KeyAt.encode({ key }).finish()
-  await expect(cluster.channel(cluster.nodes[0]!).unary('/basekv.v1.KV/Renew', body)).rejects.toMatchObject({
-    code: 'BadRequest',
-    message: 'the renewal has no revision',
-  })
-  expect(await client.renew({ key, revision: 0 })).toBe(false)
 })

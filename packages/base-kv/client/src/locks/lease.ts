@@ -93,8 +93,6 @@ export async function renew(keyAt: KeyAt, options: RenewOptions | undefined, dep
   const { request, decode } = encodeRenew(keyAt, ttlMs)
   const { timeoutMs = deps.timeoutMs, signal } = coerceCallOptions(options, RENEW_OPTIONS)
   if (signal?.aborted) throw cancelled(signal)
-  // No key has revision 0. A node would refuse it, because on the wire it looks like an omitted revision.
-  if (keyAt.revision === 0) return false
   const held =
     keyAt instanceof HeldKey ? keyAt : heldByClient.get(deps.closed)?.get(heldId(request.key, keyAt.revision))
   const send = (): Promise<Uint8Array> => deps.send(request, { timeoutMs, signal })

@@ -1,5 +1,4 @@
 /** The commands that name keys at a revision: they renew them, or delete them unless they have changed. */
-import { KvError } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { featureLevels } from '@base-kv/range/internal'
 import { checkKeysAt, checkTtl, EMPTY, KvCommand, locked, outside } from '../kv-commands.ts'
@@ -17,9 +16,6 @@ import {
 } from './command.ts'
 
 const keysOf = (body: Uint8Array): v1.RemoveRequest['keys'] => v1.RemoveRequest.decode(body).keys
-
-const noRevision = (): KvError =>
-  new KvError('BadRequest', 'the renewal has no revision', { hint: "give the revision of the key's last write" })
 
 const REMOVAL = {
   ...LEVEL_2,
@@ -39,7 +35,7 @@ export const lifetimeCommands: readonly Command[] = [
     check(body) {
       leaderTime(body)
       const request = v1.KeyAt.decode(body)
-      return checkKeysAt([request]) ?? checkTtl(request.ttlMs ?? null) ?? (request.revision ? null : noRevision())
+      return checkKeysAt([request]) ?? checkTtl(request.ttlMs ?? null)
     },
     level4Feature: (body) => (v1.KeyAt.decode(body).ttlMs ? 'a renewal with a new TTL' : null),
     // The TTL is not known before apply, and may be long.
