@@ -70,7 +70,7 @@ test('the positions in live messages omit absent clients, and cannot fill the em
   const listed: unknown[][] = []
   one.mq.emit = (packet, done) => {
     if (packet.topic === 'a/b') listed.push(packet.properties.queued)
-    emit(packet, () => setTimeout(done, 1_000))
+    emit(packet, () => setTimeout(() => done(), 1_000))
   }
   source.send(...numbers(150).map((payload) => publish(payload)))
   for (const client of named) expect(await client.payloadsUpTo('149')).toEqual(numbers(150))
