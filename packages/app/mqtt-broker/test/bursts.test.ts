@@ -138,6 +138,21 @@ test('a raised queueMax that a broker of an earlier release has left behind is r
   expect(await cluster.session('c')).toMatchObject({ queueMax: 7, detachedMs: expect.any(Number) })
 })
 
+test.each([
+  [4, 10_000_000],
+  [5, 1_500_000],
+])('at level %i, a scan leaves sessions with a queueMax of %i alone', async (level, queueMax) => {
+  const cluster = await startCluster(level)
+  const one = await cluster.broker({ queueMax })
+  await one.connect('clean', { clean: true })
+  await (await one.connect('away')).disconnect()
+  await sleep(2 * backlogLimits.absenceMs)
+  expect([(await cluster.session('clean'))?.version?.mod, (await cluster.session('away'))?.queueMax]).toEqual([
+    0,
+    queueMax,
+  ])
+})
+
 test('a changed queueMax reaches a session when it reconnects', async () => {
   const cluster = await startCluster()
   await (await (await cluster.broker({ queueMax: 7 })).connect('c')).disconnect()

@@ -10,14 +10,15 @@ export const backlogLimits = {
 } as const
 
 /**
- * Below feature level 5, a broker adds this to the `queueMax` of a session while its client is connected. No setting allows a
- * higher `queueMax`, so any broker can tell the configured value from the sum.
+ * Below feature level 5, a broker adds this to the `queueMax` of a session while its client is connected. The settings of
+ * brokers and nodes allow no higher `queueMax`, so any broker can tell the configured value from the sum.
  */
 export const QUEUE_MAX_RAISE = 1_000_000
 
 type Session = Pick<v1.Session.$Properties, 'allowsBacklog' | 'detachedMs' | 'dropOldest' | 'queueMax'>
 
-export const isQueueMaxRaised = ({ queueMax }: Session): boolean => (queueMax ?? 0) > QUEUE_MAX_RAISE
+export const isQueueMaxRaised = ({ queueMax, allowsBacklog }: Session): boolean =>
+  !allowsBacklog && (queueMax ?? 0) > QUEUE_MAX_RAISE && (queueMax ?? 0) <= 2 * QUEUE_MAX_RAISE
 
 /** The session's `queueMax` as it is configured. */
 export const queueMaxOf = (session: Session): number =>

@@ -128,7 +128,13 @@ export class SessionLife {
     }
     let { session } = await state.inboxes.attach(request)
     const wasPresent = Boolean(session?.version?.mod)
-    if (session && !isClean && !session.allowsBacklog && !session.dropOldest && !isQueueMaxRaised(session)) {
+    if (
+      session &&
+      !isClean &&
+      !session.allowsBacklog &&
+      !session.dropOldest &&
+      (session.queueMax ?? 0) <= QUEUE_MAX_RAISE
+    ) {
       const queueMax = QUEUE_MAX_RAISE + (session.queueMax ?? 0)
       ;({ session } = await state.inboxes.attach({ ...request, clean: false, rewrites: true, queueMax }))
     }
@@ -194,7 +200,8 @@ export class SessionLife {
     const failed = (thrown: unknown): void => void failures.push(thrown)
     const release = async ({ client, session }: v1.ListedSession.$Properties): Promise<void> => {
       // A broker of an earlier release detaches a session without restoring its `queueMax`.
-      if (!client || !session?.broker || (session.detachedMs && !isQueueMaxRaised(session))) return
+      if (!client || !session?.broker) return
+      if (session.detachedMs && (isCleanSession(session) || !isQueueMaxRaised(session))) return
       const known = this.#disconnectionOf(client, session.version)
       const expiry = known?.expirySeconds ?? expiryOf(session)
       const deadSeconds = Math.floor((known ? performance.now() - known.atMs : this.#disconnectedMs(session)) / 1_000)
