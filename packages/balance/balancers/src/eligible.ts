@@ -29,6 +29,8 @@ const SLOW_FACTOR = 4
 /** How long a store does not lead after its first recent restart, and after each further one. */
 const WARM_UP_MS = 10_000
 const PROBATION_MS = 60_000
+/** Nodes that are started together appear over a few seconds, and are busy with their start. */
+const JOINING_MS = 10_000
 
 export type Problem = Omit<Finding, 'status'>
 type StoreView = Pick<View, 'landscape' | 'health' | 'nodes'>
@@ -214,6 +216,10 @@ export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
     evacuationProblem(store, view)
   )
 
-/** The time since a store last joined. A restart is no join. */
-export const newestStoreAgeMs = ({ health }: StoreView): number =>
-  Math.min(...[...health.values()].flatMap(({ isLive, restarts, forMs }) => (isLive && !restarts ? forMs : [])))
+/** How long copies for balance still wait for further stores to join; 0 if they do not. A restart is no join. */
+export function joiningMs({ health }: StoreView): number {
+  const ages = [...health.values()].flatMap(({ isLive, restarts, forMs }) => (isLive && !restarts ? forMs : []))
+  return Math.max(0, JOINING_MS - Math.min(...ages))
+}
+
+export const JOINING = `a node has just joined, and more may follow within ${durationText(JOINING_MS)}`

@@ -8,6 +8,13 @@ const rules = (changed: Record<string, number> = {}) => ({ ...initialRules(specs
 const newEvaluator = (changed?: Record<string, number>) => new BalancerHarness(replicaCount, rules(changed))
 const sorted = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)
 
+/** Adds a store, and passes the time in which further ones may join. */
+function join(model: ModelCluster, evaluator: ReturnType<typeof newEvaluator>, n: number): void {
+  model.addStore(n)
+  expect(evaluator.look(model)).toMatchObject({ moves: [], waitMs: 10_000 })
+  model.nowMs += 10_000
+}
+
 describe('replica count balancer: missing replicas', () => {
   test('one voter becomes three', () => {
     const model = new ModelCluster(3)
@@ -154,6 +161,15 @@ describe('replica count balancer: dead stores', () => {
     expect(asked).toBe(60)
   })
 
+  test('a store that has just joined repairs a range at once', () => {
+    const model = new ModelCluster(2)
+    model.addRanges(1, () => [1, 2])
+    const evaluator = newEvaluator()
+    evaluator.look(model)
+    model.addStore(3)
+    expect(evaluator.look(model).moves).toHaveLength(1)
+  })
+
   test('without a store to replace it, the dead voter stays a member', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])
@@ -263,7 +279,7 @@ describe('replica count balancer: evenness', () => {
     model.addRanges(30, () => [1, 2, 3])
     const evaluator = newEvaluator()
     evaluator.settle(model)
-    model.addStore(4)
+    join(model, evaluator, 4)
     const before = evaluator.look(model).moves.length
     for (const range of model.ranges.slice(0, 20))
       Object.assign(range, { learners: [4], ver: 1, target: { voters: [1, 2, 4], learners: [], term: 1 } })
@@ -278,7 +294,7 @@ describe('replica count balancer: evenness', () => {
     model.stores.get(1)!.isOld = true
     const evaluator = newEvaluator()
     evaluator.settle(model)
-    model.addStore(4)
+    join(model, evaluator, 4)
     Object.assign(model.range(1), { learners: [4], ver: 1, shownVer: 0 })
     expect(evaluator.look(model).moves).toEqual([])
     Object.assign(model.range(1), { voters: [2, 3, 4], learners: [], shownVer: null })

@@ -111,7 +111,9 @@ describe('what-if', () => {
     })
     const { control, whatIf } = start(12, slow)
     control.stop()
-    const { converged, moves, tookMs } = await whatIf({ addNodes: 3 }, new Map(), limit)
+    // Unlike the moves for balance, these are planned in the first round.
+    const moreVoters = new Map([[className('ReplicaCnt'), { rules: { votersPerRange: 5 } }]])
+    const { converged, moves, tookMs } = await whatIf({ addNodes: 3 }, moreVoters, limit)
     expect(converged).toBe(false)
     expect(moves.length).toBeGreaterThan(0)
     expect(tookMs).toBeGreaterThanOrEqual(expectedMs)

@@ -229,8 +229,6 @@ class Run {
       const zone = after.nodes.find(({ node }) => node === `new-${i + 1}`)?.zone
       this.#start(last + i + 1, { ...(zone && { zone }), ...place })
     }
-    // The loaded clusters have so few ranges that one move by a node that has seen only some joins decides the whole layout.
-    if (!this.#isIdle && newNodes.length > 1) this.#awaitJoins()
     this.#nodes.overrides(this.#overridesOf(rules))
   }
 
@@ -246,13 +244,6 @@ class Run {
       mib: ascending(hosted.map((own) => Math.round(sum(own.map(({ size }) => size)) / MIB))),
       copiedMib: Math.round(this.#copiedBytes / MIB),
     }
-  }
-
-  /** Disables `replica-count` until every node knows the new ones, as the manual advises. */
-  #awaitJoins(): void {
-    const { factory } = this.#balancers.find((one) => one.factory.shortName === 'replica-count')!
-    this.#nodes.overrides(new Map([[factory.className, { disable: true, rules: {} }]]))
-    for (let s = 0; s < DETECTED_S; s++) this.#step(1)
   }
 
   #step(seconds: number): void {

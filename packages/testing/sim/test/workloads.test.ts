@@ -29,6 +29,14 @@ test('saturated nodes serve more when nodes join, with few splits and one copy o
   expect(burst.on.splits).toBe(0)
 }, 300_000)
 
+test.each([0, 2, 8])('nodes that join %i s apart get one copy of half the data', (gapS) => {
+  const bytes = 6 * 2 ** 30
+  const events = [4, 5, 6].map((node, at) => ({ atS: 60 + gapS * at, start: [node] }))
+  const cluster = { name: 'together', about: '', nodes: 3, ranges: 4, events }
+  const load = { seconds: 600, phaseS: Infinity, streams: () => [], bytes: () => bytes }
+  expect(runWorkload({ ...cluster, ...load }, { seed: 1, balances: true }).copiedBytes / bytes).toBe(1.5)
+})
+
 test('six nodes stay at two ranges although the split was uneven', async () => {
   for (const { on } of await workloadResults(['grow-uneven'], 3))
     expect(on).toMatchObject({ ranges: 2, splits: 1, merges: 0, copies: 3 })

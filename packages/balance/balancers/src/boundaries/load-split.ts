@@ -9,7 +9,6 @@ import {
   type SplitHint,
 } from '@base-kv/landscape/internal'
 import {
-  durationText,
   type Finding,
   leaderWorkOf,
   type LoadMeasure,
@@ -27,7 +26,7 @@ import {
   reliefOf,
   reliefText,
 } from './boundary-relief.ts'
-import { newestStoreAgeMs } from '../eligible.ts'
+import { JOINING, joiningMs } from '../eligible.ts'
 import { servedText } from '../load/load-text.ts'
 import { payoff } from '../load/payoff.ts'
 import { spanningBatches, spanningRequests } from './spanning-requests.ts'
@@ -42,8 +41,6 @@ const BUSIEST_SHARE_MIN = 0.85
 /** Of plans whose results differ by less than this, the one with the fewest parts is chosen. */
 const SAME_LOAD_FACTOR = 1.02
 
-/** Nodes that are started together appear over a few seconds, and are busy with their start. */
-const JOINING_MS = 10_000
 /** A nearly empty node was added to be used, and is filled only once. So a split that fills it needs no longer load than this. */
 const FILLING_DUE_MS = 60_000
 
@@ -238,14 +235,9 @@ export class LoadSplits {
     if (waitMs === Number.POSITIVE_INFINITY) return { ...evidence, status: 'ok' }
     if (waitMs > 0) return { ...evidence, status: 'waiting', waitMs }
     // A split into halves for six nodes would leave nine unbalanced.
-    const joiningMs = copies ? JOINING_MS - newestStoreAgeMs(this.#view) : 0
-    if (joiningMs > 0)
-      return {
-        status: 'waiting',
-        rule: 'state',
-        waitMs: joiningMs,
-        reason: `a node has just joined, so the split waits ${durationText(JOINING_MS)} in case more follow`,
-      }
+    const joinWaitMs = copies ? joiningMs(this.#view) : 0
+    if (joinWaitMs > 0)
+      return { status: 'waiting', rule: 'state', waitMs: joinWaitMs, reason: `a split would help, but ${JOINING}` }
     return { ...evidence, key: (plan.parts % 2 === 1 && inside(range, thirdKey)) || (splitKey as Uint8Array) }
   }
 

@@ -5,6 +5,7 @@
 import type { RouteEntry } from '@base-kv/landscape/internal'
 import type { Balancer, Outcome, RuleSpec } from '@base-kv/runtime/internal'
 import { notNegative, oddFrom1, wholeFrom } from '@base-kv/runtime/internal'
+import { JOINING, joiningMs } from '../eligible.ts'
 import { copysetModes } from '../placement/copysets.ts'
 import { initialPlacementState, type PlacementState, remembered } from '../placement/placement-state.ts'
 import { COOL_DOWN_MS, ReplicaPlan } from './replica-plan.ts'
@@ -59,6 +60,10 @@ export const replicaCount: Balancer<PlacementState> = {
     const gapWaitMs = (gapSinceMs ?? Number.NEGATIVE_INFINITY) + UNREPORTED_MS - view.nowMs
     if (gapWaitMs > 0) plan.uncertainty = 'part of the key space has no live replica'
     findings.wakeIn(gapWaitMs)
+    // A range that moved to the first of several new stores would have to move again.
+    const joinWaitMs = joiningMs(view)
+    if (joinWaitMs > 0) plan.uncertainty ??= JOINING
+    findings.wakeIn(joinWaitMs)
     if (plan.uncertainty === null) rebalance(plan)
     if (view.explain) explainBalance(plan)
     findings.wakeIn(coolDowns.waitMs(COOL_DOWN_MS))
