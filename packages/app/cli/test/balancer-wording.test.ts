@@ -37,9 +37,7 @@ test('a node that is down or was wiped has a name, and a range a short ID', asyn
   expect(await readAll(c)).toMatch(/the split before range r\d+ is pinned/)
   c.named('n3').crash()
   await sleep(30_000)
-  expect(await readAll(c)).toContain(
-    'n3 is down and may still return; it can be replaced once it has been down for 60 s',
-  )
+  expect(await readAll(c)).toContain('n3 is down, but there is no spare node')
   c.named('n3').disk.wipe()
   await c.named('n3').start()
   await sleep(70_000)

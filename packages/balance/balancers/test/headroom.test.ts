@@ -144,11 +144,11 @@ describe('outages', () => {
     expect(cluster.pass(0.5)).toBe(1)
   })
 
-  test('a node that keeps returning is replaced only the first time', () => {
+  test('a node that has returned from outages before is replaced after the usual minute', () => {
     const cluster = sixOutages(0.1)
-    expect(cluster.copies).toBe(6)
     cluster.nodes.kill(1)
-    expect(cluster.pass(5)).toBe(3)
+    expect(cluster.pass(0.9)).toBe(0)
+    expect(cluster.pass(0.6)).toBe(3)
   })
 
   test('a wait that an operator has set is exact', () => {

@@ -176,7 +176,7 @@ describe('replica count balancer: dead stores', () => {
     const evaluator = newEvaluator()
     evaluator.look(model)
     model.kill(3)
-    evaluator.look(model)
+    expect(evaluator.look(model).reason).toMatch(/is down, but there is no spare node; start or add one$/)
     model.nowMs += 600_000
     const { moves, reason } = evaluator.look(model)
     expect(moves).toEqual([])
@@ -202,7 +202,7 @@ describe('replica count balancer: dead stores', () => {
     expect(evaluator.look(model).reason).toBe('every range has its target number of replicas')
   })
 
-  test('a flapping store gets no replica', () => {
+  test('a flapping store takes the replica of a dead one after the usual wait', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const evaluator = newEvaluator()
@@ -217,13 +217,23 @@ describe('replica count balancer: dead stores', () => {
     }
     model.kill(3)
     evaluator.look(model)
-    model.nowMs += 61_000
-    expect(evaluator.look(model).moves).toEqual([])
-    model.nowMs += 600_000
+    model.nowMs += 59_000
+    expect(evaluator.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('can be replaced') })
+    model.nowMs += 2_000
     expect(evaluator.look(model).moves).toHaveLength(1)
   })
 
-  test('… unless a range has only two members and no other store can take a voter', () => {
+  test('a flapping store does not take the replica of a live one that is decommissioned', () => {
+    const model = new ModelCluster(4)
+    model.addRanges(1, () => [1, 2, 3])
+    const evaluator = newEvaluator()
+    evaluator.look(model)
+    model.addStore(4)
+    model.stores.get(3)!.leaving = 'forGood'
+    expect(evaluator.look(model)).toMatchObject({ moves: [], reason: expect.stringContaining('n4 restarted recently') })
+  })
+
+  test('a flapping store becomes a voter of a range that has only two members', () => {
     const model = new ModelCluster(4)
     model.addRanges(1, () => [1, 2, 3])
     const evaluator = newEvaluator()

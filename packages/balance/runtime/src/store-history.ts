@@ -9,7 +9,7 @@ export interface StoreHealth {
   readonly isLive: boolean
   /** Milliseconds since the store started or, if absent, disappeared. Infinity: since before any observation. */
   readonly forMs: number
-  /** The store restarted recently or repeatedly, so it gets no new replicas. */
+  /** The store restarted recently or repeatedly, so it gets new replicas only if no other store can repair a range. */
   readonly isFlapping: boolean
   /** Restarts and outages in the last ten minutes. */
   readonly restarts?: number

@@ -1,6 +1,6 @@
 /**
  * How long a store must be down before its replicas are rebuilt elsewhere. A rebuild copies all its data, and copies it back if
- * the store returns. Unless an operator has set the rule, the wait therefore grows with the data and with the chance of a return.
+ * the store returns. Unless an operator has set the rule, the wait therefore grows with the data.
  * A store that keeps returning and failing again uses up that wait.
  */
 import { formatSize, type StoreId } from '@base-kv/base/internal'
@@ -9,7 +9,6 @@ import { durationText, OUTAGE_MAX_MS, rangeUsage, type View } from '@base-kv/run
 
 /** A quarter of the time that a busy node needs to copy it. */
 const WAIT_MS_PER_GIB = 30_000
-const OUTAGE_FACTOR = 2
 /** A second voter on a machine does not help against the loss of another machine. */
 const SHARED_MACHINE_WAIT_MS = 30 * 60_000
 /** The nodes of a machine start within this time of each other. */
@@ -58,14 +57,11 @@ export class OutageWaits {
   }
 
   #ofSingleOutage(store: StoreId, awaitsMachine: boolean, least: OutageWait): OutageWait {
-    const { health } = this.#view
     if (awaitsMachine)
       return { limit: SHARED_MACHINE_WAIT_MS, reason: 'and its replacement would share a machine with another voter' }
     const bytes = this.#bytes.get(store) ?? 0
     const forData = least.limit + Math.floor(Math.min(bytes, this.#meanBytes) / 2 ** 30) * WAIT_MS_PER_GIB
-    const forReturn = OUTAGE_FACTOR * (health.get(store)?.outageMs ?? 0)
-    const limit = Math.min(OUTAGE_MAX_MS, Math.max(forData, forReturn))
-    if (forReturn > forData) return { limit, reason: 'and has returned from such an outage before' }
+    const limit = Math.min(OUTAGE_MAX_MS, forData)
     return limit > least.limit
       ? { limit, reason: `and holds ${formatSize(bytes)} that would have to be copied` }
       : least

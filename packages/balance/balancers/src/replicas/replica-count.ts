@@ -30,12 +30,12 @@ export const replicaCountRules = (defaults: ReplicaCountDefaults): readonly Rule
   },
   {
     key: 'replaceDeadAfterMs',
-    automatic: 'the wait depends on the amount of data and on recent outages',
+    automatic: 'the wait depends on the amount of data',
     initial: 60_000,
     initialText: '1 to 30 minutes',
     ...notNegative,
     about:
-      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data and on recent outages of the node. It can be 30 minutes if a whole machine is down.',
+      'How long a node must be down before its replicas are rebuilt on other nodes. By default, the wait is 1 to 10 minutes, depending on the amount of data. It can be 30 minutes if a whole machine is down.',
   },
   {
     key: 'copysets',

@@ -8,7 +8,7 @@
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, type RouteEntry, supportsHeadroom } from '@base-kv/landscape/internal'
 import { countText, durationText, type Evidence, mayHoldVersion } from '@base-kv/runtime/internal'
-import { impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
+import { capacityProblem, impairmentOf, isDecommissioning, replacementProblem, SILENT_MAX_MS } from '../eligible.ts'
 import type { Members } from './move-targets.ts'
 import { CHANGE_MAX_MS, COOL_DOWN_MS, COOLING_DOWN, type ReplicaPlan } from './replica-plan.ts'
 
@@ -81,7 +81,7 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry, spared: readonly Sto
   if (voters.length === target && voters.every((id) => live.has(id) && !isRetired(plan, id))) return null
   const living = voters.filter((id) => live.has(id))
   const down = voters.filter((id) => !live.has(id))
-  const next = down.length > 0 && placement.forVoter(range.id, { voters: living, learners: range.config.learners }, [])
+  const next = down.length > 0 && placement.forVoterInNeed(range.id, { ...range.config, voters: living }, [])
   const sharesMachine = next ? placement.domains.sharesMachine(next, living) : false
   const dead = down.filter((id) => isDead(plan, range, id, sharesMachine))
   const leaves = (id: StoreId): boolean => isRetired(plan, id) && !spared.includes(id)
@@ -89,14 +89,19 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry, spared: readonly Sto
   const replaceable = [...living.filter(leaves), ...dead]
   const kept = voters.filter((id) => !replaceable.includes(id))
   const count = { rule: 'votersPerRange', measured: kept.length, limit: target }
-  const causes = replaceable.map((id) => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`)
+  const causeOf = (id: StoreId): string => `${findings.name(id)} is ${isRetired(plan, id) ? 'being removed' : 'down'}`
   const reason =
-    causes.join(' and ') || `the range has ${countText(voters.length, 'voter')} and the target is ${target}`
+    replaceable.map(causeOf).join(' and ') ||
+    `the range has ${countText(voters.length, 'voter')} and the target is ${target}`
   if (kept.length < target) {
     const fresh = chooseVoters(plan, range, kept, target - kept.length)
     const stay = replaceable.slice(0, Math.max(0, target - kept.length - fresh.length))
     if (fresh.length > 0) return { ids: [...kept, ...stay, ...fresh], why: { ...count, reason } }
     findings.add(range.id, { ...count, status: 'blocked', ...noStore(plan, range, reason) })
+  } else if (next === undefined && living.length < target) {
+    // The end of the wait for these voters would change nothing.
+    const need = down.map(causeOf).join(' and ')
+    findings.add(range.id, { ...count, measured: living.length, status: 'blocked', ...noStore(plan, range, need) })
   }
   const healthy = living.filter((id) => canCommit(plan, entry, id))
   if (voters.some(leaves)) {
@@ -194,15 +199,15 @@ function repairLearners(
 
 /** After a failed attempt, voters are added one at a time, so that one bad store cannot hold up another. */
 function chooseVoters(
-  { placement, view }: ReplicaPlan,
+  { placement, view, live }: ReplicaPlan,
   range: RangeDescriptor,
   kept: readonly StoreId[],
   count: number,
 ): StoreId[] {
   const { voters, learners } = range.config
-  // A flapping store is no better than a voter that may return, but it is better than none.
-  const mayReturn = voters.filter((id) => !view.landscape.retired?.includes(id))
-  const isInNeed = mayReturn.length < kept.length + count
+  // A flapping store is better than a dead voter or none, but no better than a live one that is leaving.
+  const working = voters.filter((id) => live.has(id) && !view.landscape.retired?.includes(id))
+  const isInNeed = working.length < kept.length + count
   const avoided = view.failedNewcomers.get(range.id) ?? []
   const chosen: StoreId[] = []
   while (chosen.length < (avoided.length > 0 ? 1 : count)) {
@@ -227,10 +232,9 @@ function noStore(
     .slice(0, 3)
     .map((store) => {
       const domain = placement.domains.sharesMachine(store.id, config.voters) ? 'on a machine' : 'in a zone'
-      const cause = placement.hasRoom(id, store.id, config)
-        ? `is ${domain} that has a voter`
-        : 'has too little disk space'
-      return replacementProblem(store, view) ?? { reason: `${store.node} ${cause}` }
+      return placement.hasRoom(id, store.id, config)
+        ? (replacementProblem(store, view) ?? { reason: `${store.node} is ${domain} that has a voter` })
+        : (capacityProblem(store, view) ?? { reason: `${store.node} has too little disk space` })
     })
   const waits = problems.flatMap(({ waitMs }) => waitMs ?? [])
   const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no spare node; start or add one'}`
