@@ -351,7 +351,7 @@ describe('operators', () => {
     }
     const logged = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
     const once = [
-      ['disabled', undefined],
+      ['idle', undefined],
       ['disabled', 'transferLeader'],
     ]
     expect(logged()).toEqual(once)
@@ -359,7 +359,7 @@ describe('operators', () => {
     bench.time.advance(SOON_MS)
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
-    expect(logged().filter(([what]) => what === 'disabled')).toEqual([...once, once[1]])
+    expect(logged().filter(([what]) => what === 'disabled')).toEqual([once[1], once[1]])
   })
 
   test('see no wait for a move that is done, although the landscape does not show it yet', () => {

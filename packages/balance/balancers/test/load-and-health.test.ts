@@ -123,6 +123,7 @@ test('cold ranges merge by default, but not across a pin, into a range that woul
   const merge = (view: Partial<View>) => first(balancer('range-merge', { coldForMs: 0 }, view), model)
   expect(merge({})).toMatchObject({ command: { kind: 'merge' } })
   expect(merge({ pins: { splits: new Map([[id(2), { leftMs: 500 }]]), leaders: new Map() } })).toMatchObject({
+    status: 'ok',
     rule: 'pin',
     waitMs: 500,
   })

@@ -54,7 +54,8 @@ export class DecisionLog {
       this.add({
         atWallMs,
         balancer,
-        what: verdict,
+        // A disabled balancer that would do nothing anyway is no news to an operator.
+        what: verdict === 'disabled' && command === null ? 'idle' : verdict,
         command,
         ...(figures && { figures }),
         reason: obstacle === '' ? reason : `${reason}; ${obstacle}`,

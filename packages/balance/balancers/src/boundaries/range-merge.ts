@@ -95,7 +95,8 @@ export const rangeMerge: Balancer<CoolDownState> = {
       // Skip the right range, which is now taken.
       at++
     }
-    const allOk = route.length > 1 ? 'no adjacent ranges are worth merging' : 'there is only one range'
+    const unpinned = view.pins?.splits.size || view.pins?.leaders.size ? 'unpinned ' : ''
+    const allOk = route.length > 1 ? `no adjacent ${unpinned}ranges are worth merging` : 'there is only one range'
     return { ...findings.outcome(coolDowns.state, moves, allOk), timestamps: coolDowns.timestamps }
   },
 }
@@ -110,7 +111,7 @@ function pinned(
   const subject = `${kind === 'split' ? 'the split before' : 'the leader of'} range ${range.id}`
   const service = store.name === 'kv.store' ? '' : ` --service ${store.name}`
   return {
-    status: 'blocked',
+    status: 'ok',
     rule: 'pin',
     waitMs: leftMs,
     reason: `${subject} is pinned; \`base-kv balancer unpin --range ${range.id} --kind ${kind}${service}\` removes the pin`,

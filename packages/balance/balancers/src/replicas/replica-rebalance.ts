@@ -176,7 +176,7 @@ export function explainBalance(plan: ReplicaPlan): void {
       const problem = placement.problems.get(to)
       const waitMs = problem?.reason === veto ? problem.waitMs : undefined
       add(waitMs ? 'waiting' : 'blocked', `${findings.name(to)} cannot take the replica: ${veto}`, waitMs)
-    } else if (plan.pinned(entry).includes(from)) add('blocked', 'the leader is pinned there')
+    } else if (plan.pinned(entry).includes(from)) add('ok', 'the leader is pinned there')
     else if (unsteady)
       add('waiting', `${findings.name(from)} keeps its replicas for now: ${unsteady.reason}`, unsteady.waitMs)
     else if (isUseless) add('ok', 'moving this range would not clearly reduce the difference')
