@@ -135,6 +135,69 @@ function warmingUp({ id, node }: StoreDescriptor, view: StoreView): Problem | nu
   }
 }
 
+type Check = (store: StoreDescriptor, view: StoreView) => Problem | null
+
+const freeBelow =
+  (share: number): Check =>
+  (store, view) =>
+    lowDisk(store, view, share)
+const stalledFor =
+  (ms: number): Check =>
+  (store, view) =>
+    stalled(store, view, ms)
+
+/** A store that restarted recently takes no replicas, so it counts in the even share only if it has some to give. */
+const flappingBelowShare: Check = (store, view) => {
+  const { stores } = view.landscape
+  const problem = flapping(store, view)
+  const replicas = (): number => stores.reduce((sum, { ranges }) => sum + ranges.length, 0)
+  return problem && store.ranges.length * stores.length < replicas() ? problem : null
+}
+
+/**
+ * A store may `lead`, `take` a replica of a range that lacks voters, `replace` a replica that still works, get one for `balance`,
+ * `keep` its replicas, and `count` in their even share.
+ */
+const PURPOSES = ['lead', 'take', 'replace', 'balance', 'keep', 'count'] as const
+type Purpose = (typeof PURPOSES)[number]
+
+/** A 1 means that the condition rules the purpose out. The first condition that applies gives the reason. */
+// prettier-ignore
+const CONDITIONS: readonly (readonly [Check, ...(0 | 1)[]])[] = [
+  //                              lead  take  replace  balance  keep  count
+  [leaving,                       1,    1,    1,       1,       0,    1],
+  [outdated,                      0,    1,    1,       1,       0,    1],
+  [freeBelow(FREE_SHARE_TO_TAKE), 0,    1,    1,       1,       0,    0],
+  [freeBelow(FREE_SHARE_TO_KEEP), 0,    1,    1,       1,       1,    1],
+  [freeBelow(0),                  1,    1,    1,       1,       1,    1],
+  [stalledFor(STALLED_MS),        1,    1,    1,       1,       0,    1],
+  [stalledFor(HUNG_MS),           1,    1,    1,       1,       1,    1],
+  [slowLinks,                     1,    1,    1,       1,       0,    1],
+  [flapping,                      0,    0,    1,       1,       0,    0],
+  [flappingBelowShare,            0,    0,    1,       1,       0,    1],
+  [slow,                          1,    0,    0,       1,       0,    0],
+  [inDebt,                        1,    0,    0,       1,       0,    0],
+]
+
+function checkFor(purpose: Purpose): Check {
+  const checks = CONDITIONS.flatMap(([check, ...marks]) => (marks[PURPOSES.indexOf(purpose)] ? check : []))
+  return (store, view) => {
+    for (const check of checks) {
+      const problem = check(store, view)
+      if (problem) return problem
+    }
+    return null
+  }
+}
+
+const leadProblem = checkFor('lead')
+const countProblem = checkFor('count')
+export const capacityProblem = checkFor('take')
+export const replacementProblem = checkFor('replace')
+export const rebalanceProblem = checkFor('balance')
+export const evacuationProblem = checkFor('keep')
+export const isSteady = (store: StoreDescriptor, view: StoreView): boolean => countProblem(store, view) === null
+
 /** Descriptors are immutable, and reused until they change. */
 const replicasOf = new WeakMap<StoreDescriptor, ReadonlyMap<RangeId, RangeDescriptor>>()
 
@@ -157,18 +220,12 @@ export function rankOf(store: StoreDescriptor, impairment: Impairment | null, vi
   })
 }
 
-/** The stores that must not lead. */
+/** The stores that must not lead. Unlike the conditions in the table, a restart counts only in comparison with the other stores. */
 export function leaderProblems(view: StoreView): Map<StoreId, Problem> {
   const problems = new Map<StoreId, Problem>()
   const { stores } = view.landscape
   for (const store of stores) {
-    const problem =
-      leaving(store, view) ??
-      lowDisk(store, view, 0) ??
-      stalled(store, view, STALLED_MS) ??
-      slowLinks(store, view) ??
-      slow(store, view) ??
-      inDebt(store, view)
+    const problem = leadProblem(store, view)
     if (problem) problems.set(store.id, problem)
   }
   const healthy = stores.filter(({ id }) => !problems.has(id))
@@ -181,40 +238,6 @@ export function leaderProblems(view: StoreView): Map<StoreId, Problem> {
   }
   return problems
 }
-
-/** Why a store cannot take a replica, even of a range that lacks voters. */
-export const capacityProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  leaving(store, view) ??
-  outdated(store, view) ??
-  lowDisk(store, view, FREE_SHARE_TO_TAKE) ??
-  slowLinks(store, view) ??
-  stalled(store, view, STALLED_MS)
-
-/** Why a store cannot replace a replica. */
-export const replacementProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  capacityProblem(store, view) ?? flapping(store, view)
-
-/** Why a store gets no replica merely for the sake of balance. */
-export const rebalanceProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  replacementProblem(store, view) ?? slow(store, view) ?? inDebt(store, view)
-
-/** Why a store must give up its replicas. */
-export const evacuationProblem = (store: StoreDescriptor, view: StoreView): Problem | null =>
-  lowDisk(store, view, FREE_SHARE_TO_KEEP) ?? stalled(store, view, HUNG_MS)
-
-const holdsItsShare = ({ ranges }: StoreDescriptor, { landscape: { stores } }: StoreView): boolean =>
-  ranges.length * stores.length >= stores.reduce((sum, store) => sum + store.ranges.length, 0)
-
-/** Whether a store counts in the even share of replicas. One that restarted recently takes none, so it counts only if it can give. */
-export const isSteady = (store: StoreDescriptor, view: StoreView): boolean =>
-  !(
-    leaving(store, view) ??
-    outdated(store, view) ??
-    stalled(store, view, STALLED_MS) ??
-    slowLinks(store, view) ??
-    (holdsItsShare(store, view) ? null : flapping(store, view)) ??
-    evacuationProblem(store, view)
-  )
 
 /** How long copies for balance still wait for further stores to join; 0 if they do not. A restart is no join. */
 export function joiningMs({ health }: StoreView): number {

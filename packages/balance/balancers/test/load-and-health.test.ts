@@ -133,6 +133,15 @@ test('cold ranges merge by default, but not across a pin, into a range that woul
 })
 
 describe('leaders', () => {
+  test('leave a node that also follows another busy range, for a voter that holds only their range', () => {
+    const model = new ModelCluster(4)
+    model.addRanges(2, (i) => (i === 0 ? [1, 2, 3] : [4, 2, 1]))
+    for (const range of model.ranges) range.hints = [modelLoad(5_000)]
+    expect(balancer('range-leader').look(model).moves).toMatchObject([
+      { rule: 'voterCount', command: { kind: 'transferLeader', range: id(1), target: modelStore(3) } },
+    ])
+  })
+
   test('leave a slow node until it recovers, but stay if all nodes are slow', () => {
     const model = cluster(3, 6)
     const leaders = balancer('range-leader')

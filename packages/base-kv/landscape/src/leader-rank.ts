@@ -1,6 +1,6 @@
 /**
- * The one order of voters by their fitness to lead. Every cause of a leadership transfer outside the Raft core uses it and
- * transfers only to a better rank, so that no cause undoes the transfer of another.
+ * The one order of voters by their fitness to lead. A store chooses the successor of its leaders by it. The balancer has
+ * conditions of its own, and transfers to an impaired voter only if that has a better rank, so that it does not undo a store's choice.
  */
 
 /** The gravest first. One handicap outweighs all later ones together. */
