@@ -93,6 +93,11 @@ interface SplitMergeHost<R> {
 
 interface SnapshotHost<R> {
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
+  /**
+   * Whether the range's log is so long that the store will soon drop the entries that a new replica needs.
+   * @internal
+   */
+  isLogNearLimit?(range: RangeId): boolean
   /** Whether a snapshot with this boundary may replace the replica's log and keys now. */
   mayInstall(range: R, arriving: Boundary): boolean
   /** Whether another local replica keeps an outdated copy of the arriving keys until they are installed. */
@@ -123,6 +128,6 @@ export interface BackgroundReading {
   end(): void
   /** Resolves when `bytes` more bytes may be read. An urgent copy may read faster. */
   pace(bytes: number, isUrgent?: boolean): Promise<void>
-  /** The factor by which a CPU limit can slow the reads that are not urgent. The default is 1. */
+  /** @deprecated Has no effect. */
   readonly slowdown?: number
 }

@@ -138,6 +138,10 @@ export class RangeHost implements RangeDeps {
     })
   }
 
+  isLogNearLimit(range: RangeId): boolean {
+    return this.#parts.retention.isNearLimit(range)
+  }
+
   mayInstall(range: Range, arriving: Boundary): boolean {
     return this.#parts.replicas.kept.mayDiscard(range, arriving)
   }

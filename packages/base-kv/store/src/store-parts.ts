@@ -6,10 +6,12 @@ import { RecoveryFence } from './change/recovery-fence.ts'
 import { RangeRecreator } from './change/recreate-ranges.ts'
 import { RecreationFence } from './change/recreation-fence.ts'
 import { SplitHandler } from './change/split-handler.ts'
+import { RangeSizes } from './describe/range-sizes.ts'
 import { Successors } from './health/successors.ts'
 import { WritePacer } from './pacing/write-pacer.ts'
 import { FollowerReads } from './read/follower-reads.ts'
 import { LeaderChecks } from './read/leader-checks.ts'
+import { LogRetention } from './replicas/log-retention.ts'
 import { ReplicaChecks } from './replicas/replica-checks.ts'
 import { ReplicaGc } from './replicas/replica-gc.ts'
 import { ReplicaRegistry } from './replicas/replica-registry.ts'
@@ -36,7 +38,11 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const pacer = new WritePacer(context)
   const heartbeats = new StoreHeartbeats(context, pacer)
   const successors = new Successors(context, space, pacer)
+  const sizes = new RangeSizes(context.deps)
+  const retention = new LogRetention(context, (range) => sizes.of(range).dataSize)
   return {
+    sizes,
+    retention,
     successors,
     pacer,
     heartbeats,

@@ -28,9 +28,7 @@ import type { LostKeys, RecreateSteps, Vacancy } from './change/recreate-ranges.
 import type { Recreation } from './change/recreation.ts'
 import { fromWire, type Incoming, type IncomingRaft, isIncomingRaft, wireStore } from './transport/raft-wire.ts'
 import { recoverAlone } from './change/recover-replica.ts'
-import { RangeSizes } from './describe/range-sizes.ts'
 import { SyncProbe } from './health/sync-probe.ts'
-import { LogRetention } from './replicas/log-retention.ts'
 import { type ChunkPace, requestFromWire, snapshotToChunks } from './snapshot/snapshot-wire.ts'
 import { makeRoomForView } from './snapshot/read-views.ts'
 import type { HeldEpoch, StoreDeps, StoreOptions } from './store-deps.ts'
@@ -52,9 +50,7 @@ export class Store {
   readonly #parts: StoreParts
   readonly #handlers: PeerHandlers
   readonly #wireId: Uint8Array
-  readonly #sizes: RangeSizes
   readonly #syncs: SyncProbe
-  readonly #retention: LogRetention
   readonly #hlc: HybridClock
 
   constructor(options: StoreOptions, deps: StoreDeps) {
@@ -68,9 +64,7 @@ export class Store {
     this.#parts = createParts(context, () => new RangeHost(context, this.#parts))
     this.#handlers = createPeerHandlers(this.#parts)
     this.#wireId = wireStore(this.id)
-    this.#sizes = new RangeSizes(deps)
     this.#syncs = new SyncProbe(context)
-    this.#retention = new LogRetention(context, (range) => this.#sizes.of(range).dataSize)
     this.#hlc = new HybridClock({}, deps)
     this.#parts.replicas.openFound()
     this.#parts.splits.movedAll()
@@ -161,9 +155,9 @@ export class Store {
       if (!range) return { ...describeCorrupt(found), statistics: {}, hlc }
       return {
         ...range.describe(),
-        ...this.#sizes.middleOf(range.id),
+        ...this.#parts.sizes.middleOf(range.id),
         statistics: {
-          ...this.#sizes.of(range.id),
+          ...this.#parts.sizes.of(range.id),
           ...range.driver.snapshots.incoming.statistics(),
           ...range.admin.statistics(),
           walSize: log.bytes(range.id),
@@ -217,7 +211,7 @@ export class Store {
 
   /** Refreshes the range sizes that `describe` reports, waiting at most `timeoutMs`. Unchanged ranges are skipped. */
   measure(timeoutMs: number): Promise<void> {
-    return this.#sizes.measure([...this.#context.ranges.keys()], timeoutMs)
+    return this.#parts.sizes.measure([...this.#context.ranges.keys()], timeoutMs)
   }
 
   /** Tests the disk and the links to other nodes, so that `describe` reports their present state. */
@@ -475,7 +469,7 @@ export class Store {
     this.#parts.leaderChecks.stop()
     this.#parts.followerReads.stop()
     await this.#parts.replicas.close('this node is stopping')
-    await this.#sizes.close()
+    await this.#parts.sizes.close()
     await this.#context.deps.storage.close()
   }
 
@@ -486,7 +480,7 @@ export class Store {
     this.#parts.space.tick(nowMs)
     this.#syncs.tick(nowMs)
     this.#parts.pacer.tick(nowMs)
-    this.#retention.tick(nowMs)
+    this.#parts.retention.tick(nowMs)
     this.#parts.heartbeats.tick(nowMs)
     this.#context.hibernation.tick(nowMs, this.#context.ranges.values())
     this.#parts.recreated.tick()

@@ -30,10 +30,7 @@ test('a large range gets a new voter although its snapshot takes a quarter of an
   expect(added.store.counters).toMatchObject({ snapshotsInstalled: 1, snapshotsFailed: 0 })
 })
 
-test.each([
-  [8_192, Infinity],
-  [640, 0.2],
-])('the consistency check of %i MiB on %d cores ends although it takes a quarter of an hour', async (mib, cores) => {
+test('the consistency check of 8 GiB ends although it takes a quarter of an hour', async () => {
   const pace = jest.spyOn(ReplicaChecks.prototype, 'pace').mockImplementation(() => sleep(15 * MINUTE_MS))
   try {
     const cluster = await startStores(1, {
@@ -41,11 +38,7 @@ test.each([
       replicaCheckMs: 2 * MINUTE_MS,
     })
     const leader = await cluster.leader()
-    await leader.stop()
-    leader.options = { copyRates: { limitCores: () => cores } }
-    await leader.start()
-    await cluster.leader()
-    claimSize(cluster, mib)
+    claimSize(cluster, 8_192)
     await fill(cluster, 1, 'a')
     await sleep(35 * MINUTE_MS)
     await until('the check has ended', () => leader.logged('all replicas are consistent'))

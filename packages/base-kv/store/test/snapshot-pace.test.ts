@@ -136,12 +136,11 @@ describe('the pace of snapshots', () => {
 })
 
 test.each([
-  ['a move of a busy node', 0.2, 0.15, false, 1.6],
-  ['a move of a busy node', 4, 0.15, false, 8],
-  ['a repair of a busy node', 0.2, 0.15, true, 40],
-  ['a move of an idle node', 0.2, 0, false, 128],
-])('the rate of %s with a CPU limit of %d cores', async (_what, cores, othersShare, isUrgent, expected) => {
-  const loop = new Loop({}, { repairBytesPerSecond: 40 * MIB, limitCores: () => cores })
+  ['a move of a busy node', 0.15, false, 8],
+  ['a repair of a busy node', 0.15, true, 40],
+  ['a move of an idle node', 0, false, 128],
+])('the rate of %s', async (_what, othersShare, isUrgent, expected) => {
+  const loop = new Loop({}, { repairBytesPerSecond: 40 * MIB })
   loop.othersShare = othersShare
   const share = (await loop.send(30_000, 1, isUrgent)) / MIB / expected
   expect(share).toBeGreaterThan(0.85)

@@ -1,7 +1,7 @@
 /** Opens the data directory: the storage and the store of each service, and the member list. */
 import { join } from 'node:path'
 import { limits, withResolvers } from '@base-kv/base/internal'
-import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers, schema } from '@base-kv/config/internal'
+import { realClock, realLoopBusyMs, realLoopCpuMs, realRandom, realTimers } from '@base-kv/config/internal'
 import { Backlogs, type DroppedMessages } from '@base-kv/inbox-store/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
@@ -123,9 +123,6 @@ function storageOptions({ config, onPoison }: NodeContext, name: string) {
 
 function storeOptions({ config, host, address, plan, supportedLevel }: NodeContext, name: string, cpu: CpuUsage) {
   const { raft, storage } = config
-  // A rate that the operator has chosen applies whatever the CPU limit is.
-  const hasDefaultRate =
-    storage.copyBytesPerSecond === schema.find(({ key }) => key === 'storage.copyBytesPerSecond')?.default
   return {
     name,
     node: config.node.name,
@@ -133,7 +130,7 @@ function storeOptions({ config, host, address, plan, supportedLevel }: NodeConte
     address,
     attributes: config[serviceOf(name).section].attributes,
     tickMs: raft.tickMs,
-    copyRates: { ...storage, ...(hasDefaultRate && { limitCores: (): number => cpu.limitCores }) },
+    copyRates: storage,
     supportedLevel,
     range: {
       raft: {

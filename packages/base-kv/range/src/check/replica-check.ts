@@ -169,8 +169,7 @@ export class ReplicaCheck {
   }
 
   get #readTimeMaxMs(): number {
-    const { dataBytes, host } = this.#context
-    return rangeReadTimeMaxMs(dataBytes * (host.reading.slowdown ?? 1))
+    return rangeReadTimeMaxMs(this.#context.dataBytes)
   }
 
   #conclude(config: Config, reports: readonly ReplicaReport[], isComplete: boolean): void {

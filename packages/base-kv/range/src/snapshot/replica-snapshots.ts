@@ -13,9 +13,6 @@ import { SnapshotIn, type SnapshotInHost } from './snapshot-in.ts'
 import type { LoadedSnapshot, SnapshotPart, SnapshotRequest, SnapshotStream } from './snapshot-transfer.ts'
 import { SnapshotsOut } from './snapshots-out.ts'
 
-/** A copy becomes urgent when the writes since its start fill this share of the log that may be kept for it. */
-const URGENT_LOG_SHARE = 0.5
-
 export class ReplicaSnapshots {
   readonly incoming: SnapshotIn
   readonly outgoing: SnapshotsOut
@@ -74,11 +71,11 @@ export class ReplicaSnapshots {
    * @internal
    */
   get isUrgent(): boolean {
-    const { id, closed, isLeader, storage, dataBytes } = this.#context
+    const { id, closed, isLeader, host } = this.#context
     if (closed) return false
     // A former leader finishes its snapshots, but no longer knows the state of the voters.
     if (isLeader) this.#wasShortOfVoters = this.#isShortOfVoters()
-    return this.#wasShortOfVoters || storage.log.bytes(id) > URGENT_LOG_SHARE * logBytesMaxOf(dataBytes)
+    return this.#wasShortOfVoters || host.isLogNearLimit?.(id) === true
   }
 
   #isShortOfVoters(): boolean {

@@ -59,10 +59,6 @@ export class ReplicaChecks implements BackgroundReading {
     this.#readers--
   }
 
-  get slowdown(): number {
-    return this.#context.snapshotPace.slowdown
-  }
-
   pace(bytes: number, isUrgent = false): Promise<void> {
     return this.#context.snapshotPace.take(bytes, isUrgent)
   }

@@ -48,8 +48,6 @@ export interface SnapshotPaceOptions {
 export interface CopyRates {
   readonly copyBytesPerSecond?: number
   readonly repairBytesPerSecond?: number
-  /** The node's CPU limit in cores. Below one, a busy node slows the copies that are not urgent in proportion. */
-  readonly limitCores?: () => number
 }
 
 export const defaultSnapshotPace: SnapshotPaceOptions = {
@@ -75,7 +73,6 @@ export class SnapshotPace {
    * other threads.
    */
   readonly #floors: { readonly usual: number; readonly urgent: number }
-  readonly #limitCores: () => number
   /** When the chunks admitted so far are paid for. */
   readonly #freeAtMs = { usual: 0, urgent: 0 }
   /** The share of the event loop's time that the foreground load leaves for copies, from 0 to 1. */
@@ -89,14 +86,8 @@ export class SnapshotPace {
     const shareFor = (bytesPerSecond = 0): number => ((bytesPerSecond / MIB) * options.costMsPerMib) / 1_000
     const usual = shareFor(rates.copyBytesPerSecond) || options.loopShareMin
     this.#floors = { usual, urgent: Math.max(usual, shareFor(rates.repairBytesPerSecond)) }
-    this.#limitCores = rates.limitCores ?? (() => 1)
     this.#options = options
     this.#deps = deps
-  }
-
-  /** The factor by which the CPU limit of a busy node slows the chunks that are not urgent. */
-  get slowdown(): number {
-    return Math.max(1, 1 / this.#limitCores())
   }
 
   /** Resolves when a chunk of this size may proceed. */
@@ -110,7 +101,7 @@ export class SnapshotPace {
     const budget = isUrgent ? 'urgent' : 'usual'
     const waitMs = this.#freeAtMs[budget] - nowMs
     const { bytesPerSecondMax, costMsPerMib } = this.#options
-    const share = Math.max(this.#share, this.#floors[budget]) / (isUrgent ? 1 : this.slowdown)
+    const share = Math.max(this.#share, this.#floors[budget])
     // Without foreground load, only the byte rate applies.
     const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / share : 0
     this.#freeAtMs[budget] =
