@@ -46,6 +46,10 @@ export const featureLevels = {
 
   /** inbox.store: a queue can hold a backlog beyond `queueMax`, and a cursor marks its messages as sent. */
   backlogs: 5,
+  /** A replica other than the leader can send a snapshot. */
+  delegatedSnapshots: 5,
+  /** The requests that a merge adds to a deduplication table do not evict those that it had. */
+  mergeKeepsRequests: 5,
 } as const
 
 /** The level of a range or store. Nodes that predate levels report none, which protobuf decodes as 0. */

@@ -192,6 +192,91 @@ describe('the request table', () => {
     expect(apply(left, [requestIdOf(7, { seen: left.position })])).toEqual(['new a7'])
   })
 
+  describe('from feature level 5', () => {
+    const WINDOW = 2_000
+    /** Eviction drops whole pages. */
+    const PAGE = 300
+    const bounds = { requestsMax: WINDOW, bytesMax: limits.requestTableBytesMax }
+    class Side {
+      data = new LocalData()
+      table = new RequestTable(this.data.asRange, bounds)
+
+      write(client: number, count: number, first = 1): this {
+        for (let at = first; at < first + count; at++)
+          apply(this.table, [requestIdOf(at, { client: clientOf(client), seen: this.table.position })])
+        return this
+      }
+
+      /** Also the other half of a split. */
+      restarted(): Side {
+        const copy = new Side()
+        for (const [key, value] of this.data.pairs) copy.data.pairs.set(key, value)
+        copy.table = new RequestTable(copy.data.asRange, bounds)
+        return copy
+      }
+
+      absorb(right: Side): this {
+        this.table.absorb(right.table.records(), true)
+        this.table.settle()
+        return this
+      }
+
+      /** The requests that a search with an idempotency key would not find. */
+      lacks(client: number, first: number, last: number): number[] {
+        const sequences = Array.from({ length: last - first + 1 }, (_, at) => first + at)
+        return sequences.filter(
+          (at) => text(this.table.judge(retry(requestIdOf(at, { client: clientOf(client) })))) !== `a${at}`,
+        )
+      }
+    }
+
+    test.each([
+      [5_000, 5_000],
+      [5_000, 10],
+      [10, 5_000],
+      [1_500, 9_000],
+    ])('a merge of %i and %i writes keeps each for as long as its range would have', (left, right) => {
+      let merged = new Side().write(1, left).absorb(new Side().write(2, right))
+      for (let later = 0; later < WINDOW - PAGE; later += 400) {
+        const kept = WINDOW - PAGE - later
+        expect(merged.lacks(1, Math.max(1, left - kept), left)).toEqual([])
+        expect(merged.lacks(2, Math.max(1, right - kept), right)).toEqual([])
+        const other = merged.restarted().write(3, 400, later + 1)
+        expect(merged.write(3, 400, later + 1).data.dump).toEqual(other.data.dump)
+        merged = other
+      }
+      merged.write(4, WINDOW)
+      expect(merged.data.pairs.size).toBeLessThanOrEqual(new Side().write(4, 2 * WINDOW).data.pairs.size + 1)
+    })
+
+    test('a write from before a split stays for as long as the less busy half would have kept it', () => {
+      const left = new Side().write(1, 1_000)
+      const right = left.restarted()
+      left
+        .write(2, WINDOW - 500)
+        .absorb(right)
+        .write(3, WINDOW - 1_000)
+      expect(left.lacks(1, PAGE, 1_000)).toEqual([])
+    })
+
+    test.each(['left', 'right'])('merges into the %s range keep four tables, and the latest writes of both', (side) => {
+      const full = new Side().write(1, 2 * WINDOW).data.pairs.size
+      let merged = new Side().write(1, WINDOW - PAGE)
+      for (let client = 2; client <= 8; client++) {
+        const next = new Side().write(client, WINDOW - PAGE)
+        merged.write(100 + client, 100)
+        merged = side === 'left' ? merged.absorb(next) : next.absorb(merged)
+        for (let one = client <= 4 ? 1 : client; one <= client; one++)
+          expect(merged.lacks(one, 1, WINDOW - PAGE)).toEqual([])
+        expect(merged.lacks(100 + client, 1, 100)).toEqual([])
+        expect(merged.data.pairs.size).toBeLessThanOrEqual(4 * full + 8)
+      }
+      // What it has forgotten is not applied again.
+      for (let client = 1; client <= 8; client++)
+        expect(merged.table.judge(retry(requestIdOf(1, { client: clientOf(client) })))).not.toBeNull()
+    })
+  })
+
   test('a format that is not known is refused', () => {
     const data = new LocalData()
     apply(new RequestTable(data.asRange), [requestIdOf(1)])

@@ -74,6 +74,8 @@ const current = {
    */
   requestTableMax: 100_000,
   requestTableBytesMax: 16 * MIB,
+  /** After merges, a range holds at most this many full tables. */
+  mergedRequestTablesMax: 4,
   /** Page size of the deduplication table, and the largest response it stores. */
   requestPageBytes: 4 * KIB,
   requestAnswerBytesMax: 4 * KIB,

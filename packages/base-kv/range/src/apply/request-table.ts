@@ -13,7 +13,8 @@
  * - seen > position: the position is another range's, such as the other half of a split. TryLater, likewise.
  *
  * For any key, positions only grow, without a clock. Both halves of a split continue from the parent's position. A
- * merge takes the greater position and horizon, and gives the absorbed requests that position.
+ * merge takes the greater position and horizon, and gives the absorbed requests that position. From feature level 5, their
+ * pages do not count towards the table's bounds, so each request stays for as many further writes as without the merge.
  *
  * In the `local` key space, `r` holds the head: the counters and the latest requests. Full 4 KiB pages follow under `r`
  * and a big-endian u32, so a whole table is a few hundred pairs.
@@ -34,6 +35,8 @@ export interface RequestTableBounds {
 }
 
 const VERSION = 1
+/** Replaces `VERSION` in a page that a merge has added without counting it. */
+const ABSORBED_PAGE_VERSION = 2
 /** version u8, position f64, horizon f64, number of the oldest page u32, of the newest (in the head) u32 */
 const HEAD = 1 + 8 + 8 + 4 + 4
 /** version u8, position of the newest request f64 */
@@ -54,6 +57,8 @@ interface Page {
   last: number
   count: number
   bytes: number
+  /** Whether it is exempt from the table's bounds. */
+  isAbsorbed: boolean
 }
 
 /**
@@ -93,6 +98,8 @@ interface Index {
   /** Invariant: sums over `pages` and `newest`. */
   count: number
   bytes: number
+  /** Invariant: the parts of those sums that are in absorbed pages. */
+  readonly absorbed: { count: number; bytes: number }
 }
 
 /** The copy of a mergee's table. Until `absorb`, it changes only the index, so flushes and snapshots see nothing of it. */
@@ -102,6 +109,13 @@ interface Absorption {
   /** The counters of the merged table. */
   readonly position: number
   readonly horizon: number
+  /** Whether its pages are exempt from the table's bounds. */
+  readonly keepsAll: boolean
+  /**
+   * A request that the table has in this page or a later one is not copied. Both ranges may come from one that was split. With
+   * `keepsAll`, an earlier copy does not suffice, because this range may be about to evict it.
+   */
+  readonly firstPage: number
   /** The mergee's pages of requests that remain to be copied, oldest first. */
   readonly remaining: Uint8Array[]
   /** How many requests of the first remaining page are copied. */
@@ -207,15 +221,16 @@ export class RequestTable {
   /**
    * Does one step of the work of `absorb` in advance. All of it at once would block a slow node for longer than an election
    * timeout. The merge must be the next entry.
+   * @param keepsAll whether the mergee's requests come in addition to the table's bounds
    * @returns whether no work remains
    * @throws KvError Corrupt
    */
-  prepareAbsorb(records: Iterable<Pair>): boolean {
+  prepareAbsorb(records: Iterable<Pair>, keepsAll = false): boolean {
     const index = this.#ready()
-    const absorption = (this.#absorption ??= this.#beginAbsorption(index, records))
-    const { remaining } = absorption
+    const absorption = (this.#absorption ??= this.#beginAbsorption(index, records, keepsAll))
+    const { remaining, firstPage } = absorption
     let budget = this.#bounds.requestsMax / ABSORB_STEPS
-    while (budget > 0 && index.unread > 0) {
+    while (budget > 0 && index.unread > 0 && firstPage === 0) {
       this.#indexPages(index, index.unread - 1)
       budget -= (index.pages[index.unread] as Page).count
     }
@@ -224,8 +239,7 @@ export class RequestTable {
       readRequests(remaining[0] as Uint8Array, (client, sequence, answer) => {
         if (count++ < absorption.copied || budget-- <= 0) return
         absorption.copied++
-        // Both may come from one range that was split.
-        if (find(index, client, sequence) === undefined) this.#add(index, client, sequence, answer)
+        if ((find(index, client, sequence) ?? -1) < firstPage) this.#add(index, client, sequence, answer)
       })
       if (absorption.copied < count) break
       remaining.shift()
@@ -234,25 +248,43 @@ export class RequestTable {
     return remaining.length === 0
   }
 
-  #beginAbsorption(index: Index, records: Iterable<Pair>): Absorption {
+  #beginAbsorption(index: Index, records: Iterable<Pair>, keepsAll: boolean): Absorption {
     const [head, ...pages] = Array.from(records, ([, value]) => value)
     const { position, horizon, requests } = readHead(head)
+    const all = pages.map(pageRequests)
+    const skipped = keepsAll ? all.splice(0, this.#excessPages([...all, { requests }])) : []
     return {
       head: this.#head(index),
       position: Math.max(this.#position, position),
-      horizon: Math.max(this.#horizon, horizon),
-      remaining: [...pages.map((page) => pageRequests(page).requests), requests],
+      horizon: Math.max(this.#horizon, horizon, skipped.at(-1)?.last ?? 0),
+      keepsAll,
+      firstPage: keepsAll ? index.newest.number : 0,
+      remaining: [...all.map((page) => page.requests), requests],
       copied: 0,
       filled: [],
     }
+  }
+
+  /** How many of a mergee's oldest pages must go, so that the merged table has room for a full one of this range. */
+  #excessPages(pages: readonly { readonly requests: Uint8Array }[]): number {
+    const tables = limits.mergedRequestTablesMax - 1
+    let [count, bytes] = [0, 0]
+    return (
+      pages.findLastIndex(({ requests }) => {
+        readRequests(requests, () => count++)
+        bytes += requests.length
+        return count > tables * this.#bounds.requestsMax || bytes > tables * this.#bounds.bytesMax
+      }) + 1
+    )
   }
 
   /**
    * Adds the records of a mergee's table, within the merge's apply step.
    * @throws KvError Corrupt
    */
-  absorb(records: Iterable<Pair>): void {
-    while (this.#absorption?.remaining.length !== 0) this.prepareAbsorb(records)
+  absorb(records: Iterable<Pair>, keepsAll = false): void {
+    while (this.#absorption?.remaining.length !== 0) this.prepareAbsorb(records, keepsAll)
+    if (keepsAll && this.#ready().newest.count > 0) this.#close(this.#ready())
     const { position, horizon, filled } = this.#absorption
     this.#absorption = null
     this.#position = position
@@ -285,7 +317,9 @@ export class RequestTable {
     const { newest, newestRequests, pages } = index
     newest.last = this.#absorption?.position ?? this.#position
     const value = Buffer.allocUnsafeSlow(PAGE_HEAD + newestRequests.length)
-    value.writeUInt8(VERSION, 0)
+    newest.isAbsorbed = this.#absorption?.keepsAll === true
+    countAbsorbed(index, newest, 1)
+    value.writeUInt8(newest.isAbsorbed ? ABSORBED_PAGE_VERSION : VERSION, 0)
     value.writeDoubleLE(newest.last, 1)
     value.set(newestRequests.bytes, PAGE_HEAD)
     if (this.#absorption) this.#absorption.filled.push([pageKey(newest.number), value])
@@ -305,17 +339,24 @@ export class RequestTable {
 
   /** Evicts the oldest pages until the table is within its bounds. */
   #evict(index: Index): void {
-    const { requestsMax, bytesMax } = this.#bounds
-    while (index.count > requestsMax || index.bytes > bytesMax) {
+    while (this.#isOverBounds(index)) {
       const page = index.pages.shift()
       if (!page) return
       if (index.unread > 0) index.unread--
       if (index.generations.at(-1)?.newest === page) index.generations.pop()
       index.count -= page.count
       index.bytes -= page.bytes
+      countAbsorbed(index, page, -1)
       this.#horizon = Math.max(this.#horizon, page.last)
       this.#data.delete('local', pageKey(page.number))
     }
+  }
+
+  #isOverBounds({ count, bytes, absorbed }: Index): boolean {
+    const { requestsMax, bytesMax } = this.#bounds
+    const tables = limits.mergedRequestTablesMax
+    if (count - absorbed.count > requestsMax || bytes - absorbed.bytes > bytesMax) return true
+    return count > tables * requestsMax || bytes > tables * bytesMax
   }
 
   #firstAnswer(index: Index, page: number, id: RequestId): Uint8Array | KvError {
@@ -349,7 +390,9 @@ export class RequestTable {
       head: { bytes: HEAD, encode: () => this.#head(index) },
       count: pages.reduce((sum, { count }) => sum + count, 0),
       bytes: pages.reduce((sum, { bytes }) => sum + bytes, newest.bytes),
+      absorbed: { count: 0, bytes: 0 },
     }
+    for (const page of pages) countAbsorbed(index, page, 1)
     readRequests(requests, (client, sequence, answer) => {
       index.newestRequests.add(client, sequence, answer)
       remember(index, newest, client, sequence)
@@ -361,10 +404,10 @@ export class RequestTable {
   #pagesFrom(first: number, next: number): Page[] {
     return Array.from({ length: next - first }, (_, at) => {
       const number = first + at
-      const { last, requests } = pageRequests(this.#page(number))
+      const { last, requests, isAbsorbed } = pageRequests(this.#page(number))
       let count = 0
       readRequests(requests, () => count++)
-      return { number, last, count, bytes: requests.length }
+      return { number, last, count, bytes: requests.length, isAbsorbed }
     })
   }
 
@@ -423,6 +466,12 @@ function mayBeLater({ pages, newest }: Index, page: number, seen: number): boole
   return (pages[page - oldest.number] as Page).last > seen
 }
 
+function countAbsorbed({ absorbed }: Index, page: Page, sign: 1 | -1): void {
+  if (!page.isAbsorbed) return
+  absorbed.count += sign * page.count
+  absorbed.bytes += sign * page.bytes
+}
+
 function remember(index: Index, page: Page, client: ClientId, sequence: number): void {
   let [generation] = index.generations
   if (generation === undefined) {
@@ -452,7 +501,7 @@ export function emptyRequestTable(position: number): Pair {
   return [HEAD_KEY, head]
 }
 
-const emptyPage = (number: number): Page => ({ number, last: 0, count: 0, bytes: 0 })
+const emptyPage = (number: number): Page => ({ number, last: 0, count: 0, bytes: 0, isAbsorbed: false })
 
 function pageKey(number: number): Uint8Array {
   const key = Buffer.allocUnsafe(HEAD_KEY.length + 4)
@@ -474,14 +523,15 @@ function readHead(value: Uint8Array | undefined) {
 }
 
 function pageRequests(value: Uint8Array) {
-  const page = checked(value, PAGE_HEAD)
-  return { last: page.readDoubleLE(1), requests: page.subarray(PAGE_HEAD) }
+  const isAbsorbed = value[0] === ABSORBED_PAGE_VERSION
+  const page = checked(value, PAGE_HEAD, isAbsorbed ? ABSORBED_PAGE_VERSION : VERSION)
+  return { last: page.readDoubleLE(1), requests: page.subarray(PAGE_HEAD), isAbsorbed }
 }
 
-function checked(value: Uint8Array, bytesMin: number): Buffer {
+function checked(value: Uint8Array, bytesMin: number, version = VERSION): Buffer {
   const data = Buffer.from(value.buffer, value.byteOffset, value.length)
   if (data.length < bytesMin) throw new KvError('Corrupt', 'a deduplication table record is truncated')
-  if (data[0] === VERSION) return data
+  if (data[0] === version) return data
   throw otherFormat('a request table', data[0] as number, VERSION)
 }
 

@@ -1,5 +1,6 @@
 /** The replicated state machine: applies log entries to a range's keys, metadata and deduplication table. */
 import { assert, covers, fail, KvError, limits, type LogIndex, type RangeId } from '@base-kv/base/internal'
+import { featureLevels } from '@base-kv/landscape/internal'
 import { type Entry, EntryType } from '@base-kv/raft/internal'
 import type { Applied, FoundRange, Pair, RangeData, Storage } from '@base-kv/storage/internal'
 import { decodeCommands, RangeCommand } from '../log/command-batch.ts'
@@ -119,7 +120,7 @@ export class StateMachine {
    * @throws KvError Corrupt
    */
   prepareMerge({ right }: MergePlan): boolean {
-    return this.#readyRequests().prepareAbsorb(this.#mergee(right).records())
+    return this.#readyRequests().prepareAbsorb(this.#mergee(right).records(), this.#mergeKeepsRequests)
   }
 
   /**
@@ -158,7 +159,7 @@ export class StateMachine {
         if (split) rightRecords = this.service.divide(split.key)
         if (merge) {
           const { right } = merge
-          requests.absorb(this.#mergee(right).records())
+          requests.absorb(this.#mergee(right).records(), this.#mergeKeepsRequests)
           this.service.absorb(() => this.#storage.data.range(right))
         }
         if (merge) state = { ...state, floor: Math.max(state.floor, this.#mergee(merge.right).floor ?? 0) }
@@ -248,6 +249,10 @@ export class StateMachine {
     // The result is too large to keep. If the command wrote nothing, a retry can simply run it again.
     else if (this.service.wrote) requests.record(requestId, null)
     return answer
+  }
+
+  get #mergeKeepsRequests(): boolean {
+    return this.#readyState().level >= featureLevels.mergeKeepsRequests
   }
 
   #readyRequests(): RequestTable {
