@@ -24,6 +24,8 @@ export class Replicas {
   readonly #acknowledgements = new Acknowledgements()
   /** By range, index and term: an ID of the entry and all its predecessors. */
   readonly #chains = new Map<string, number>()
+  /** The keys of `#chains` that a recovery has yet to sync. No other store has seen them, and a second attempt logs a later time. */
+  readonly #unsyncedRecoveries = new Set<string>()
   /** By range and index: the term of the applied entry. */
   readonly #applied = new Map<RangeId, Map<number, number>>()
   /** By range and index: the digest of the applied state. */
@@ -49,6 +51,17 @@ export class Replicas {
     this.#acknowledgements.watchLog(storage)
     const { log } = storage
     const append = log.append.bind(log)
+    const renew = storage.renewReplica.bind(storage)
+    let renewed: string[] | null = null
+    storage.renewReplica = async (range, renewal) => {
+      const keys: string[] = (renewed = [])
+      const done = renew(range, renewal)
+      renewed = null
+      for (const key of keys) this.#unsyncedRecoveries.add(key)
+      const found = await done
+      for (const key of keys) this.#unsyncedRecoveries.delete(key)
+      return found
+    }
     log.append = (range, change, onDurable) => {
       const { entries = [] } = change
       append(range, change, onDurable)
@@ -62,7 +75,8 @@ export class Replicas {
       for (const { index, term, type, data } of entries) {
         chain = mixBytes(mix(mix(mix(chain, index), term), type), data)
         const key = `${range} ${index} ${term}`
-        const known = this.#chains.get(key)
+        const known = renewed && this.#unsyncedRecoveries.has(key) ? undefined : this.#chains.get(key)
+        renewed?.push(key)
         must(
           'log matching',
           known === undefined || known === chain,
