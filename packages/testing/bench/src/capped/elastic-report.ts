@@ -2,7 +2,14 @@
 import { columns, count, ratio, type Table } from '../report.ts'
 import { sum } from '../statistics.ts'
 import { capText } from './cpu-groups.ts'
-import { type ElasticResults, type ElasticRun, PERIOD_SECONDS, type Step, STEP_SECONDS } from './elastic-suite.ts'
+import {
+  type ElasticResults,
+  type ElasticRun,
+  layoutOf,
+  PERIOD_SECONDS,
+  type Step,
+  STEP_SECONDS,
+} from './elastic-suite.ts'
 
 const PERIOD_STEPS = PERIOD_SECONDS / STEP_SECONDS
 
@@ -13,7 +20,14 @@ function lowestPeriod(steps: readonly Step[]): readonly Step[] {
   return periods.sort((a, b) => rateOf(a) - rateOf(b))[0] ?? []
 }
 
-export function elasticTable({ offBefore, offAfter, three, growing, shrinking, grownNodes = 6 }: ElasticRun): Table {
+/** When the replicas were first seen in their final places. */
+function settledSeconds(steps: readonly Step[]): number {
+  const layouts = steps.map(layoutOf)
+  return STEP_SECONDS * (layouts.findLastIndex((layout) => layout !== '' && layout !== layouts.at(-1)) + 1)
+}
+
+export function elasticTable(run: ElasticRun): Table {
+  const { offBefore, offAfter, three, growing, doubled, shrinking, grownNodes = 6 } = run
   const before = three.slice(-PERIOD_STEPS)
   const again = shrinking.slice(-PERIOD_STEPS)
   const threeNodeRate = rateOf([...offBefore, ...before, ...again, ...offAfter])
@@ -29,9 +43,10 @@ export function elasticTable({ offBefore, offAfter, three, growing, shrinking, g
     row('Three nodes without balancers, first', offBefore),
     row('Three nodes', before),
     row('More nodes join: the slowest', lowestPeriod(growing)),
-    row(`${grownNodes} nodes, until ${growing.length * STEP_SECONDS} s`, growing.slice(-PERIOD_STEPS)),
+    row(`${grownNodes} nodes, which took ${settledSeconds(growing)} s to fill`, growing.slice(-PERIOD_STEPS)),
+    ...(doubled ? [row('The same with twice the clients', doubled.slice(-PERIOD_STEPS))] : []),
     row('They are removed: the slowest', lowestPeriod(shrinking)),
-    row(`Three nodes again, until ${shrinking.length * STEP_SECONDS} s`, again),
+    row(`Three nodes again, which took ${settledSeconds(shrinking)} s`, again),
     row('Three nodes without balancers, last', offAfter),
   ]
 }

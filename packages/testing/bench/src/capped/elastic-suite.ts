@@ -1,4 +1,4 @@
-/** `--suite elastic`: three capped nodes with default settings are saturated, more join, and those are removed again. */
+/** `--suite elastic`: three capped nodes with default settings are saturated, more join, the clients double for a while, and the new nodes are removed again. */
 import { randomBytes } from 'node:crypto'
 import { KvError } from '@base-kv/base/internal'
 import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
@@ -40,6 +40,8 @@ export interface ElasticRun {
   readonly offAfter: readonly Step[]
   readonly three: readonly Step[]
   readonly growing: readonly Step[]
+  /** With twice as many requests in flight, after the ranges have settled. Runs of release 0.6.0 lack it. */
+  readonly doubled?: readonly Step[]
   readonly shrinking: readonly Step[]
 }
 
@@ -94,18 +96,17 @@ export async function runElasticBench(
 
   const on = await startOurs(children, clone, { spare: grownNodes - 3, balances: true })
   await warmUp(on)
-  const measureOn = async (): Promise<Pick<ElasticRun, 'three' | 'growing' | 'shrinking'>> => {
+  const measureOn = async (): Promise<Pick<ElasticRun, 'three' | 'growing' | 'doubled' | 'shrinking'>> => {
     await using load = loadOn(on)
     const three = await follow('three nodes', on, load, after(THREE_NODES_SECONDS))
     const joined = on.startSpare()
     cap(joined)
     const usesJoined = ({ ranges }: Step): boolean => joined.some(({ name }) => ranges.flat().includes(name))
-    const growing = await follow(
-      'growing',
-      { ...on, nodes: [...on.nodes, ...joined] },
-      load,
-      settled(usesJoined, SETTLED_SECONDS),
-    )
+    const grown = { ...on, nodes: [...on.nodes, ...joined] }
+    const growing = await follow('growing', grown, load, settled(usesJoined, SETTLED_SECONDS))
+    load.setInFlight(2 * MIX.inFlight)
+    const doubled = await follow('twice the clients', grown, load, after(STEP_SECONDS + PERIOD_SECONDS))
+    load.setInFlight(MIX.inFlight)
     const [shrinking] = await Promise.all([
       follow(
         'shrinking',
@@ -115,7 +116,7 @@ export async function runElasticBench(
       ),
       decommission(on, joined),
     ])
-    return { three, growing, shrinking }
+    return { three, growing, doubled, shrinking }
   }
   const phases = await measureOn()
   const offAfter = await measureOff()
@@ -138,6 +139,9 @@ export async function runElasticBench(
   }
 }
 
+/** The voters of each range, whichever of them leads. */
+export const layoutOf = ({ ranges }: Step): string => ranges.map((voters) => voters.toSorted()).join(' ')
+
 type PhaseEnd = (steps: readonly Step[]) => boolean
 
 const after =
@@ -149,7 +153,7 @@ const settled =
   (isPlaced: (step: Step) => boolean, seconds: number): PhaseEnd =>
   (steps) => {
     const last = steps.slice(-seconds / STEP_SECONDS)
-    const layouts = new Set(last.map(({ ranges }) => ranges.map((voters) => voters.toSorted()).join(' ')))
+    const layouts = new Set(last.map(layoutOf))
     return after(PHASE_SECONDS_MAX)(steps) || (after(seconds)(last) && layouts.size === 1 && last.every(isPlaced))
   }
 

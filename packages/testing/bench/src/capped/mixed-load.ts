@@ -22,15 +22,25 @@ const PAUSE_AFTER_ERROR_MS = 50
 
 export class MixedLoad implements AsyncDisposable {
   readonly #client: KvClient
-  readonly #workers: readonly Promise<void>[]
+  readonly #keys: number
+  readonly #writeShare: number
+  readonly #workers: Promise<void>[] = []
+  #inFlight = 0
   #served = 0
   #errors = 0
-  #isStopped = false
 
   /** @param keys how many keys exist */
   constructor(endpoints: readonly string[], keys: number, { inFlight, writeShare }: Mix) {
     this.#client = openClient({ endpoints })
-    this.#workers = Array.from({ length: inFlight }, () => this.#work(keys, writeShare))
+    this.#keys = keys
+    this.#writeShare = writeShare
+    this.setInFlight(inFlight)
+  }
+
+  setInFlight(inFlight: number): void {
+    const before = this.#inFlight
+    this.#inFlight = inFlight
+    for (let worker = before; worker < inFlight; worker++) this.#workers.push(this.#work(worker))
   }
 
   /** Measures the next `seconds`. */
@@ -53,16 +63,16 @@ export class MixedLoad implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isStopped = true
+    this.#inFlight = 0
     await Promise.all(this.#workers)
     this.#client.close()
   }
 
-  async #work(keys: number, writeShare: number): Promise<void> {
-    while (!this.#isStopped) {
-      const key = keyOf(uniform(keys))
+  async #work(worker: number): Promise<void> {
+    while (worker < this.#inFlight) {
+      const key = keyOf(uniform(this.#keys))
       try {
-        if (Math.random() < writeShare) await this.#client.put(key, valueFor(key))
+        if (Math.random() < this.#writeShare) await this.#client.put(key, valueFor(key))
         else if (!isValueFor(key, await this.#client.get(key))) throw new Error('wrong value')
         this.#served++
       } catch {
