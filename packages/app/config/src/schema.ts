@@ -289,8 +289,7 @@ export const schema: readonly SettingSpec[] = [
     default: 8 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives replicas that move for balance or for a decommission. ' +
-      'Backups and consistency checks share it. An idle node copies at up to 128 MiB/s. ' +
-      'A CPU limit below one core lowers the default value in proportion.',
+      'Backups and consistency checks share it. An idle node copies at up to 128 MiB/s.',
     tradeOff: 'A higher rate fills a new node sooner, but slows requests meanwhile.',
   },
   {

@@ -34,6 +34,7 @@ export function statusOf(core: Core): RaftStatus {
     transferTarget: leading?.transfer?.target ?? (null as StoreId | null),
     asleep: core.hibernating,
     leaderLogStart: core.leaderLogStart as LogIndex,
+    termStart: leading?.termStart,
     progress,
   }
 }

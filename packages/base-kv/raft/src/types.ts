@@ -52,6 +52,19 @@ export interface SnapshotMeta {
   readonly term: Term
   /** The configuration in force at `index`, not the newest. */
   readonly config: Config
+  /**
+   * In an offer only. The leader's driver adds it, and the core passes it on to the receiver's driver.
+   * @internal
+   */
+  readonly delegation?: SnapshotDelegation
+}
+
+/** Lets the receiver of an offer pull the snapshot from a replica other than the leader. */
+export interface SnapshotDelegation {
+  /** A snapshot from such a replica must be at this index or newer. */
+  readonly indexMin: LogIndex
+  /** The replicas that can send it, the best first. They include the leader. */
+  readonly sources: readonly Member[]
 }
 
 export const MessageType = {
@@ -293,6 +306,11 @@ export interface RaftStatus {
   readonly asleep: boolean
   /** Follower only: first index of the leader's log as last reported, or 0. */
   readonly leaderLogStart: LogIndex
+  /**
+   * Leader only: the index of this term's first entry.
+   * @internal
+   */
+  readonly termStart?: number | undefined
   /** Leader only; empty otherwise. */
   readonly progress: readonly Progress[]
 }

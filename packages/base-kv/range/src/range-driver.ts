@@ -101,6 +101,7 @@ export class RangeDriver {
     this.#parts.lag.tick(now)
     context.proposals.expire(now, context.options.raft.electionTimeoutMs)
     this.snapshots.expire(now)
+    this.#parts.offers.tick()
     this.#compactLog(now)
     if (context.isLeader) {
       this.#parts.cycle.updatePipelineDepth()
@@ -169,7 +170,7 @@ export class RangeDriver {
     const { outgoing, isPulling } = this.snapshots
     if (!machine.data || isPulling) return
     outgoing.expire(0)
-    const pins = which === 'all' ? [] : [outgoing.oldestIndex, outgoing.oldestSentIndex]
+    const pins = which === 'all' ? [] : [this.snapshots.pulledIndex, this.snapshots.sentIndex]
     const first = storage.log.snapshot(id).index
     // The range's own share stays, for followers that are only a moment behind.
     const retainedUpTo = first + Math.ceil(((raft.lastIndex - first) * this.retainedBytes) / storage.log.bytes(id))
@@ -306,7 +307,7 @@ export class RangeDriver {
       !merge.underWay &&
       !this.check.underWay &&
       !this.snapshots.isPulling &&
-      this.snapshots.outgoing.count === 0
+      !this.snapshots.isSending
     )
   }
 
@@ -361,7 +362,7 @@ export class RangeDriver {
   #compactLog(nowMs: number): void {
     const { id, options, raft, storage, machine, dataBytes } = this.#context
     if (!machine.data || this.snapshots.isPulling) return
-    const { oldestIndex: pulledIndex, oldestSentIndex: sentIndex } = this.snapshots.outgoing
+    const { pulledIndex, sentIndex } = this.snapshots
     compactLog(id, options.compaction, { raft, storage, nowMs, dataBytes, pulledIndex, sentIndex })
   }
 }

@@ -12,6 +12,7 @@ import type { MergePlan } from './merge/merge-apply.ts'
 import type { MergeMessage } from './merge/merge-message.ts'
 import type { ReplicatedState } from './range-state.ts'
 import type { ReplicaCounters } from './replica-counters.ts'
+import type { SendReport } from './snapshot/remote-sends.ts'
 import type { SnapshotRequest, SnapshotStream } from './snapshot/snapshot-transfer.ts'
 
 /**
@@ -91,7 +92,21 @@ interface SplitMergeHost<R> {
   absorbed(left: R, right: RangeId): void
 }
 
+/** A replica that could send a snapshot. */
+export interface SourceCandidate {
+  readonly member: Member
+  /** Whether it is a learner that the membership change in progress will promote. */
+  readonly isJoining: boolean
+}
+
 interface SnapshotHost<R> {
+  /**
+   * On the leader: the candidates that are fit to send a snapshot to `receiver`, the best first. The leader always is.
+   * @internal
+   */
+  rankSources?(range: R, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[]
+  /** @internal */
+  reportSends?(range: RangeId, leader: StoreId, report: SendReport): void
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
   /**
    * Whether the range's log is so long that the store will soon drop the entries that a new replica needs.

@@ -8,6 +8,7 @@ import { Membership } from './membership/membership.ts'
 import { MergeCoordinator } from './merge/merge-coordinator.ts'
 import { ReadPath } from './read/read-path.ts'
 import { ReplicaSnapshots } from './snapshot/replica-snapshots.ts'
+import { SnapshotOffers } from './snapshot/snapshot-offers.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import { ReplicaLag } from './replica-lag.ts'
 import { StallWatch } from './stall-watch.ts'
@@ -22,9 +23,10 @@ export function createParts(context: ReplicaContext) {
   const stall = new StallWatch(context)
   const applier = new Applier(context, check, stall)
   const snapshots = new ReplicaSnapshots(context, { applier, reads })
-  const cycle = new ReadyCycle(context, { leadership, reads, applier, snapshotIn: snapshots.incoming })
-  const merge = new MergeCoordinator(context)
   const lag = new ReplicaLag(context)
+  const offers = new SnapshotOffers(context, lag)
+  const cycle = new ReadyCycle(context, { leadership, reads, applier, offers, snapshotIn: snapshots.incoming })
+  const merge = new MergeCoordinator(context)
   const membership = new Membership(context, { merge, reads, waiters, lag, snapshots })
-  return { leadership, waiters, reads, check, snapshots, cycle, merge, lag, stall, membership }
+  return { leadership, waiters, reads, check, snapshots, offers, cycle, merge, lag, stall, membership }
 }

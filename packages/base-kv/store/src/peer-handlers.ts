@@ -3,7 +3,7 @@ import type { StoreParts } from './store-parts.ts'
 import type { PeerHandlers } from './transport/peer-messages.ts'
 
 export function createPeerHandlers(parts: StoreParts): PeerHandlers {
-  const { gc, fence, merges, checks, levels, leaderChecks, followerReads, space, heartbeats } = parts
+  const { gc, fence, merges, checks, levels, leaderChecks, followerReads, space, heartbeats, sources } = parts
   return {
     removalQuery: (from, message) => gc.onQuery(from, message),
     removalNotice: (_from, message) => gc.onRemoved(message),
@@ -20,5 +20,7 @@ export function createPeerHandlers(parts: StoreParts): PeerHandlers {
     spaceNotice: (from, message) => space.onNotice(from, message),
     heartbeats: (from, message) => heartbeats.onRequest(from, message),
     heartbeatsReply: (from, message) => heartbeats.onReply(from, message),
+    sendReport: (from, message) => sources.onReport(from, message),
+    sendAdvice: (from, message) => sources.onAdvice(from, message),
   }
 }

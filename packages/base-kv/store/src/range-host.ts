@@ -13,8 +13,10 @@ import type {
   ReplicaCounters,
   ReplicaReport,
   ReplicatedState,
+  SendReport,
   SnapshotRequest,
   SnapshotStream,
+  SourceCandidate,
   CycleTime,
 } from '@base-kv/range/internal'
 import type { FoundRange, Storage } from '@base-kv/storage/internal'
@@ -136,6 +138,14 @@ export class RangeHost implements RangeDeps {
       const paced = snapshotPace.take(bytes, isUrgent)
       return pacer.isActive ? paced.then(() => pacer.admitSnapshot(bytes)) : paced
     })
+  }
+
+  rankSources(range: Range, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[] {
+    return this.#parts.sources.rank(range, receiver, candidates)
+  }
+
+  reportSends(range: RangeId, leader: StoreId, report: SendReport): void {
+    this.#parts.sources.report(range, leader, report)
   }
 
   isLogNearLimit(range: RangeId): boolean {

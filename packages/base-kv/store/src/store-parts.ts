@@ -17,6 +17,7 @@ import { ReplicaGc } from './replicas/replica-gc.ts'
 import { ReplicaRegistry } from './replicas/replica-registry.ts'
 import { SpaceGuard } from './replicas/space-guard.ts'
 import { StoreHeartbeats } from './scheduler/store-heartbeats.ts'
+import { SnapshotSources } from './snapshot/snapshot-sources.ts'
 import type { StoreContext } from './store-context.ts'
 
 export type StoreParts = Readonly<ReturnType<typeof createParts>>
@@ -40,7 +41,9 @@ export function createParts(context: StoreContext, createHost: () => RangeDeps) 
   const successors = new Successors(context, space, pacer)
   const sizes = new RangeSizes(context.deps)
   const retention = new LogRetention(context, (range) => sizes.of(range).dataSize)
+  const sources = new SnapshotSources(context)
   return {
+    sources,
     sizes,
     retention,
     successors,

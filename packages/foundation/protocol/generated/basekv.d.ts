@@ -1609,6 +1609,12 @@ export namespace basekv {
             /** RaftSnapshot config. */
             config: Uint8Array;
 
+            /** RaftSnapshot sources. */
+            sources: basekv.v1.SnapshotSource.$Properties[];
+
+            /** RaftSnapshot sourceIndexMin. */
+            sourceIndexMin: number;
+
             /**
              * Encodes the specified RaftSnapshot message. Does not implicitly {@link basekv.v1.RaftSnapshot.verify|verify} messages.
              * @param message RaftSnapshot message or plain object to encode
@@ -1642,12 +1648,81 @@ export namespace basekv {
                 /** RaftSnapshot config */
                 config?: (Uint8Array|null);
 
+                /** RaftSnapshot sources */
+                sources?: (basekv.v1.SnapshotSource.$Properties[]|null);
+
+                /** RaftSnapshot sourceIndexMin */
+                sourceIndexMin?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RaftSnapshot. */
             type $Shape = basekv.v1.RaftSnapshot.$Properties;
+        }
+
+        /**
+         * Properties of a SnapshotSource.
+         * @deprecated Use basekv.v1.SnapshotSource.$Properties instead.
+         */
+        interface ISnapshotSource extends basekv.v1.SnapshotSource.$Properties {
+        }
+
+        /** Represents a SnapshotSource. */
+        class SnapshotSource {
+
+            /**
+             * Constructs a new SnapshotSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SnapshotSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SnapshotSource store. */
+            store: Uint8Array;
+
+            /** SnapshotSource replica. */
+            replica: number;
+
+            /**
+             * Encodes the specified SnapshotSource message. Does not implicitly {@link basekv.v1.SnapshotSource.verify|verify} messages.
+             * @param message SnapshotSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SnapshotSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SnapshotSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SnapshotSource & basekv.v1.SnapshotSource.$Shape} SnapshotSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SnapshotSource & basekv.v1.SnapshotSource.$Shape;
+        }
+
+        namespace SnapshotSource {
+
+            /** Properties of a SnapshotSource. */
+            interface $Properties {
+
+                /** SnapshotSource store */
+                store?: (Uint8Array|null);
+
+                /** SnapshotSource replica */
+                replica?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SnapshotSource. */
+            type $Shape = basekv.v1.SnapshotSource.$Properties;
         }
 
         /**

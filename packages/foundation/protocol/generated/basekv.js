@@ -2578,6 +2578,7 @@ export const basekv = $root.basekv = (() => {
         v1.RaftSnapshot = (function() {
 
             const RaftSnapshot = function (properties) {
+                this.sources = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2587,6 +2588,8 @@ export const basekv = $root.basekv = (() => {
             RaftSnapshot.prototype.index = 0;
             RaftSnapshot.prototype.term = 0;
             RaftSnapshot.prototype.config = $util.newBuffer([]);
+            RaftSnapshot.prototype.sources = $util.emptyArray;
+            RaftSnapshot.prototype.sourceIndexMin = 0;
 
             RaftSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2601,6 +2604,11 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(16).uint64(message.term);
                 if (message.config != null && $Object.hasOwnProperty.call(message, "config") && message.config.length)
                     writer.uint32(26).bytes(message.config);
+                if (message.sources != null && message.sources.length)
+                    for (let i = 0; i < message.sources.length; ++i)
+                        $root.basekv.v1.SnapshotSource.encode(message.sources[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.sourceIndexMin != null && $Object.hasOwnProperty.call(message, "sourceIndexMin") && (typeof message.sourceIndexMin === "object" ? message.sourceIndexMin.low || message.sourceIndexMin.high : message.sourceIndexMin !== 0))
+                    writer.uint32(40).uint64(message.sourceIndexMin);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2661,6 +2669,23 @@ export const basekv = $root.basekv = (() => {
                                 delete message.config;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.sources && message.sources.length))
+                                message.sources = [];
+                            message.sources.push($root.basekv.v1.SnapshotSource.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.sourceIndexMin = value;
+                            else
+                                delete message.sourceIndexMin;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2679,6 +2704,100 @@ export const basekv = $root.basekv = (() => {
             };
 
             return RaftSnapshot;
+        })();
+
+        v1.SnapshotSource = (function() {
+
+            const SnapshotSource = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SnapshotSource.prototype.store = $util.newBuffer([]);
+            SnapshotSource.prototype.replica = 0;
+
+            SnapshotSource.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.store != null && $Object.hasOwnProperty.call(message, "store") && message.store.length)
+                    writer.uint32(10).bytes(message.store);
+                if (message.replica != null && $Object.hasOwnProperty.call(message, "replica") && (typeof message.replica === "object" ? message.replica.low || message.replica.high : message.replica !== 0))
+                    writer.uint32(16).uint64(message.replica);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SnapshotSource.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.SnapshotSource();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.store = value;
+                            else
+                                delete message.store;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = toNumber(reader.uint64())) === "object" ? value.low || value.high : value !== 0)
+                                message.replica = value;
+                            else
+                                delete message.replica;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SnapshotSource;
         })();
 
         v1.ForwardRequest = (function() {

@@ -11,6 +11,7 @@ import { encodeCommands, isControlEntry } from '../log/command-batch.ts'
 import type { Leadership } from './leadership.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { SnapshotIn } from '../snapshot/snapshot-in.ts'
+import type { SnapshotOffers } from '../snapshot/snapshot-offers.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import { extraEntries } from '../write/pipeline-depth.ts'
 
@@ -18,6 +19,7 @@ interface CycleParts {
   readonly leadership: Leadership
   readonly reads: ReadPath
   readonly applier: Applier
+  readonly offers: SnapshotOffers
   readonly snapshotIn: SnapshotIn
 }
 
@@ -119,12 +121,12 @@ export class ReadyCycle implements Writes {
   }
 
   #handle(ready: Ready): void {
-    const { applier, leadership, reads, snapshotIn } = this.#parts
+    const { applier, leadership, reads, offers, snapshotIn } = this.#parts
     if (ready.statusChanged) {
       leadership.notice()
       this.#context.descriptorChanged()
     }
-    if (ready.messages.length > 0) this.#context.host.send(this.#context.id, ready.messages)
+    if (ready.messages.length > 0) this.#context.host.send(this.#context.id, offers.complete(ready.messages))
     if (ready.persistId !== 0 || ready.messagesAfterPersist.length > 0) this.#persist(ready)
     if (ready.committed.length > 0) applier.queue.push(ready.committed)
     if (ready.pullSnapshot) snapshotIn.begin(ready.pullSnapshot.from, ready.pullSnapshot.snapshot)

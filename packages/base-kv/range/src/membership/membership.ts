@@ -203,7 +203,7 @@ export class Membership {
       await changeReplicas(
         {
           dataBytes: this.#context.dataBytes,
-          sendProgress: () => this.#parts.snapshots.outgoing.progress,
+          sendProgress: () => this.#parts.snapshots.sendProgress,
           status: () => this.#context.status(),
           changeMembers: (next) => {
             if (this.#parts.merge.underWay) return { ok: false, reason: 'changeUnderWay' }

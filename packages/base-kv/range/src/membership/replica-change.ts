@@ -20,7 +20,7 @@ export interface ReplicaChangeHost {
   /** The size of the range, which sets how long the change may make no progress. */
   readonly dataBytes?: number
   /**
-   * The progress of the snapshots that this replica sends.
+   * The progress of the range's snapshots, whichever replica sends them.
    * @internal
    */
   sendProgress?(): SendProgress

@@ -1,6 +1,6 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
-import { type Boundary, KvError, type Log, shortRangeId } from '@base-kv/base/internal'
-import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
+import { type Boundary, KvError, type Log, type LogIndex, shortRangeId, type StoreId } from '@base-kv/base/internal'
+import type { Member, RaftStatus, SnapshotMeta } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Applier } from '../apply/applier.ts'
 import { commitReshapes } from '../change/logged-reshapes.ts'
@@ -9,16 +9,24 @@ import type { ReplicatedState } from '../range-state.ts'
 import type { ReadPath } from '../read/read-path.ts'
 import type { ReplicaContext } from '../replica-context.ts'
 import type { Install } from '../replica-host.ts'
+import { RemoteSends, type SendAdvice, type SendReport } from './remote-sends.ts'
 import { SnapshotIn, type SnapshotInHost } from './snapshot-in.ts'
+import { isDelegating } from './snapshot-offers.ts'
 import type { LoadedSnapshot, SnapshotPart, SnapshotRequest, SnapshotStream } from './snapshot-transfer.ts'
-import { SnapshotsOut } from './snapshots-out.ts'
+import { type SendProgress, SnapshotsOut } from './snapshots-out.ts'
+
+const NO_ADVICE: SendAdvice = { isUrgent: false, mayBeResumed: true }
 
 export class ReplicaSnapshots {
   readonly incoming: SnapshotIn
   readonly outgoing: SnapshotsOut
   readonly #context: ReplicaContext
   readonly #reads: ReadPath
-  #wasShortOfVoters = false
+  readonly #remote = new RemoteSends()
+  /** What the leader last said about this replica's snapshots, or what this replica knew when it led. */
+  #advice: SendAdvice = NO_ADVICE
+  /** When the next report to the leader is due; null if the last one said that nothing is being sent. */
+  #reportDueMs: number | null = null
 
   constructor(context: ReplicaContext, { applier, reads }: { readonly applier: Applier; readonly reads: ReadPath }) {
     this.#context = context
@@ -29,6 +37,7 @@ export class ReplicaSnapshots {
       host,
       nowMs: () => context.nowMs(),
       pace: (bytes) => reading.pace(bytes, this.isUrgent),
+      opened: () => this.#report(),
     })
   }
 
@@ -71,19 +80,53 @@ export class ReplicaSnapshots {
    * @internal
    */
   get isUrgent(): boolean {
-    const { id, closed, isLeader, host } = this.#context
-    if (closed) return false
-    // A former leader finishes its snapshots, but no longer knows the state of the voters.
-    if (isLeader) this.#wasShortOfVoters = this.#isShortOfVoters()
-    return this.#wasShortOfVoters || host.isLogNearLimit?.(id) === true
+    const { id, closed, host } = this.#context
+    return !closed && (this.#currentAdvice().isUrgent || host.isLogNearLimit?.(id) === true)
   }
 
-  #isShortOfVoters(): boolean {
-    const { config, progress } = this.#context.status()
-    const { target, host, aliveMs } = this.#context
-    if ((target?.voters.length ?? 0) > config.voters.length) return true
-    if (config.voters.some((voter) => host.stalledVoter?.([voter]) ?? host.voterLowOnSpace([voter]))) return true
-    return progress.some(({ voter, state, silentMs }) => voter && (state !== 'replicate' || silentMs > aliveMs))
+  /**
+   * Whether this replica needs ticks for its outgoing snapshots.
+   * @internal
+   */
+  get isSending(): boolean {
+    return this.outgoing.count > 0 || this.#reportDueMs !== null
+  }
+
+  /**
+   * The lowest index of a snapshot that is being sent, here or as reported to this leader. The log after it must be kept.
+   * @internal
+   */
+  get pulledIndex(): LogIndex | null {
+    return this.#remote.oldest('oldestIndex', this.outgoing.oldestIndex)
+  }
+
+  /**
+   * The same for the snapshots that their receivers may still be installing.
+   * @internal
+   */
+  get sentIndex(): LogIndex | null {
+    return this.#remote.oldest('oldestSentIndex', this.outgoing.oldestSentIndex)
+  }
+
+  /** @internal */
+  get sendProgress(): SendProgress {
+    const [own, remote] = [this.outgoing.progress, this.#remote.progress]
+    return { begun: own.begun + remote.begun, atMs: Math.max(own.atMs, remote.atMs) }
+  }
+
+  /**
+   * @returns null if this replica does not lead
+   * @internal
+   */
+  onReport(from: StoreId, report: SendReport): SendAdvice | null {
+    if (!this.#context.isLeader) return null
+    this.#remote.add(from, report, this.#context.nowMs())
+    return this.#currentAdvice()
+  }
+
+  /** @internal */
+  onAdvice(from: StoreId, advice: SendAdvice): void {
+    if (from === this.#context.leader && this.isSending) this.#advice = advice
   }
 
   /** Whether a snapshot is being received or installed. */
@@ -101,22 +144,51 @@ export class ReplicaSnapshots {
    * too long or no member can resume it.
    */
   expire(nowMs: number): void {
-    const { id, storage, options } = this.#context
-    if (this.outgoing.count > 0) {
-      const keepsIdle = storage.log.bytes(id) < logBytesMaxOf(this.#context.dataBytes) && this.#mayBeResumed()
-      this.outgoing.expire(keepsIdle ? options.compaction.patienceMs : 0)
-    }
+    if (this.outgoing.count > 0)
+      this.outgoing.expire(this.#mayBeResumed() ? this.#context.options.compaction.patienceMs : 0)
+    if (this.#reportDueMs !== null && nowMs >= this.#reportDueMs) this.#report()
+    this.#remote.expire(nowMs)
     this.incoming.giveUpWhenStalled(nowMs, this.#context.leader)
   }
 
-  /** Members pull only from the leader, and only while its log cannot serve them. */
   #mayBeResumed(): boolean {
-    const { isLeader, leader } = this.#context
+    const { id, storage, dataBytes, isLeader, leader, state } = this.#context
+    if (storage.log.bytes(id) >= logBytesMaxOf(dataBytes)) return false
     // Without a leader, this replica may be elected again.
-    if (!isLeader) return leader === null
-    const { progress, snapshotIndex } = this.#context.status()
-    return progress.some(({ state, match }) => state === 'snapshot' || match < snapshotIndex)
+    if (leader === null) return true
+    return (isLeader || isDelegating(state)) && this.#currentAdvice().mayBeResumed
   }
+
+  #currentAdvice(): SendAdvice {
+    const { id, isLeader, host } = this.#context
+    if (!isLeader) return this.#advice
+    const status = this.#context.status()
+    return (this.#advice = {
+      isUrgent: isShortOfVoters(this.#context, status) || host.isLogNearLimit?.(id) === true,
+      // Members pull only while the leader's log cannot serve them.
+      mayBeResumed: status.progress.some(({ state, match }) => state === 'snapshot' || match < status.snapshotIndex),
+    })
+  }
+
+  /** Tells the leader what this replica is sending. The last report says that it has finished. */
+  #report(): void {
+    const { id, isLeader, leader, state, host, options } = this.#context
+    const { oldestIndex, oldestSentIndex, progress } = this.outgoing
+    const nowMs = this.#context.nowMs()
+    const isOver = oldestIndex === null && oldestSentIndex === null
+    this.#reportDueMs = isOver ? null : nowMs + options.raft.electionTimeoutMs
+    if (isOver) this.#advice = NO_ADVICE
+    if (isLeader || leader === null || !isDelegating(state)) return
+    const stalledMs = Math.min(nowMs - progress.atMs, Number.MAX_SAFE_INTEGER)
+    host.reportSends?.(id, leader, { oldestIndex, oldestSentIndex, begun: progress.begun, stalledMs })
+  }
+}
+
+/** On the leader: whether the range is gaining a voter, or has one that does not work. */
+function isShortOfVoters({ target, host, aliveMs }: ReplicaContext, { config, progress }: RaftStatus): boolean {
+  if ((target?.voters.length ?? 0) > config.voters.length) return true
+  if (config.voters.some((voter) => host.stalledVoter?.([voter]) ?? host.voterLowOnSpace([voter]))) return true
+  return progress.some(({ voter, state, silentMs }) => voter && (state !== 'replicate' || silentMs > aliveMs))
 }
 
 class SnapshotInstaller implements SnapshotInHost {

@@ -18,12 +18,13 @@ import {
   type StoreId,
 } from '@base-kv/base/internal'
 import type { RangeStatistics } from '@base-kv/landscape/internal'
-import type { Member, SnapshotMeta } from '@base-kv/raft/internal'
+import { type Member, sameMember, type SnapshotMeta } from '@base-kv/raft/internal'
 import { type SnapshotLoad, type Storage, unknownProvenance } from '@base-kv/storage/internal'
 import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import { PullProgress } from './pull-progress.ts'
+import { SenderChoice } from './sender-choice.ts'
 import type {
   LoadedSnapshot,
   SnapshotHead,
@@ -36,7 +37,7 @@ import type {
 /** A pull is aborted if the sender is silent for this long. */
 const STALLED_MS = 30_000
 /**
- * The same for a sender that no longer leads and has sent no data in this pull, counted across retries. The new leader may do
+ * The same for a sender that does not lead and has sent no data of this snapshot, counted across retries. The leader may do
  * better, and must get its chance before it gives way itself (stuck-leader.ts in the Raft core).
  */
 const FORMER_LEADER_STALLED_MS = 10_000
@@ -68,6 +69,12 @@ export interface SnapshotInHost {
 }
 
 interface Pull {
+  readonly from: Member
+  /** Whether `from` is not the leader that made the offer. */
+  readonly isDelegated: boolean
+  readonly beganMs: number
+  /** Whether a header has arrived. */
+  isAnswered: boolean
   readonly ended: Promise<void>
   /** Ends the wait for the next part. */
   stopWaiting: (failure: KvError) => void
@@ -77,13 +84,14 @@ interface Pull {
   isDiscarded: boolean
   /** When the wait for the sender began; null while waiting for the local disk. */
   waitingSinceMs: number | null
-  /** Whether `STALLED_MS` applies even if the sender no longer leads. */
+  /** Whether `STALLED_MS` applies even if the sender does not lead. */
   isPatient: boolean
 }
 
 export class SnapshotIn {
   readonly #range: RangeId
   readonly #host: SnapshotInHost
+  readonly #choice = new SenderChoice()
   #pull: Pull | null = null
   #closed = false
   /** A snapshot of this range was too large for a low disk, so none is requested while the disk is low. */
@@ -121,13 +129,20 @@ export class SnapshotIn {
     return (this.#pull && this.#progress?.statistics(this.#host.nowMs())) ?? {}
   }
 
-  begin(from: Member, offered: SnapshotMeta): void {
+  begin(leader: Member, offered: SnapshotMeta): void {
     assert(!this.#pull, 'one snapshot at a time')
+    const beganMs = this.#host.nowMs()
+    const from = this.#choice.choose(leader, offered.delegation?.sources ?? [], this.#interrupted?.from, beganMs)
+    const isDelegated = !sameMember(from, leader)
     const isNewSender = this.#sender?.store !== from.store
     if (isNewSender) this.#progressed(from)
     // Deferred, so that it never runs inside the Ready cycle that requested it.
-    const ended = Promise.resolve().then(() => this.#run(pull, from, offered))
+    const ended = Promise.resolve().then(() => this.#run(pull, offered))
     const pull: Pull = {
+      from,
+      isDelegated,
+      beganMs,
+      isAnswered: false,
       ended,
       stopWaiting: () => {},
       giveUp: (failure) => {
@@ -137,7 +152,7 @@ export class SnapshotIn {
       failure: null,
       isDiscarded: false,
       waitingSinceMs: null,
-      isPatient: isNewSender && this.#hasStalled,
+      isPatient: isDelegated ? this.#resumeFor(from) !== null : isNewSender && this.#hasStalled,
     }
     this.#pull = pull
   }
@@ -172,25 +187,28 @@ export class SnapshotIn {
     await this.#pull?.ended
   }
 
-  async #run(pull: Pull, from: Member, offered: SnapshotMeta): Promise<void> {
+  async #run(pull: Pull, offered: SnapshotMeta): Promise<void> {
     const { index } = offered
     const { storage, log } = this.#host
     try {
       // A snapshot is a second copy until it is installed, and a full disk stops the whole store.
       if (storage.space.low && (this.#isLarge || !hasReserve(storage.space))) return this.#host.failed()
       const isRefused = this.#postponed?.index === index && !this.#mayInstall(index, this.#postponed.boundary)
-      const loaded = isRefused ? null : await this.#pullFrom(pull, from, index)
+      const loaded = isRefused ? null : await this.#pullFrom(pull, offered)
       if (this.#closed) return
       if (!loaded) return this.#host.postponed(offered)
       this.#sender = null
       this.#hasStalled = false
+      this.#choice.succeeded()
       this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
       const kept = this.#interrupted !== null
-      log.warn('could not pull a snapshot', { range: this.#range, from: from.store, error: thrown.message, kept })
+      if (pull.isDelegated && !pull.isAnswered) this.#choice.unanswered(pull.beganMs)
+      else if (pull.isDelegated && !kept) this.#choice.abandoned()
+      log.warn('could not pull a snapshot', { range: this.#range, from: pull.from.store, error: thrown.message, kept })
       this.#host.failed()
     } finally {
       this.installing = false
@@ -207,10 +225,11 @@ export class SnapshotIn {
   }
 
   /** @returns null if the snapshot is postponed */
-  async #pullFrom(pull: Pull, from: Member, indexMin: LogIndex): Promise<LoadedSnapshot | null> {
+  async #pullFrom(pull: Pull, { index, delegation }: SnapshotMeta): Promise<LoadedSnapshot | null> {
     const { log } = this.#host
-    const before = this.#interrupted
-    const resume = before?.from.store === from.store && before.from.replica === from.replica ? before.resume : null
+    const { from, isDelegated } = pull
+    const resume = this.#resumeFor(from)
+    const indexMin = isDelegated && delegation && delegation.indexMin > index ? delegation.indexMin : index
     log.info('pulling a snapshot', { range: this.#range, from: from.store, index: indexMin, resumes: resume !== null })
     killPoint('snapshot.pull')
     const parts = this.#host.pull(from, { indexMin, resume })[Symbol.asyncIterator]()
@@ -218,14 +237,22 @@ export class SnapshotIn {
       const head = await this.#next(pull, parts)
       if (!head || !('snapshot' in head)) throw new KvError('Corrupt', 'the snapshot header is missing')
       this.#interrupted = null
-      const state = checkHead(head, indexMin)
-      if (!this.#mayInstall(indexMin, state.boundary)) return null
+      pull.isAnswered = true
+      if (isDelegated && resume && !head.resumed) throw new KvError('TryLater', 'the sender cannot resume the snapshot')
+      // A snapshot that is resumed met the offer under which it began. The leader's log must still continue it.
+      const state = checkHead(head, head.resumed ? index : indexMin)
+      if (isDelegated) this.#choice.succeeded()
+      if (!this.#mayInstall(index, state.boundary)) return null
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
       await this.#load(pull, parts, load, { from, view: head.view, freesSpace: this.#host.freesSpace(state) })
       return await this.#install(head, state, load)
     } finally {
       void parts.return?.().catch(() => {})
     }
+  }
+
+  #resumeFor(from: Member): SnapshotResume | null {
+    return this.#interrupted && sameMember(this.#interrupted.from, from) ? this.#interrupted.resume : null
   }
 
   async #beginLoad({ snapshot, view, resumed }: SnapshotHead, resume: SnapshotResume | null): Promise<SnapshotLoad> {

@@ -1,6 +1,6 @@
 /**
- * Snapshots are pulled: the leader offers an index, the follower requests it or a later one, and the leader streams a
- * read view of its applied state. The transport verifies the chunks, and snapshot-in.ts installs them.
+ * Snapshots are pulled: the leader offers an index, the follower requests it or a later one, and the leader or another
+ * replica streams a read view of its applied state. The transport verifies the chunks, and snapshot-in.ts installs them.
  */
 import { keyAfter, limits, type LogIndex } from '@base-kv/base/internal'
 import type { SnapshotMeta } from '@base-kv/raft/internal'

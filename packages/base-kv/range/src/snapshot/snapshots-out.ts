@@ -44,6 +44,11 @@ export interface SnapshotsOutHost {
   nowMs(): number
   /** The throttle shared by all snapshots. */
   readonly pace: Pace
+  /**
+   * A view has been opened.
+   * @internal
+   */
+  opened?(): void
 }
 
 interface Reader {
@@ -52,7 +57,7 @@ interface Reader {
   failure: KvError | null
 }
 
-const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
+export const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
   indexes.length === 0 ? null : indexes.reduce((one, other) => (other < one ? other : one))
 
 interface Open extends SnapshotSource {
@@ -195,6 +200,7 @@ export class SnapshotsOut {
       idleSinceMs: nowMs,
     }
     this.#open.set(open.id, open)
+    this.#host.opened?.()
     return open
   }
 

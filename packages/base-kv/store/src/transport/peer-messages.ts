@@ -17,7 +17,7 @@ interface Field<Value> {
 }
 
 const integer = <Value extends number = number>(
-  slot: 'fromReplica' | 'toReplica' | 'index' | 'hintIndex' | 'round',
+  slot: 'fromReplica' | 'toReplica' | 'index' | 'hintIndex' | 'commit' | 'round',
 ): Field<Value> => ({
   write: (wire, value) => void (wire[slot] = value),
   read: (wire) => (Number.isSafeInteger(wire[slot]) && wire[slot] >= 0 ? (wire[slot] as Value) : undefined),
@@ -72,6 +72,18 @@ const table = {
     type: 147,
     fields: { records: body, syncMs: integer('hintIndex'), writeLimit: integer('index'), writers: integer('round') },
   },
+  // Between a replica that sends snapshots and its leader. An index of 0 means none, and a flag is 0 or 1.
+  sendReport: {
+    type: 150,
+    fields: {
+      range,
+      oldestIndex: integer('index'),
+      oldestSentIndex: integer('hintIndex'),
+      begun: integer('round'),
+      stalledMs: integer('commit'),
+    },
+  },
+  sendAdvice: { type: 151, fields: { range, isUrgent: integer('index'), mayBeResumed: integer('round') } },
 } as const satisfies Record<string, Row>
 
 export type PeerMessageName = keyof typeof table

@@ -10,7 +10,7 @@ import {
   MessageType,
   type SnapshotMeta,
 } from '@base-kv/raft/internal'
-import { rangeOf, storeOf, wireRange, wireStore } from './wire-ids.ts'
+import { ID_BYTES, rangeOf, storeOf, wireRange, wireStore } from './wire-ids.ts'
 
 export { wireRange, wireStore }
 
@@ -65,16 +65,25 @@ function raftToWire({ range, message }: OutgoingRaft): WireMessage {
   }
 }
 
-export const snapshotToWire = (snapshot: SnapshotMeta): v1.RaftSnapshot.$Properties => ({
+export const snapshotToWire = ({ delegation, ...snapshot }: SnapshotMeta): v1.RaftSnapshot.$Properties => ({
   index: snapshot.index,
   term: snapshot.term,
   config: encodeConfig(snapshot.config),
+  ...(delegation && {
+    sources: delegation.sources.map(({ store, replica }) => ({ store: wireStore(store), replica })),
+    sourceIndexMin: delegation.indexMin,
+  }),
 })
 
 export function snapshotFromWire(wire: v1.RaftSnapshot.$Properties): SnapshotMeta | undefined {
   const config = wire.config && decodeConfig(wire.config)
   if (!config) return undefined
-  return { index: logIndex(wire.index ?? 0), term: term(wire.term ?? 0), config }
+  const snapshot = { index: logIndex(wire.index ?? 0), term: term(wire.term ?? 0), config }
+  const sources = (wire.sources ?? []).flatMap(({ store, replica }) =>
+    store?.length === ID_BYTES ? { store: storeOf(store), replica: replicaId(replica ?? 0) } : [],
+  )
+  if (sources.length === 0) return snapshot
+  return { ...snapshot, delegation: { indexMin: logIndex(wire.sourceIndexMin ?? 0), sources } }
 }
 
 const TYPES = new Set<number>(Object.values(MessageType))

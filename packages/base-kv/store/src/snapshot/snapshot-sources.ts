@@ -1,0 +1,76 @@
+/** Ranks the replicas that could send a snapshot, and carries the reports between such a source and its leader. */
+import { logIndex, type RangeId, type StoreId } from '@base-kv/base/internal'
+import { voterImpairment } from '@base-kv/landscape/internal'
+import type { Member } from '@base-kv/raft/internal'
+import type { Range, SendReport, SourceCandidate } from '@base-kv/range/internal'
+import type { StoreContext } from '../store-context.ts'
+import type { PeerMessage } from '../transport/peer-messages.ts'
+
+/** CPU usages that differ by less count as equal. Gossip publishes only changes above 0.12. */
+const EQUAL_CPU = 0.15
+
+export class SnapshotSources {
+  readonly #context: StoreContext
+
+  constructor(context: StoreContext) {
+    this.#context = context
+  }
+
+  /** On the leader: the candidates that have applied their log, the best source for `receiver` first. */
+  rank(range: Range, receiver: StoreId, candidates: readonly SourceCandidate[]): Member[] {
+    const { id, deps } = this.#context
+    const gossiped = deps.gossipedStores?.() ?? []
+    const described = (store: StoreId) => gossiped.find((one) => one.id === store) ?? { id: store }
+    const to = described(receiver)
+    const usable = candidates.flatMap(({ member, isJoining }) => {
+      const store = described(member.store)
+      const replica = store.ranges?.find((one) => one.id === range.id) ?? { applyLagMs: 0 }
+      const impairment = voterImpairment(store, replica, {})?.kind
+      if (member.store !== id && (impairment === 'stalled' || impairment === 'lagging')) return []
+      const hasSlowLink = store.slowLinks?.includes(receiver) || to.slowLinks?.includes(member.store)
+      return {
+        member,
+        isSlow: impairment !== undefined || hasSlowLink === true,
+        // No commit waits for a replica that is joining, and its node is busy only because it has just caught up.
+        cpu: isJoining ? 0 : (store.statistics?.['cpu.usage'] ?? 0),
+        isNear: store.attributes?.zone === to.attributes?.zone,
+        isJoining,
+      }
+    })
+    const cpuMin = Math.min(...usable.flatMap(({ isSlow, cpu }) => (isSlow ? [] : cpu)))
+    const excessCpu = (cpu: number): number => (cpu - cpuMin < EQUAL_CPU ? 0 : cpu)
+    // Equal followers take turns in a ring that ends with the leader, so the leaders of several ranges choose different ones.
+    const ring = usable.map(({ member }) => member.store).sort()
+    const turn = ({ store }: Member): number => (ring.indexOf(store) + ring.length - ring.indexOf(id) - 1) % ring.length
+    return usable
+      .sort(
+        (a, b) =>
+          Number(a.isSlow) - Number(b.isSlow) ||
+          excessCpu(a.cpu) - excessCpu(b.cpu) ||
+          Number(b.isNear) - Number(a.isNear) ||
+          Number(b.isJoining) - Number(a.isJoining) ||
+          turn(a.member) - turn(b.member),
+      )
+      .map(({ member }) => member)
+  }
+
+  report(range: RangeId, to: StoreId, { oldestIndex, oldestSentIndex, begun, stalledMs }: SendReport): void {
+    const indexes = { oldestIndex: oldestIndex ?? 0, oldestSentIndex: oldestSentIndex ?? 0 }
+    this.#context.send(to, 'sendReport', { range, ...indexes, begun, stalledMs: Math.floor(stalledMs) })
+  }
+
+  onReport(from: StoreId, { range, oldestIndex, oldestSentIndex, ...progress }: PeerMessage<'sendReport'>): void {
+    const indexes = { oldestIndex: indexOf(oldestIndex), oldestSentIndex: indexOf(oldestSentIndex) }
+    const advice = this.#context.ranges.get(range)?.driver.snapshots.onReport(from, { ...indexes, ...progress })
+    if (!advice) return
+    const flags = { isUrgent: Number(advice.isUrgent), mayBeResumed: Number(advice.mayBeResumed) }
+    this.#context.send(from, 'sendAdvice', { range, ...flags })
+  }
+
+  onAdvice(from: StoreId, { range, isUrgent, mayBeResumed }: PeerMessage<'sendAdvice'>): void {
+    const advice = { isUrgent: isUrgent > 0, mayBeResumed: mayBeResumed > 0 }
+    this.#context.ranges.get(range)?.driver.snapshots.onAdvice(from, advice)
+  }
+}
+
+const indexOf = (wire: number) => (wire === 0 ? null : logIndex(wire))

@@ -1,0 +1,233 @@
+/** Snapshots that a replica other than the leader sends. */
+import { describe, expect } from '@jest/globals'
+import { KvError } from '@base-kv/base/internal'
+import { featureLevels } from '@base-kv/landscape/internal'
+import { MessageType } from '@base-kv/raft/internal'
+import {
+  changeReplicas,
+  type ChunkDelivery,
+  converged,
+  eagerCompaction,
+  fill,
+  ids,
+  lead,
+  put,
+  sleep,
+  startStores,
+  type StoreCluster,
+  type StoreClusterOptions,
+  type StoreNode,
+  test,
+} from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit/internal'
+
+const MIB = 2 ** 20
+const CHUNKS = 12
+const CHUNK_BYTES = 4_096
+const compaction = { ...eagerCompaction.compaction, patienceMs: 60_000 }
+
+interface Setup {
+  /** CPU usage by node name. Default: 0.5. */
+  readonly cpu?: Record<string, number>
+  readonly zones?: Record<string, string>
+  readonly level?: number
+  readonly options?: StoreClusterOptions
+}
+
+/** Voters a, b and c, of which a leads, and the empty stores d, e and f. */
+async function start({ cpu = {}, zones = {}, level = featureLevels.delegatedSnapshots, options }: Setup = {}) {
+  let cluster: StoreCluster | undefined
+  const gossipedStores = () =>
+    (cluster?.nodes ?? []).map(({ id, name }) => ({
+      id,
+      attributes: { zone: zones[name] ?? 'one' },
+      statistics: { 'cpu.usage': cpu[name] ?? 0.5 },
+    }))
+  const c = (cluster = await startStores(3, {
+    ...eagerCompaction,
+    compaction,
+    limits: { snapshotChunkBytes: CHUNK_BYTES },
+    ...options,
+    wrapDeps: () => ({ gossipedStores }),
+  }))
+  for (let left = 3; left > 0; left--) await c.add().start()
+  for (const node of c.nodes) await node.run(() => node.store.enableLevel(level))
+  await until('the range is upgraded', () => c.nodes.slice(0, 3).every((node) => node.range.level === level))
+  await lead(c, '', c.nodes[0]!)
+  for (let i = 0; i < CHUNKS; i++) await put(c, `large-${i}`, `${i}`.padEnd(CHUNK_BYTES, 'x'))
+  await converged(c, c.nodes.slice(0, 3))
+  // The first check of the simulated connections makes the leader probe its followers.
+  await sleep(2 * (options?.raft?.electionTimeoutMs ?? 300))
+  /** Every header, as "sender>receiver", with a plus if it resumes. */
+  const copies: string[] = []
+  const script = { onChunk: (_: ChunkDelivery): void | Promise<void> => {} }
+  c.onChunk = (delivery) => {
+    const { from, to, chunk } = delivery
+    if (chunk.snapshot) copies.push(`${from.name}>${to.name}${chunk.resumed ? '+' : ''}`)
+    return script.onChunk(delivery)
+  }
+  const nodes = (names: string): StoreNode[] => names.split('').map((name) => c.nodes.find((one) => one.name === name)!)
+  /** One attempt, so that a change which gives up fails the test. */
+  const moveTo = (names: string) => {
+    const [leader] = nodes('a')
+    return leader!.run(() => leader!.range.admin.changeReplicas({ voters: ids(nodes(names)), learners: [] }))
+  }
+  return { c, copies, script, nodes, moveTo }
+}
+
+describe('the source', () => {
+  test.each<[string, Setup, string]>([
+    ['the least busy replica', { cpu: { a: 0.9, b: 0.6, c: 0.3 } }, 'c>d'],
+    ['the other follower, if that is less busy', { cpu: { a: 0.9, b: 0.3, c: 0.6 } }, 'b>d'],
+    ['the leader, if its followers are busier', { cpu: { a: 0.2, b: 0.9, c: 0.9 } }, 'a>d'],
+    ['among equals, one in the zone of the receiver', { cpu: { c: 0.55 }, zones: { c: 'two', d: 'two' } }, 'c>d'],
+    ['the leader, if only it is in that zone', { zones: { a: 'two', d: 'two' } }, 'a>d'],
+    ['not a busy replica in that zone', { cpu: { a: 0.9, c: 0.9 }, zones: { c: 'two', d: 'two' } }, 'b>d'],
+    ['the leader below feature level 5', { cpu: { a: 0.9 }, level: 4 }, 'a>d'],
+  ])('is %s', async (_what, setup, expected) => {
+    const { copies, moveTo } = await start(setup)
+    await moveTo('abd')
+    expect(copies).toEqual([expected])
+  })
+
+  test('is not a follower that lags', async () => {
+    const { c, copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.1 } })
+    c.filter = ({ to, message }) => to.name !== 'c' || message.type !== MessageType.append
+    await put(c, 'missed', 'v')
+    await sleep(5_000)
+    await moveTo('abd')
+    expect(copies).toEqual(['b>d'])
+  })
+
+  test('sends no state from before the entry that added the receiver', async () => {
+    const { c, copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.1 }, options: { compaction: {} } })
+    c.filter = ({ to, message }) => to.name !== 'c' || message.type !== MessageType.append
+    await moveTo('abd')
+    expect(copies).not.toContain('c>d')
+  })
+})
+
+describe('a move to three new stores', () => {
+  test('takes one copy from a follower, and the others from the new replica', async () => {
+    const { c, copies, script, moveTo, nodes } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.3, d: 1 } })
+    script.onChunk = () => sleep(200)
+    await moveTo('def')
+    expect([copies[0], ...copies.slice(1).toSorted()]).toEqual(['c>d', 'd>e', 'd>f'])
+    await converged(c, nodes('def'))
+    for (const node of nodes('ef'))
+      expect(node.storage.data.range(node.range.id).provenance).toEqual(expect.arrayContaining(ids(nodes('cd'))))
+  })
+
+  test('is urgent at every sender while a voter is down', async () => {
+    const { copies, script, moveTo, nodes } = await start({ cpu: { a: 0.9 } })
+    await nodes('c')[0]!.stop()
+    await sleep(1_000)
+    const urgent: boolean[] = []
+    script.onChunk = ({ chunk, count }) => (count === CHUNKS && urgent.push(chunk.urgent), sleep(200))
+    await moveTo('def')
+    expect(copies.toSorted()).toEqual(['b>d', 'd>e', 'd>f'])
+    expect(urgent).toEqual([true, true, true])
+  })
+})
+
+describe('while a follower sends', () => {
+  const setup = { cpu: { a: 0.9, b: 0.6, c: 0.3 } }
+
+  test('the leader keeps its log, and compacts it afterwards', async () => {
+    const { c, copies, script, moveTo, nodes } = await start(setup)
+    script.onChunk = async ({ count }) =>
+      void (count < CHUNKS && (await fill(c, 40, `during${count}`), await sleep(300)))
+    await moveTo('abd')
+    expect(copies).toEqual(['c>d'])
+    const { range } = nodes('a')[0]!
+    const { lastIndex } = range.describe()
+    await until(
+      'the log is compacted',
+      async () => (await put(c, 'more', 'v'), range.describe().snapshotIndex > lastIndex),
+    )
+  })
+
+  test('a change of leader does not restart the copy', async () => {
+    const { c, copies, script, nodes } = await start(setup)
+    script.onChunk = async ({ count }) => {
+      if (count === 3) await lead(c, '', nodes('b')[0]!)
+      if (count < CHUNKS) await fill(c, 40, `during${count}`)
+      await sleep(300)
+    }
+    await changeReplicas(c, nodes('abd'))
+    expect(copies).toEqual(['c>d'])
+  })
+
+  test('the change waits for a copy that takes longer than its time limit', async () => {
+    const options = { raft: { heartbeatIntervalMs: 2_000, electionTimeoutMs: 10_000 } }
+    const { c, copies, script, moveTo } = await start({ ...setup, options })
+    for (let i = CHUNKS; i < 40; i++) await put(c, `large-${i}`, `${i}`.padEnd(CHUNK_BYTES, 'x'))
+    script.onChunk = ({ count }) => sleep(count > 2 ? 22_000 : 0)
+    await moveTo('abd')
+    expect(copies).toEqual(['c>d'])
+  })
+
+  test('the copy becomes urgent when a voter dies', async () => {
+    const { script, moveTo, nodes } = await start(setup)
+    const urgent: boolean[] = []
+    script.onChunk = async ({ chunk, count }) => {
+      if (count === 2 || count === CHUNKS) urgent.push(chunk.urgent)
+      if (count === 2) await nodes('b')[0]!.stop()
+      await sleep(300)
+    }
+    await moveTo('acd')
+    expect(urgent).toEqual([false, true])
+  })
+
+  test('a broken connection resumes at the same follower, although another is less busy by then', async () => {
+    const cpu = { ...setup.cpu }
+    const { copies, script, moveTo } = await start({ cpu })
+    script.onChunk = async ({ count }) => {
+      if (count < 6 || copies.length > 1) return
+      cpu.c = 1
+      await sleep(2_000)
+      throw new KvError('Unreachable', 'the connection broke')
+    }
+    await moveTo('abd')
+    expect(copies).toEqual(['c>d', 'c>d+'])
+  })
+
+  test('a follower that dies is replaced by another source', async () => {
+    const { c, copies, script, moveTo, nodes } = await start(setup)
+    script.onChunk = async ({ from, count }) => void (from.name === 'c' && count === 6 && (await from.stop()))
+    await moveTo('abd')
+    expect(copies).toEqual(['c>d', expect.stringMatching(/^[ab]>d$/)])
+    await converged(c, nodes('abd'))
+  })
+
+  test.each([
+    ['cannot be reached', 1],
+    ['sends a corrupt chunk each time', 4],
+  ])('the leader sends the copy if the follower %s', async (_what, failsAt) => {
+    const { copies, script, moveTo } = await start(setup)
+    script.onChunk = ({ from, chunk, count }) => {
+      if (from.name !== 'c') return
+      if (count === 1 && failsAt === 1) throw new KvError('Unreachable', 'the connection failed')
+      if (count >= failsAt || (count > 1 && copies.length > 1)) Object.assign(chunk, { crc: chunk.crc ^ 1 })
+    }
+    await moveTo('abd')
+    expect(copies.at(-1)).toBe('a>d')
+    expect(copies.length).toBeLessThan(15)
+  })
+})
+
+test.each([4, featureLevels.delegatedSnapshots])(
+  'at level %i, the copy of a small range is urgent before the log after it would be dropped',
+  async (level) => {
+    const { c, script, moveTo, nodes } = await start({ level, cpu: { a: 0.9 } })
+    for (const node of nodes('abc')) await node.run(() => node.store.measure(10_000))
+    const urgent: boolean[] = []
+    script.onChunk = async ({ chunk, count }) => {
+      if (count === 2 || count === CHUNKS) urgent.push(chunk.urgent)
+      for (let i = 0; count === 2 && i < 20; i++) await put(c, 'overwritten', `${i}`.padEnd(MIB, 'x'))
+      await sleep(1_000)
+    }
+    await moveTo('abd')
+    expect(urgent).toEqual([false, true])
+  },
+)
