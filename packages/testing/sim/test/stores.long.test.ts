@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { ownProcess as sim } from '../src/own-process.ts'
+import { delegatedCopySituations } from '../src/stores/coverage.ts'
 
 test('a seed always gives the same trace of stores', async () => {
   const [first, second, other] = await Promise.all(
@@ -17,6 +18,21 @@ test('store seeds 1 to 20 violate no invariant', async () => {
   expect(sums.violations).toEqual([])
   expect(sums.operations).toBeGreaterThan(2_000)
   console.info(out)
+}, 300_000)
+
+test('snapshots from followers and learners violate no invariant, whatever happens meanwhile', async () => {
+  const seeds = Array.from({ length: 12 }, (_, at) => 130 + 8 * at)
+  const met = new Set<string>()
+  for (const seed of seeds) {
+    const { out } = await sim('--stores', '--seeds', '1', '--from', String(seed), '--json')
+    const sums = JSON.parse(out) as {
+      readonly coverage: Record<string, number>
+      readonly violations: readonly object[]
+    }
+    expect(sums.violations).toEqual([])
+    for (const [name, count] of Object.entries(sums.coverage)) if (count > 0) met.add(name)
+  }
+  expect(delegatedCopySituations.filter((name) => !met.has(name))).toEqual([])
 }, 300_000)
 
 test('the replica check reports no false divergence under any fault', async () => {

@@ -94,6 +94,20 @@ export const stateMutants: readonly Mutant[] = [
     seed: 2,
   },
   {
+    id: 'delegated-copy-too-old',
+    bug: 'a follower sends a new member a snapshot from before the entry that added it',
+    among: 'stores',
+    edits: [
+      {
+        package: 'range',
+        file: 'snapshot/snapshot-offers.ts',
+        find: 'Math.max(snapshotIndex, configIndex, termStart)',
+        replace: 'Math.max(snapshotIndex, 0 * configIndex, termStart)',
+      },
+    ],
+    seed: 126,
+  },
+  {
     id: 'failed-write-counts',
     bug: 'what could not be written to the log counts as written',
     among: 'stores',

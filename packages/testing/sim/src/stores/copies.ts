@@ -7,7 +7,7 @@
  * events that can remove a copy. Writes in flight count until their store restarts without them.
  */
 import { type Boundary, intersect, type RangeId, type StoreId } from '@base-kv/base/internal'
-import type { Member } from '@base-kv/raft/internal'
+import { addedAt, type Member } from '@base-kv/raft/internal'
 import type { DataStore, LogStore, Storage } from '@base-kv/storage/internal'
 import { must } from '../checkers/violation.ts'
 import type { Machine } from './machine.ts'
@@ -46,6 +46,13 @@ export class Copies {
     const schedule = (): void => void (this.#isDue = true)
     schedule()
     observe(storage, 'install', (done, id, { record, replaces = [] }) => {
+      // An older state could need a mergee that the new member lacks, or split off a range of which it is no member.
+      const added = addedAt(storage.replica(id).replica)
+      must(
+        'a new member starts after its entry',
+        record.applied.index >= added,
+        () => `${shortStore(store)} joined ${id} at ${added}, and installs a snapshot at ${record.applied.index}`,
+      )
       this.#checkDiscard(storage, [id, ...replaces], [record.boundary])
       done.then(schedule, schedule)
     })

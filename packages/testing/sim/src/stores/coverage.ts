@@ -82,6 +82,15 @@ const storeSituations = [
 ] as const
 export type StoreSituation = (typeof storeSituations)[number]
 
+/** What happens to snapshots that a replica other than the leader sends. */
+export const delegatedCopySituations = [
+  'copiedFromFollower',
+  'copiedFromLearner',
+  'delegatedCopyBroken',
+  'splitDuringDelegatedCopy',
+  'mergeDuringDelegatedCopy',
+] as const
+
 /** What the episodes of complete nodes should meet. */
 export const nodeSituations = [
   'callFailed',
@@ -115,7 +124,13 @@ type RareSituation = 'machineStopped' | 'majorityMoved' | 'stoppedAnyway' | 'rea
 /** Beside the changes that runs with faults make too. */
 type PlannedChange = 'join' | 'decommission' | 'upgrade'
 
-export type Counted = PlannedChange | Fault | StoreSituation | (typeof nodeSituations)[number] | RareSituation
+export type Counted =
+  | PlannedChange
+  | Fault
+  | StoreSituation
+  | (typeof delegatedCopySituations)[number]
+  | (typeof nodeSituations)[number]
+  | RareSituation
 
 /** What a sweep of store runs must cover. */
 export const allOfStores: readonly Counted[] = [...storeFaults, ...storeSituations]

@@ -43,6 +43,10 @@ export interface Plan extends LinkOptions {
   readonly hasCompactionDebt?: boolean
   /** The mean duration of a get that misses the write buffer. Default: 0. */
   readonly missMs?: number
+  /** The stores start at the latest feature level, at which any replica can send a snapshot. Default: the first level. */
+  readonly isLatestLevel?: boolean
+  /** The mean time for which a snapshot's sender pauses before a chunk, so that other events fall into its transfer. */
+  readonly chunkGapMs?: number
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
   /** No disk is lost or corrupted, so no replica may be reported as corrupt. */
@@ -114,6 +118,8 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     // No mutant has one of these seeds.
     hasCompactionDebt: seed > 90 && seed % 10 === 3,
     missMs: seed > 90 && seed % 10 === 1 ? 4 : 0,
+    ...(seed > 122 && seed % 4 === 2 && { isLatestLevel: true }),
+    ...(seed > 122 && seed % 8 === 2 && { chunkGapMs: electionTimeoutMs / 10 }),
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
     keepsDisks: false,

@@ -2,6 +2,7 @@
  * One store run: clients and an operator work under the seed's faults, with checks after every event. Then the faults end and
  * the cluster must become healthy.
  */
+import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { checkLinearizability, type RegisterOperation } from '@base-kv/test-kit/internal'
 import { Violation } from '../checkers/violation.ts'
 import { Client, type Records } from './client.ts'
@@ -52,6 +53,7 @@ async function live(
   const { machines, heap, trace } = world
   const open = upgrade ? async (process: Process) => upgrade.watch(process, await openStore(process)) : openStore
   for (let number = 0; number < plan.stores; number++) stage.addMachine(number, { open })
+  if (plan.isLatestLevel) for (const machine of machines) machine.level = LATEST_LEVEL
   const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership)
   const operator = new Operator(world, prng.fork(), records.book)
   connections.begin()

@@ -14,6 +14,7 @@ import {
   unpackFrame,
 } from '@base-kv/store/internal'
 import type { Prng } from '../prng.ts'
+import { type DelegatedCopy, watchDelegatedCopy } from './delegated-copy.ts'
 import type { Process } from './machine.ts'
 import { machineOf, shortStore } from './store-names.ts'
 import type { World } from './world.ts'
@@ -91,6 +92,8 @@ class SnapshotPull implements AsyncIterable<v1.SnapshotChunk>, AsyncIterator<v1.
   // The sender's side, set by the first request.
   #sender: { readonly process: Process; readonly chunks: AsyncIterator<v1.SnapshotChunk.$Properties> } | null = null
   #waiting: ((answer: IteratorResult<v1.SnapshotChunk> | KvError) => void) | null = null
+  /** Set if the sender did not lead when the stream began. */
+  #delegated: DelegatedCopy | null = null
   #asked = 0
   #isOver = false
 
@@ -114,7 +117,9 @@ class SnapshotPull implements AsyncIterable<v1.SnapshotChunk>, AsyncIterator<v1.
         if (answer instanceof KvError) reject(answer)
         else resolve(answer)
       }
-      this.#ask()
+      const { heap, plan, calm } = this.#world
+      if (plan.chunkGapMs && !calm) heap.after(this.#process.random.between(0, 2 * plan.chunkGapMs), () => this.#ask())
+      else this.#ask()
       this.#watch(number)
     })
   }
@@ -144,6 +149,7 @@ class SnapshotPull implements AsyncIterable<v1.SnapshotChunk>, AsyncIterator<v1.
     try {
       const chunks = there.store.sendSnapshot(request, rangeIdFromBytes(request.range))[Symbol.asyncIterator]()
       this.#sender = { process: there, chunks }
+      this.#delegated = watchDelegatedCopy(this.#world, there.store.range(rangeIdFromBytes(request.range)))
       return chunks
     } catch (thrown) {
       this.#answer(there, thrown)
@@ -160,6 +166,7 @@ class SnapshotPull implements AsyncIterable<v1.SnapshotChunk>, AsyncIterator<v1.
         : v1.SnapshotChunk.encode(answer as v1.SnapshotChunk.$Properties).finish()
     this.#world.network.sendOnce(there.machine.number, this.#process.machine.number, (here) => {
       if (here !== this.#process) return
+      if (bytes && (answer as v1.SnapshotChunk.$Properties).last) this.#delegated?.completed()
       if (bytes) this.#waiting?.({ done: false, value: v1.SnapshotChunk.decode(bytes) as v1.SnapshotChunk })
       else if (answer instanceof KvError) this.#waiting?.(answer)
       else this.#waiting?.({ done: true, value: undefined })
@@ -174,6 +181,7 @@ class SnapshotPull implements AsyncIterable<v1.SnapshotChunk>, AsyncIterator<v1.
         return
       }
       this.#world.coverage.add('snapshotBroken')
+      if (this.#delegated) this.#world.coverage.add('delegatedCopyBroken')
       this.#end()
       const waiting = this.#waiting
       this.#process.enter(() => waiting(new KvError('OutcomeUnknown', 'the snapshot stream broke')))
