@@ -1,24 +1,24 @@
 /** Computes a cluster's health from an observation. Pure. */
-import { type Boundary, forService, showBytes } from '@base-kv/base/internal'
+import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { type JudgedRange, judgeRange } from './availability.ts'
 import { copiesIn } from './copy-progress.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
-  type HealthProblem,
   healthSeverities,
+  isRemoved,
   type NodeHealth,
   type ServiceHealth,
 } from './health-types.ts'
 import { degradations, impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { type Machines, machinesOf, sharedMachine, spareMachines } from './machine-tolerance.ts'
-import { planServices } from './recovery/recover-plan.ts'
+import { type Finding, finding, withHints } from './hints.ts'
+import { summarize } from './summary.ts'
 import {
   allMembers,
   hasReplica,
   isAvailable,
-  rangeName,
   type ServiceSurvey,
   showRange,
   showSpan,
@@ -34,99 +34,6 @@ const CLOCK_OFFSET_MAX_MS = 5_000
 /** Among equal problems its own come first, so that the summary does not blame an MQTT service that may be unused. */
 const MAIN_SERVICE = 'kv.store'
 
-export const NODE_DOWN_HINT = 'start it; if it is running, check its network and whether it is paused'
-
-const hints: Readonly<Record<HealthProblem['code'], string>> = {
-  NotBootstrapped:
-    'start the nodes that have data, if there are any, or else as many as bootstrap.expect requires, and check cluster.seeds; remove a service that you do not need from `stores`',
-  RangeUnavailable:
-    'start the missing nodes; if they are permanently lost or their replicas corrupt, run `base-kv cluster recover --dry-run`',
-  KeysUnserved:
-    'start the missing nodes; if all their disks are lost, restore a backup, or run `base-kv cluster recover --dry-run` to continue without the keys',
-  ReplicasDiffer:
-    'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
-  IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
-  CannotConnect: 'see the logs of both nodes',
-  NodeDown: NODE_DOWN_HINT,
-  LinkDown: 'check the network, the firewall and rpc.advertise; stop no node until it is repaired',
-  NodeDegraded: 'check its disk, network and CPU, and ask `base-kv node can-stop NAME` before you stop another node',
-  LowDisk: 'free disk space, delete keys or add a node',
-  ReplicaCorrupt: 'check the disk; the leader replaces it automatically, as long as the range has a quorum',
-  UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
-  ClockSkew: 'synchronize the clock of its machine with NTP',
-  BrokerDown:
-    'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
-  CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md',
-  AccessFilesDiffer: 'give every node the same auth.file',
-  CannotReload: 'the node keeps what it has loaded before; repair the file or the JWKS server before you restart it',
-  BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
-  SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
-  BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
-}
-
-const CORRUPT_HINT =
-  'start a node with an intact replica, restore a backup, or extract the intact keys with `base-kv node salvage DIRECTORY`; then run `base-kv cluster recover --dry-run`'
-const STALLED_HINT =
-  'repair the disk or the network of its voters, start those that are missing, or wait while they catch up'
-const FROZEN_HINT = 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones'
-const CHANGING_HINT = 'this is normal during a transfer, split or merge; requests wait for the new leader'
-const STARTING_HINT =
-  'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another'
-const REMOVED_HINT = 'it is being removed, and need not be started'
-const REMOVED_IN_OUTAGE_HINT = 'start it; but never start a node that a recovery has declared lost'
-const DEGRADED_IN_OUTAGE_HINT = 'check its disk, network and CPU, and stop no other node'
-export const ELECTION_HINT =
-  'all its voters are running, so an election should end this within seconds; if not, see their logs'
-
-/** Whether the problem is of a range that has a leader, but commits nothing. */
-export const isWriteOutage = ({ hint }: HealthProblem): boolean => hint === STALLED_HINT || hint === FROZEN_HINT
-
-/** Whether the problem is due to a bootstrap that has not finished. */
-export const isOfBootstrap = ({ code, hint }: HealthProblem): boolean =>
-  code === 'NotBootstrapped' || hint === hints.NotBootstrapped
-
-const REPLACED_HINT =
-  'those nodes run with new, empty stores; put the old store directories back, or run `base-kv cluster recover --dry-run`'
-
-/** What to do for a service that lacks nodes. It names only running nodes, because the others may have been gone for years. */
-export function tooFewNodesHint(service: string, nodes: readonly NodeHealth[]): string {
-  const commands = nodes
-    .filter(
-      ({ state, lifecycle, stores }) =>
-        state === 'up' && isRemoved(lifecycle) && stores.some((one) => one.service === service),
-    )
-    .map(({ name }) => `\`base-kv node undrain ${name}\``)
-  const step =
-    commands.length > 0
-      ? `run ${commands.join(' and ')}`
-      : 'start a decommissioned node and then run `base-kv node undrain NAME`'
-  const remaining = nodes.filter(
-    ({ lifecycle, stores }) => !isRemoved(lifecycle) && stores.some((one) => one.service === service),
-  )
-  const lower = forService('`base-kv balancer rules set replica-count votersPerRange=1`', service)
-  const alone = remaining.length === 1 ? `; if you intend to keep only one node, run ${lower}` : ''
-  return `a decommission has left too few nodes; add a node, or ${step}${alone}`
-}
-
-const isRemoved = (lifecycle: NodeHealth['lifecycle'] | undefined): boolean =>
-  lifecycle === 'decommissioning' || lifecycle === 'decommissioned'
-
-/** A problem with the severity and hint of its code. */
-export const healthProblem = (
-  code: HealthProblem['code'],
-  message: string,
-  details: Partial<HealthProblem> = {},
-): HealthProblem => ({
-  code,
-  severity: healthSeverities[code],
-  message,
-  hint: forService(
-    hints[code].replace('NAME', () => details.node ?? 'NAME'),
-    details.service,
-  ),
-  ...details,
-})
-
 export function assessHealth(given: ClusterObservation): ClusterHealth {
   const starting = given.stores.flatMap((store) => (store.starting && store.node ? store.node : []))
   const observation = { ...given, startingNodes: new Set([...(given.startingNodes ?? []), ...starting]) }
@@ -137,35 +44,22 @@ export function assessHealth(given: ClusterObservation): ClusterHealth {
   const nodes = assessNodes(observation, surveys)
   const names = new Map(allMembers(observation).map(({ id, node }) => [id, node]))
   const assessed = surveys.map((survey) =>
-    assessService(survey, observation, nodes, (id) => names.get(id) ?? `store ${id.slice(0, 8)}`),
+    assessService(survey, observation, (id) => names.get(id) ?? `store ${id.slice(0, 8)}`),
   )
   const machines = machinesOf(observation)
   const services = assessed.map(({ service }) => service)
-  const failing = services.flatMap((one) => (one.unavailableRanges + one.unservedSpans > 0 ? one.name : []))
-  const inOutage = new Set(
-    allMembers(observation).flatMap(({ node, service }) => (failing.includes(service) ? node : [])),
-  )
-  const problems = ranked([
-    ...(surveys.length === 0 ? [healthProblem('NotBootstrapped', 'no store is known yet')] : []),
-    ...withLostNodes(
-      assessed.flatMap((one) => one.problems),
-      observation,
-    ),
+  const findings = ranked([
+    ...(surveys.length === 0 ? [finding('NotBootstrapped', 'no store is known yet')] : []),
+    ...assessed.flatMap((one) => one.problems),
     ...(machines.size > 0 ? surveys.flatMap((survey) => machineProblems(survey, machines)) : []),
     ...nodes.flatMap((node) => nodeProblems(node, observation)),
     ...linkProblems(observation, surveys),
     ...degradations(surveys).map(({ node, message }) =>
-      healthProblem('NodeDegraded', message, {
-        node,
-        ...(observation.startingNodes.has(node) && { hint: STARTING_HINT }),
-      }),
+      finding('NodeDegraded', message, { node, ...(observation.startingNodes.has(node) && { cause: 'starting' }) }),
     ),
     ...(observation.reported ?? []),
   ])
-    .map(withJoinObstacle)
-    .map((problem) =>
-      inOutage.has(problem.node ?? '') ? withOutageHint(problem) : withLastResort(problem, nodes, surveys),
-    )
+  const problems = withHints(findings.map(withJoinObstacle), { observation, surveys, services, nodes })
   const worst = problems[0]?.severity
   const status = worst === 'critical' ? 'unavailable' : worst === 'warning' ? 'degraded' : 'healthy'
   const ranges = surveys.flatMap((survey) =>
@@ -192,9 +86,8 @@ export const targetVoters = ({ stores }: ServiceSurvey, votersPerRange: number |
 function assessService(
   survey: Omit<ServiceSurvey, 'ranges'> & { readonly ranges: readonly JudgedRange[] },
   observation: ClusterObservation,
-  nodes: readonly NodeHealth[],
   nameOf: (store: string) => string,
-): { service: ServiceHealth; problems: HealthProblem[] } {
+): { service: ServiceHealth; problems: Finding[] } {
   const { name, epoch, ranges, stores } = survey
   const votersPerRange = observation.votersPerRange?.get(name) ?? null
   const remaining = new Set(
@@ -203,8 +96,7 @@ function assessService(
     ),
   )
   // A cluster that never had enough nodes is healthy, but a decommission must not lower the target.
-  const lacksNodes = observation.shrunkServices?.has(name) && remaining.size < (votersPerRange ?? 0)
-  const shortageHint = lacksNodes ? tooFewNodesHint(name, nodes) : hints.UnderReplicated
+  const lacksNodes = observation.shrunkServices?.has(name) === true && remaining.size < (votersPerRange ?? 0)
   const target = lacksNodes ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
   const { epochs } = observation
   const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
@@ -212,20 +104,20 @@ function assessService(
   const found = [
     ...survey.gaps.map((gap) =>
       isNew && ranges.length === 0
-        ? healthProblem('NotBootstrapped', 'no range exists on any reachable node: bootstrap is incomplete')
-        : healthProblem('KeysUnserved', `no reachable node holds ${showSpan(gap)}`, keysOf(gap)),
+        ? finding('NotBootstrapped', 'no range exists on any reachable node: bootstrap is incomplete')
+        : finding('KeysUnserved', `no reachable node holds ${showSpan(gap)}`, keysOf(gap)),
     ),
     ...survey.foreign.map((store) =>
-      healthProblem('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
+      finding('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, shortageHint, isNew, nameOf })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, lacksNodes, isNew, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
-      return healthProblem('LowDisk', message, { range: range.id, ...keysOf(range.boundary) })
+      return finding('LowDisk', message, { range: range.id, ...keysOf(range.boundary) })
     }),
   ]
-  const count = (code: HealthProblem['code']) => found.filter((problem) => problem.code === code).length
+  const count = (code: Finding['code']) => found.filter((problem) => problem.code === code).length
   return {
     service: {
       name,
@@ -238,19 +130,13 @@ function assessService(
       unservedSpans: survey.gaps.length,
       ...(lacksNodes && { lacksNodes }),
     },
-    problems: found.map((problem) => ({
-      ...problem,
-      service: name,
-      message: `${name}: ${problem.message}`,
-      hint: forService(problem.hint, name),
-    })),
+    problems: found.map((problem) => ({ ...problem, service: name, message: `${name}: ${problem.message}` })),
   }
 }
 
 interface RangeContext {
   readonly target: number
-  /** For a range with too few voters. */
-  readonly shortageHint: string
+  readonly lacksNodes: boolean
   readonly isNew: boolean
   nameOf(store: string): string
 }
@@ -258,12 +144,12 @@ interface RangeContext {
 function rangeProblems(
   range: JudgedRange,
   survey: ServiceSurvey,
-  { target, shortageHint, isNew, nameOf }: RangeContext,
-): HealthProblem[] {
-  const problems: HealthProblem[] = []
-  const add = (code: HealthProblem['code'], text: string, details?: Partial<HealthProblem>) => {
+  { target, lacksNodes, isNew, nameOf }: RangeContext,
+): Finding[] {
+  const problems: Finding[] = []
+  const add = (code: Finding['code'], text: string, details?: Partial<Finding>) => {
     const message = `${showRange(survey, range)} ${text}`
-    problems.push(healthProblem(code, message, { range: range.id, ...keysOf(range.boundary), ...details }))
+    problems.push(finding(code, message, { range: range.id, ...keysOf(range.boundary), ...details }))
   }
   const voters = [...new Set(range.voterSets.flat())]
   const missing = voters.filter((store) => !hasReplica(range, store))
@@ -273,28 +159,28 @@ function rangeProblems(
   const absent = missing.length > 0 ? `; missing: ${missing.map(nameOf).sort().join(', ')}` : ''
   const isCorrupt =
     !voters.some((store) => hasReplica(range, store)) && [...range.replicas.values()].some(({ damage }) => damage)
-  if (isCorrupt) add('RangeUnavailable', 'has no quorum: every reachable replica is corrupt', { hint: CORRUPT_HINT })
+  if (isCorrupt) add('RangeUnavailable', 'has no quorum: every reachable replica is corrupt', { cause: 'corrupt' })
   else if (isSplit)
-    add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { hint: hints.LinkDown })
+    add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { cause: 'partitioned' })
   else if (range.availability === 'changing')
-    add('RangeUnavailable', 'is changing its leader', { severity: 'info', hint: CHANGING_HINT })
+    add('RangeUnavailable', 'is changing its leader', { severity: 'info', cause: 'changing' })
   else if (!isAvailable(range) && missing.length === 0)
-    add('RangeUnavailable', 'has no leader', { hint: ELECTION_HINT })
+    add('RangeUnavailable', 'has no leader', { cause: 'election' })
   else if (!isAvailable(range)) {
     const hasQuorum = spareVoters(range) >= 0
     const areReplaced = missing.every((id) => survey.stores.some((one) => one.id !== id && one.node === nameOf(id)))
-    const hint = !hasQuorum && areReplaced ? REPLACED_HINT : hints[isNew ? 'NotBootstrapped' : 'RangeUnavailable']
-    add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, { hint })
+    const cause = !hasQuorum && areReplaced ? 'replaced' : isNew ? 'bootstrap' : null
+    add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, cause ? { cause } : {})
   }
   if (range.availability === 'stalled' && range.descriptor.state === 'WaitingForMerge')
-    add('RangeUnavailable', `is frozen for a merge that does not finish${absent}`, { hint: FROZEN_HINT })
+    add('RangeUnavailable', `is frozen for a merge that does not finish${absent}`, { cause: 'frozen' })
   else if (range.availability === 'stalled') {
     const stalled = [...impairedVoters(range, survey).keys()].map(nameOf).sort()
-    const cause = stalled.length > 0 ? `; stalled: ${stalled.join(', ')}` : ''
-    add('RangeUnavailable', `cannot commit writes${cause}${absent}`, { hint: STALLED_HINT })
+    const names = stalled.length > 0 ? `; stalled: ${stalled.join(', ')}` : ''
+    add('RangeUnavailable', `cannot commit writes${names}${absent}`, { cause: 'stalled' })
   }
   if (working < required)
-    add('UnderReplicated', `has ${working} of ${required} voters${absent}`, { hint: shortageHint })
+    add('UnderReplicated', `has ${working} of ${required} voters${absent}`, lacksNodes ? { cause: 'tooFewNodes' } : {})
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
     if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })
@@ -302,13 +188,13 @@ function rangeProblems(
   return problems
 }
 
-function machineProblems(survey: ServiceSurvey, machines: Machines): HealthProblem[] {
+function machineProblems(survey: ServiceSurvey, machines: Machines): Finding[] {
   const { name: service, ranges } = survey
   return ranges.flatMap((range) => {
     const shared = sharedMachine(range, machines)
     if (shared === null) return []
     const message = `${service}: ${showRange(survey, range)} has ${shared.voters} voters on machine ${shared.name}`
-    return healthProblem('SharedMachine', message, { service, range: range.id, ...keysOf(range.boundary) })
+    return finding('SharedMachine', message, { service, range: range.id, ...keysOf(range.boundary) })
   })
 }
 
@@ -351,28 +237,26 @@ function nodeProblems(
   { name: node, address, state, lifecycle, lowDisk, replicas }: NodeHealth,
   { stores, startingNodes }: ClusterObservation,
 ) {
-  const problems: HealthProblem[] = []
+  const problems: Finding[] = []
   if (state === 'down' && replicas === 0 && startingNodes?.has(node)) {
-    const details = { node, severity: 'info', hint: STARTING_HINT } as const
-    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is joining`, details))
+    const details = { node, severity: 'info', cause: 'starting' } as const
+    problems.push(finding('NodeDown', `node ${node} (${address}) is joining`, details))
   } else if (state === 'down') {
     const severity = replicas > 0 ? 'warning' : 'info'
-    const hint = lifecycle === 'decommissioning' && {
-      hint: REMOVED_HINT,
-    }
-    problems.push(healthProblem('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity, ...hint }))
+    const cause = lifecycle === 'decommissioning' && ({ cause: 'removed' } as const)
+    problems.push(finding('NodeDown', `node ${node} (${address}) is unreachable`, { node, severity, ...cause }))
   }
   if (lowDisk && lifecycle !== 'decommissioned')
-    problems.push(healthProblem('LowDisk', `node ${node} is low on disk space`, { node }))
+    problems.push(finding('LowDisk', `node ${node} is low on disk space`, { node }))
   const offsetMs = stores.find((store) => store.node === node)?.statistics?.['clock.offsetMs'] ?? 0
   if (Math.abs(offsetMs) >= CLOCK_OFFSET_MAX_MS) {
     const offset = `${Math.abs(offsetMs) / 1_000} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`
-    problems.push(healthProblem('ClockSkew', `the clock of node ${node} is about ${offset} the others`, { node }))
+    problems.push(finding('ClockSkew', `the clock of node ${node} is about ${offset} the others`, { node }))
   }
   const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
   if (addresses.length > 1) {
     problems.push(
-      healthProblem('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }),
+      finding('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }),
     )
   }
   return problems
@@ -382,7 +266,7 @@ function nodeProblems(
 function linkProblems(
   { stores, startingNodes }: ClusterObservation,
   surveys: readonly ServiceSurvey[],
-): HealthProblem[] {
+): Finding[] {
   const nodeOf = new Map(stores.map(({ id, node }) => [id, node]))
   const votes = (node: string): boolean =>
     surveys.some(({ ranges }) => ranges.some(({ voterSets }) => voterSets.flat().some((id) => nodeOf.get(id) === node)))
@@ -391,64 +275,27 @@ function linkProblems(
       const peer = nodeOf.get(store)
       if (!node || !peer) return []
       const starting = [node, peer].filter((name) => startingNodes?.has(name))
-      if (starting.length === 0) return healthProblem('LinkDown', `node ${node} cannot reach ${peer}`, { node })
-      const details = { node, severity: starting.every(votes) ? 'warning' : 'info', hint: STARTING_HINT } as const
-      return healthProblem('LinkDown', `node ${node} has not connected to ${peer} yet`, details)
+      if (starting.length === 0) return finding('LinkDown', `node ${node} cannot reach ${peer}`, { node })
+      const details = { node, severity: starting.every(votes) ? 'warning' : 'info', cause: 'starting' } as const
+      return finding('LinkDown', `node ${node} has not connected to ${peer} yet`, details)
     }),
   )
 }
 
-/** A recovery covers all services, and refuses to plan unless --lost names the missing members of the ranges without a quorum. */
-function withLostNodes(problems: HealthProblem[], observation: ClusterObservation): HealthProblem[] {
-  const preview = 'cluster recover --dry-run'
-  if (!problems.some(({ hint }) => hint.includes(preview))) return problems
-  const lost = new Set(planServices(observation, new Set()).flatMap(({ unnamed }) => unnamed))
-  const command = lost.size > 0 ? `${preview} --lost ${[...lost].sort().join()}` : preview
-  return problems.map((problem) => ({ ...problem, hint: problem.hint.replace(preview, () => command) }))
-}
-
-function withOutageHint(problem: HealthProblem): HealthProblem {
-  if (problem.hint === REMOVED_HINT) return { ...problem, hint: REMOVED_IN_OUTAGE_HINT }
-  const isDegraded = problem.code === 'NodeDegraded' && problem.hint !== STARTING_HINT
-  return isDegraded ? { ...problem, hint: DEGRADED_IN_OUTAGE_HINT } : problem
-}
-
-/** Suggests a decommission only if other nodes can take the node's place, so that no range is left with fewer voters. */
-function withLastResort(
-  problem: HealthProblem,
-  nodes: readonly NodeHealth[],
-  surveys: readonly ServiceSurvey[],
-): HealthProblem {
-  const { code, hint, node = '' } = problem
-  if ((code !== 'NodeDown' && code !== 'NodeDegraded') || hint === STARTING_HINT || hint === REMOVED_HINT)
-    return problem
-  const own = new Set(nodes.find(({ name }) => name === node)?.stores.map(({ id }) => id))
-  const others = nodes.filter(({ name, lifecycle, lowDisk }) => name !== node && lifecycle === 'active' && !lowDisk)
-  const isReplaceable = surveys.every(({ stores, ranges }) => {
-    const usable = stores.filter((store) => others.some(({ name }) => name === store.node)).length
-    return ranges.every(({ voterSets }) =>
-      voterSets.every((set) => set.length <= usable || !set.some((id) => own.has(id))),
-    )
-  })
-  const step = isReplaceable
-    ? `remove it with \`base-kv node decommission ${node}\``
-    : 'add a node to take its replicas'
-  return { ...problem, hint: `${hint}; if it cannot be repaired, ${step}` }
-}
-
 /** Starting more nodes does not help a node that sees no range because it cannot connect to the others. */
-function withJoinObstacle(problem: HealthProblem, _at: number, all: readonly HealthProblem[]): HealthProblem {
+function withJoinObstacle(problem: Finding, _at: number, all: readonly Finding[]): Finding {
   const { startKey, endKey } = problem
   const seesNoRange =
     problem.code === 'NotBootstrapped' || (problem.code === 'KeysUnserved' && startKey === null && endKey === null)
   const obstacle = seesNoRange && all.find(({ code }) => code === 'CannotConnect')
-  return obstacle ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
+  return obstacle
+ ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
 }
 
 /** Removes duplicates, sorts by severity and applies the limit. */
-function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
+function ranked(problems: readonly Finding[]): Finding[] {
   const codes = Object.keys(healthSeverities)
-  const rank = ({ code, severity }: HealthProblem) => (severity === 'info' ? codes.length : 0) + codes.indexOf(code)
+  const rank = ({ code, severity }: Finding) => (severity === 'info' ? codes.length : 0) + codes.indexOf(code)
   const counts = new Map<string, number>()
   return [...new Map(problems.map((problem) => [problem.message, problem])).values()]
     .sort((a, b) => rank(a) - rank(b) || Number(b.service === MAIN_SERVICE) - Number(a.service === MAIN_SERVICE))
@@ -457,69 +304,6 @@ function ranked(problems: readonly HealthProblem[]): HealthProblem[] {
       counts.set(`${code} ${service}`, count + 1)
       return count < PROBLEMS_MAX
     })
-}
-
-function summarize(health: Omit<ClusterHealth, 'summary'>, surveys: readonly ServiceSurvey[]): string {
-  const { status, problems, services, nodes } = health
-  const total = (field: 'ranges' | 'unavailableRanges' | 'underReplicatedRanges') =>
-    services.reduce((sum, service) => sum + service[field], 0)
-  // During an outage, a node that seems to hold nothing may hold the missing ranges.
-  const counted = nodes.filter(({ state, replicas }) => state === 'up' || replicas > 0 || status === 'unavailable')
-  const head = `${status}: ${nodes.filter(({ state }) => state === 'up').length} of ${counted.length} nodes reachable`
-  const [first] = problems
-  if (status === 'unavailable') {
-    const unavailable = total('unavailableRanges')
-    const isLeaderless = !problems.some(isWriteOutage)
-    const count =
-      unavailable > 0
-        ? `, ${unavailable} of ${total('ranges')} ranges ${isLeaderless ? 'have no leader' : 'are unavailable'}`
-        : ''
-    return `${head}${count}; ${first?.message}`
-  }
-  const joining = problems.filter(({ code, hint }) => code === 'NodeDown' && hint === STARTING_HINT).length
-  const idle = nodes.length - counted.length - joining
-  const more = (count: number, state: string): string =>
-    count === 0 ? '' : `; ${count} more ${count === 1 ? 'node is' : 'nodes are'} ${state}`
-  const limit = status === 'healthy' ? limitingRange(surveys, health.faultTolerance) : ''
-  const spare = toleranceText(health) + limit + more(joining, 'joining') + more(idle, 'down, without replicas')
-  if (status === 'healthy') {
-    const changing = problems.filter(({ code }) => code === 'RangeUnavailable').length
-    const leaders =
-      changing === 0
-        ? 'every range has a leader'
-        : `${changing === 1 ? 'one range is' : 'some ranges are'} changing leader`
-    return `${head}, ${leaders}, ${spare}`
-  }
-  const short = total('underReplicatedRanges')
-  const unwritable = problems.find(({ code, range }) => code === 'LowDisk' && range !== undefined)
-  const cause =
-    unwritable?.message ?? (short > 0 ? `${short} of ${total('ranges')} ranges are under-replicated` : first?.message)
-  return `${head}, ${cause}, ${spare}`
-}
-
-/** Names a range whose number of voters sets the fault tolerance, if other ranges would tolerate more. */
-function limitingRange(surveys: readonly ServiceSurvey[], faultTolerance: number): string {
-  const votersOf = ({ voterSets }: SurveyedRange): number => voterSets[0]?.length ?? 0
-  const toleranceOf = (range: SurveyedRange): number => Math.floor((votersOf(range) - 1) / 2)
-  if (!surveys.some(({ ranges }) => ranges.some((range) => toleranceOf(range) > faultTolerance))) return ''
-  for (const survey of surveys) {
-    const range = survey.ranges.find((one) => toleranceOf(one) === faultTolerance)
-    if (!range) continue
-    const voters = votersOf(range) === 1 ? 'one voter' : `${votersOf(range)} voters`
-    return ` (range ${rangeName(survey, range)} of ${survey.name} has only ${voters})`
-  }
-  return ''
-}
-
-function toleranceText({
-  faultTolerance: nodes,
-  machineFaultTolerance: machines,
-}: Omit<ClusterHealth, 'summary'>): string {
-  const any = (count: number, noun: string): string => (count === 1 ? `any one ${noun}` : `any ${count} ${noun}s`)
-  if (nodes === 0) return 'no further node may fail'
-  if (machines === undefined) return `${any(nodes, 'node')} may fail`
-  if (machines === 0) return `${any(nodes, 'node')} may fail, but no machine may`
-  return `${any(nodes, 'node')} or ${any(machines, 'machine')} may fail`
 }
 
 const keysOf = ({ start, end }: Boundary) => ({ startKey: start && showBytes(start), endKey: end && showBytes(end) })

@@ -1,5 +1,5 @@
-import { healthProblem } from './assess-health.ts'
 import type { HealthProblem } from './health-types.ts'
+import { healthProblem } from './hints.ts'
 
 /** One warning for each MQTT broker that is down. */
 export const brokerProblems = (

@@ -25,11 +25,38 @@ export const healthSeverities = {
   BalancerConflict: 'info',
 } as const
 
+/** Tells apart the problems of one code that need different remedies. */
+export type ProblemCause =
+  /** The range lacks voters because the service's bootstrap has not finished. */
+  | 'bootstrap'
+  /** The range is between two leaders in a planned change. */
+  | 'changing'
+  /** Every reachable replica of the range is corrupt. */
+  | 'corrupt'
+  /** The range has a quorum, but no leader yet. */
+  | 'election'
+  /** The range waits for a merge that does not finish. */
+  | 'frozen'
+  /** The voters of the range run, but cannot reach each other. */
+  | 'partitioned'
+  /** The node is being decommissioned. */
+  | 'removed'
+  /** The nodes of the range's missing voters run with new stores. */
+  | 'replaced'
+  /** The range has a leader, but commits nothing. */
+  | 'stalled'
+  /** The node has just started. */
+  | 'starting'
+  /** The range's service lacks nodes. */
+  | 'tooFewNodes'
+
 export interface HealthProblem {
   readonly code: keyof typeof healthSeverities
   readonly severity: 'critical' | 'warning' | 'info'
   readonly message: string
   readonly hint: string
+  /** Absent in the usual case of the code, and in the reports of releases up to 0.6.0. */
+  readonly cause?: ProblemCause
   readonly service?: string
   readonly node?: string
   readonly range?: string
@@ -37,6 +64,9 @@ export interface HealthProblem {
   readonly startKey?: string | null
   readonly endKey?: string | null
 }
+
+/** Whether the problem is of a range that has a leader, but commits nothing. */
+export const isWriteOutage = ({ cause }: HealthProblem): boolean => cause === 'stalled' || cause === 'frozen'
 
 export interface ServiceHealth {
   readonly name: string
@@ -54,6 +84,9 @@ export interface ServiceHealth {
 }
 
 export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommissioned'
+
+export const isRemoved = (lifecycle: NodeLifecycle | undefined): boolean =>
+  lifecycle === 'decommissioning' || lifecycle === 'decommissioned'
 
 export interface NodeHealth {
   readonly name: string

@@ -1,7 +1,7 @@
 /** admin/health: the health of a cluster, the checks before a node stops, and recovery. Start with survey.ts. */
 export type { ClusterView, HintView, NodeView, RangeView, ReplicaView, StoreRef } from './cluster-view.ts'
 export { clusterView, shortStore, showRef } from './cluster-view.ts'
-export { assessHealth, healthProblem, isWriteOutage, NODE_DOWN_HINT, tooFewNodesHint } from './assess-health.ts'
+export { assessHealth } from './assess-health.ts'
 export { isUnavailable, judgeRange } from './availability.ts'
 export { brokerProblems } from './broker-problems.ts'
 export {
@@ -10,10 +10,12 @@ export {
   type ClusterObservation,
   type HealthProblem,
   healthSeverities,
+  isWriteOutage,
   type NodeHealth,
   type NodeLifecycle,
   type ServiceHealth,
 } from './health-types.ts'
+export { healthProblem, NODE_DOWN_HINT, tooFewNodesHint } from './hints.ts'
 export {
   drainObstacles,
   incomingVoters,

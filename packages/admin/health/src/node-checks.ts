@@ -1,6 +1,6 @@
 /** Whether a node is ready, and whether nodes can be stopped or drained. Each check returns its obstacles. */
 import { poorlyLinked } from '@base-kv/landscape/internal'
-import { assessHealth, ELECTION_HINT, targetVoters } from './assess-health.ts'
+import { assessHealth, targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { areLinked, hasQuorum } from './links.ts'
@@ -132,7 +132,7 @@ export function repairHint(observation: ClusterObservation, nodes: Nodes): strin
     return service === undefined ? peers.has(node) : services.has(service)
   })
   // An election passes by itself, and may be the result of another problem.
-  const problem = problems.find(({ hint }) => hint !== ELECTION_HINT) ?? problems[0]
+  const problem = problems.find(({ cause }) => cause !== 'election') ?? problems[0]
   if (!problem) return null
   // An outage is among the obstacles already; their cause may not be.
   const cause = problem.severity === 'critical' ? '' : `${problem.message}: `

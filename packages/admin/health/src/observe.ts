@@ -1,6 +1,6 @@
-import { healthProblem, isOfBootstrap } from './assess-health.ts'
 import type { ClusterDescription } from './description.ts'
 import type { ClusterHealth, ClusterObservation } from './health-types.ts'
+import { healthProblem } from './hints.ts'
 
 const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
   'IdentityConflict',
@@ -52,7 +52,7 @@ export function observeCluster(
 }
 
 function epochsOf({ services, problems }: ClusterHealth): Map<string, string> {
-  const forming = new Set(problems.filter(isOfBootstrap).map(({ service }) => service))
+  const forming = new Set(problems.flatMap(({ code, cause, service }) => (code === 'NotBootstrapped' || cause === 'bootstrap' ? service : [])))
   return new Map(services.flatMap(({ name, epoch }) => (epoch && !forming.has(name) ? [[name, epoch]] : [])))
 }
 

@@ -61,6 +61,12 @@ describe('health', () => {
     expect(hintWith('a')).toMatch(/^start it; /)
   })
 
+  test('a spare node without disk space cannot take the place of a missing one', () => {
+    const observation = cluster('abd', { voters: 'abc' })
+    Object.assign(observation.stores[2]!, { lowSpace: true })
+    expect(assessHealth(observation).problems[0]?.hint).toMatch(/add a node to take its replicas$/)
+  })
+
   test('an election among running voters does not suggest a recovery', () => {
     const [problem] = assessHealth(cluster('abc', { voters: 'abc', on: { a: { role: 'Candidate' } } })).problems
     expect(problem).toMatchObject({ code: 'RangeUnavailable', hint: expect.stringContaining('an election') })

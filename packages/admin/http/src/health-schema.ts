@@ -10,6 +10,7 @@ const problem = record({
   severity: text('critical, warning or info'),
   message: text('What is wrong'),
   hint: text('What to do'),
+  cause: Type.Optional(text('Tells apart the problems of one code, such as starting, election or tooFewNodes')),
   service: Type.Optional(text('Service name')),
   node: Type.Optional(text('Node name')),
   range: Type.Optional(text('Range ID')),

@@ -1,14 +1,21 @@
-import { NODE_DOWN_HINT } from '@base-kv/health/internal'
+import { type HealthProblem, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/health/internal'
 import { clusterFolder, type ClusterNode, readCluster } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
-/**
- * Replaces the general advice for an unreachable node with the exact command, if the node belongs to the local cluster.
- * @param message the text that gives the node's name and address
- */
-export function localHint(hint: string, message: string): string {
+/** The problem's hint. For an unreachable node of the local cluster, the exact command replaces the general advice. */
+export function localHint({ code, node, hint }: HealthProblem, nodes: readonly NodeHealth[]): string {
+  if (code !== 'NodeDown') return hint
+  const address = nodes.find(({ name }) => name === node)?.address
+  return withCommand(hint, ({ name, rpc }) => name === node && rpc === address)
+}
+
+/** The same for the hint of `can-stop`, which the contacted node composes and sends only as text. */
+export const localStopHint = (hint: string): string =>
+  withCommand(hint, ({ name, rpc }) => hint.includes(`node ${name} (${rpc})`))
+
+function withCommand(hint: string, isMeant: (node: ClusterNode) => boolean): string {
   return hint.replace(NODE_DOWN_HINT, (general) => {
-    const node = localNodes().find(({ name, rpc }) => message.includes(`node ${name} (${rpc})`))
+    const node = localNodes().find(isMeant)
     if (node && isPaused(node)) return `run \`base-kv cluster resume ${node.name}\``
     return node && !isAlive(node) ? `run \`base-kv cluster start ${node.name}\`` : general
   })

@@ -5,7 +5,7 @@ import { type ClusterHealth, clusterView, type NodeLifecycle, tooFewNodesHint } 
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
-import { localHint } from '../cluster/local-hint.ts'
+import { localStopHint } from '../cluster/local-hint.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
@@ -200,7 +200,7 @@ export async function canStop(names: readonly string[], flags: LifecycleFlags): 
   }
   const node = showNames(answer.node) + (answer.alsoStopped ? ` (with ${answer.alsoStopped.join(', ')})` : '')
   const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
-  const hint = answer.hint ? [`hint: ${localHint(answer.hint, answer.hint)}`] : []
+  const hint = answer.hint ? [`hint: ${localStopHint(answer.hint)}`] : []
   await print(format, {
     json: answer,
     table: () => `${[verdict, ...answer.reasons, ...hint].join('\n  ')}\n`,

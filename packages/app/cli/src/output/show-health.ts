@@ -25,7 +25,7 @@ export function showHealth(
     // The hints for nodes differ in their cause or name.
     const hints =
       code === 'CannotConnect' || group[0]?.node
-        ? new Set(group.slice(0, SHOWN_MAX).map(({ hint, message }) => localHint(hint, message)))
+        ? new Set(group.slice(0, SHOWN_MAX).map((problem) => localHint(problem, nodes)))
         : [group[0]?.hint ?? '']
     for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
