@@ -23,6 +23,8 @@ test('after one service is re-created and another retired, the cluster is health
   cluster.startNode('n2', withKv)
   await cluster.health('n2', /^unavailable/)
   await cluster.ok('cluster recover --lost n1 --recreate kv.store --retire retain.store --accept-data-loss'.split(' '))
+  await cluster.health('n2', /^degraded: 1 of 1/)
+  await cluster.ok(['cluster', 'accept-size'])
   await cluster.health('n2', /^healthy: 1 of 1/)
   const client = cluster.client({ timeoutMs: 60_000, unreachablePatienceMs: 60_000 })
   expect(await client.get('key')).toBeUndefined()

@@ -122,7 +122,7 @@ const routes: Record<string, Rule> = {
   ...each(ADMIN, 'PUT /store/range/split', 'PUT /store/range/merge', 'PUT /store/range/transfer'),
   ...each(ADMIN, 'PUT /store/range/replicas', 'PUT /store/range/recover', 'PUT /store/range/compact'),
   ...each(ADMIN, 'PUT /node/drain', 'PUT /node/undrain', 'PUT /node/decommission'),
-  ...each(ADMIN, 'PUT /cluster/recover', 'PUT /cluster/upgrade', 'DELETE /mqtt/brokers'),
+  ...each(ADMIN, 'PUT /cluster/accept-size', 'PUT /cluster/recover', 'PUT /cluster/upgrade', 'DELETE /mqtt/brokers'),
 }
 
 /** By gRPC method path, or by HTTP method and route. */

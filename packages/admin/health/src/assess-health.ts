@@ -2,12 +2,12 @@
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { type JudgedRange, judgeRange } from './availability.ts'
+import { isShortOfNodes } from './cluster-size.ts'
 import { copiesIn } from './copy-progress.ts'
 import {
   type ClusterHealth,
   type ClusterObservation,
   healthSeverities,
-  isRemoved,
   type NodeHealth,
   type ServiceHealth,
 } from './health-types.ts'
@@ -90,13 +90,7 @@ function assessService(
 ): { service: ServiceHealth; problems: Finding[] } {
   const { name, epoch, ranges, stores } = survey
   const votersPerRange = observation.votersPerRange?.get(name) ?? null
-  const remaining = new Set(
-    allMembers(observation).flatMap(({ node, service }) =>
-      service === name && !isRemoved(observation.lifecycles?.get(node)) ? node : [],
-    ),
-  )
-  // A cluster that never had enough nodes is healthy, but a decommission must not lower the target.
-  const lacksNodes = observation.shrunkServices?.has(name) === true && remaining.size < (votersPerRange ?? 0)
+  const lacksNodes = isShortOfNodes(observation, survey)
   const target = lacksNodes ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
   const { epochs } = observation
   const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
@@ -224,6 +218,7 @@ function assessNodes(observation: ClusterObservation, surveys: readonly ServiceS
         machine: reachable[0]?.attributes?.[MACHINE_ATTRIBUTE] ?? observation.machines?.get(name) ?? null,
         state: reachable.length > 0 ? 'up' : 'down',
         lifecycle,
+        ...(observation.lostNodes?.has(name) && { isLost: true }),
         lowDisk: reachable.some(({ lowSpace }) => lowSpace),
         replicas,
         leaders,

@@ -79,7 +79,7 @@ export interface ServiceHealth {
   readonly underReplicatedRanges: number
   /** Key spans of which no replica is reachable, so that even their ranges are unknown. */
   readonly unservedSpans: number
-  /** Present if a decommission has left it fewer nodes than `votersPerRange`. */
+  /** Present if it has fewer nodes than it had and than `votersPerRange`, and no operator has accepted that. */
   readonly lacksNodes?: boolean
 }
 
@@ -95,6 +95,8 @@ export interface NodeHealth {
   readonly machine?: string | null
   readonly state: 'up' | 'down'
   readonly lifecycle: NodeLifecycle
+  /** Present if a recovery has declared its data lost. It may return only with an empty data directory. */
+  readonly isLost?: boolean
   readonly lowDisk: boolean
   /** Ranges, in all services, that have one of its stores as a member. */
   readonly replicas: number
@@ -150,7 +152,11 @@ export interface ClusterObservation {
   readonly members: readonly ClusterMember[]
   /** By node name; the default is `active`. */
   readonly lifecycles?: ReadonlyMap<string, NodeLifecycle>
-  /** The services from which an operator has decommissioned a node, even if that node is no longer a member. */
+  /** The nodes whose present stores a recovery has declared lost. */
+  readonly lostNodes?: ReadonlySet<string>
+  /** By service: the most nodes that it has had, or the lower number that an operator has accepted. Only nodes remember this. */
+  readonly expectedNodes?: ReadonlyMap<string, number>
+  /** The services that lack nodes according to a node's report, which the CLI uses in place of `expectedNodes`. */
   readonly shrunkServices?: ReadonlySet<string>
   /** By node name. Supplies the machines of unreachable nodes. */
   readonly machines?: ReadonlyMap<string, string>

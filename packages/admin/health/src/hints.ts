@@ -33,7 +33,7 @@ interface Situation {
   lastResort(node: string): string
 }
 
-type Hint = string | ((problem: { readonly node: string; readonly service: string }, situation: Situation) => string)
+type Hint = string | ((node: string, situation: Situation) => string)
 
 export const NODE_DOWN_HINT = 'start it; if it is running, check its network and whether it is paused'
 const BOOTSTRAP_HINT =
@@ -51,9 +51,9 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
     'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
-  NodeDown: ({ node }, { inOutage, lastResort }) => NODE_DOWN_HINT + (inOutage.has(node) ? '' : lastResort(node)),
+  NodeDown: (node, { inOutage, lastResort }) => NODE_DOWN_HINT + (inOutage.has(node) ? '' : lastResort(node)),
   LinkDown: LINK_HINT,
-  NodeDegraded: ({ node }, { inOutage, lastResort }) => inOutage.has(node) ? 'check its disk, network and CPU, and stop no other node' : `check its disk, network and CPU, and ask \`base-kv node can-stop ${node}\` before you stop another node${lastResort(node)}`,
+  NodeDegraded: (node, { inOutage, lastResort }) => inOutage.has(node) ? 'check its disk, network and CPU, and stop no other node' : `check its disk, network and CPU, and ask \`base-kv node can-stop ${node}\` before you stop another node${lastResort(node)}`,
   LowDisk: 'free disk space, delete keys or add a node',
   ReplicaCorrupt: 'check the disk; the leader replaces it automatically, as long as the range has a quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
@@ -74,12 +74,12 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   election: 'all its voters are running, so an election should end this within seconds; if not, see their logs',
   frozen: 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones',
   partitioned: LINK_HINT,
-  removed: ({ node }, { inOutage }) =>
+  removed: (node, { inOutage }) =>
     inOutage.has(node) ? 'start it; but never start a node that a recovery has declared lost' : 'it is being removed, and need not be started',
   replaced: (_, { preview }) => `those nodes run with new, empty stores; put the old store directories back, or run ${preview()}`,
   stalled: 'repair the disk or the network of its voters, start those that are missing, or wait while they catch up',
   starting: 'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another',
-  tooFewNodes: ({ service }, { nodes }) => tooFewNodesHint(service, nodes),
+  tooFewNodes: (_, { nodes }) => tooFewNodesHint(nodes),
 }
 
 const previewCommand = (lost: readonly string[]): string =>
@@ -116,9 +116,9 @@ export function withHints(findings: readonly Finding[], cluster: AssessedCluster
 }
 
 function withHint({ code, severity, message, hint, ...details }: Finding, situation: Situation): HealthProblem {
-  const { cause, node = 'NAME', service = '' } = details
+  const { cause, node = 'NAME' } = details
   const entry = hints[cause ?? code]
-  const build = (): string => (typeof entry === 'string' ? entry : entry({ node, service }, situation))
+  const build = (): string => (typeof entry === 'string' ? entry : entry(node, situation))
   return { code, severity, message, hint: hint ?? forService(build(), details.service), ...details }
 }
 
@@ -138,23 +138,9 @@ function isReplaceable(node: string, { nodes, surveys }: AssessedCluster): boole
   })
 }
 
-/** What to do for a service that lacks nodes. It names only running nodes, because the others may have been gone for years. */
-export function tooFewNodesHint(service: string, nodes: readonly NodeHealth[]): string {
-  const commands = nodes
-    .filter(
-      ({ state, lifecycle, stores }) =>
-        state === 'up' && isRemoved(lifecycle) && stores.some((one) => one.service === service),
-    )
-    .map(({ name }) => `\`base-kv node undrain ${name}\``)
-  const step =
-    commands.length > 0
-      ? `run ${commands.join(' and ')}`
-      : 'start a decommissioned node and then run `base-kv node undrain NAME`'
-  const remaining = nodes.filter(
-    ({ lifecycle, stores }) => !isRemoved(lifecycle) && stores.some((one) => one.service === service),
-  )
-  const lower = forService('`base-kv balancer rules set replica-count votersPerRange=1`', service)
-  const alone = remaining.length === 1 ? `; if you intend to keep only one node, run ${lower}` : ''
-  return `a decommission has left too few nodes; add a node, or ${step}${alone}`
+/** What to do if services lack nodes. It names only running nodes, because the others may have been gone for years. */
+export function tooFewNodesHint(nodes: readonly NodeHealth[]): string {
+  const idle = nodes.flatMap(({ name, state, lifecycle, isLost }) => (state === 'up' && isRemoved(lifecycle) && !isLost ? name : []))
+  const undo = idle.length > 0 ? `, or run \`base-kv node undrain ${idle.join(' ')}\`` : ''
+  return `the cluster has fewer nodes than it had; add a node${undo}; to stay at this size, run \`base-kv cluster accept-size\``
 }
-

@@ -4,6 +4,7 @@ export { clusterView, shortStore, showRef } from './cluster-view.ts'
 export { assessHealth } from './assess-health.ts'
 export { isUnavailable, judgeRange } from './availability.ts'
 export { brokerProblems } from './broker-problems.ts'
+export { isShortOfNodes, remainingNodes } from './cluster-size.ts'
 export {
   type ClusterHealth,
   type ClusterMember,

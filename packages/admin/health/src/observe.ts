@@ -40,6 +40,7 @@ export function observeCluster(
     stores,
     members: members ?? peers,
     lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
+    lostNodes: new Set(context?.nodes.flatMap(({ name, isLost }) => (isLost ? name : []))),
     shrunkServices: new Set(context?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : []))),
     machines: new Map(context?.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : []))),
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),

@@ -23,7 +23,7 @@ export function summarize(health: Omit<ClusterHealth, 'summary'>, surveys: reado
   const idle = nodes.length - counted.length - joining
   const more = (count: number, state: string): string =>
     count === 0 ? '' : `; ${count} more ${count === 1 ? 'node is' : 'nodes are'} ${state}`
-  const limit = status === 'healthy' ? limitingRange(surveys, health.faultTolerance) : ''
+  const limit = limitingRange(health, surveys)
   const spare = toleranceText(health) + limit + more(joining, 'joining') + more(idle, 'down, without replicas')
   if (status === 'healthy') {
     const changing = problems.filter(({ code }) => code === 'RangeUnavailable').length
@@ -40,18 +40,28 @@ export function summarize(health: Omit<ClusterHealth, 'summary'>, surveys: reado
   return `${head}, ${cause}, ${spare}`
 }
 
-/** Names a range whose number of voters sets the fault tolerance, if other ranges would tolerate more. */
-function limitingRange(surveys: readonly ServiceSurvey[], faultTolerance: number): string {
+/**
+ * Names a range whose number of voters sets the fault tolerance, and the rule that keeps it at that number although its service has
+ * the nodes for more. It is silent about the usual case: ranges that are all alike, and that tolerate a failure or have too few nodes to.
+ */
+function limitingRange({ status, faultTolerance, services }: Omit<ClusterHealth, 'summary'>, surveys: readonly ServiceSurvey[]): string {
   const votersOf = ({ voterSets }: SurveyedRange): number => voterSets[0]?.length ?? 0
-  const toleranceOf = (range: SurveyedRange): number => Math.floor((votersOf(range) - 1) / 2)
-  if (!surveys.some(({ ranges }) => ranges.some((range) => toleranceOf(range) > faultTolerance))) return ''
-  for (const survey of surveys) {
-    const range = survey.ranges.find((one) => toleranceOf(one) === faultTolerance)
-    if (!range) continue
-    const voters = votersOf(range) === 1 ? 'one voter' : `${votersOf(range)} voters`
-    return ` (range ${rangeName(survey, range)} of ${survey.name} has only ${voters})`
-  }
-  return ''
+  const toleranceOf = (voters: number): number => Math.floor((voters - 1) / 2)
+  const limits = surveys.flatMap((survey) => {
+    const range = survey.ranges.find((one) => toleranceOf(votersOf(one)) === faultTolerance)
+    if (!range) return []
+    const voters = votersOf(range)
+    const rule = services.find(({ name }) => name === survey.name)?.votersPerRange
+    const hasSpareNodes = toleranceOf(survey.stores.filter(({ leaving }) => leaving !== 'forGood').length) > faultTolerance
+    const text = `range ${rangeName(survey, range)} of ${survey.name} has only ${voters === 1 ? 'one voter' : `${voters} voters`}`
+    const isRuled = hasSpareNodes && rule === voters
+    return { isRuled, text: isRuled ? `${text}, because its rule votersPerRange is ${rule}` : text }
+  })
+  const ruled = limits.find(({ isRuled }) => isRuled)
+  if (ruled && faultTolerance === 0) return ` (${ruled.text})`
+  const isUneven = surveys.some(({ ranges }) => ranges.some((range) => toleranceOf(votersOf(range)) > faultTolerance))
+  const limit = ruled ?? limits[0]
+  return status === 'healthy' && isUneven && limit ? ` (${limit.text})` : ''
 }
 
 function toleranceText({

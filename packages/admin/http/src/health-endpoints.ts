@@ -51,7 +51,7 @@ export const healthEndpoints = [
       if (node.isDecommissioned()) {
         throw new KvError('TryLater', 'this node is decommissioned', {
           reason: 'decommissioned',
-          hint: 'stop it, or return it to service with `base-kv node undrain NAME`',
+          hint: 'stop it, or see `base-kv status` for how to return it to service',
         })
       }
       const siblings = node.missingSiblings()

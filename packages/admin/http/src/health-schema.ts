@@ -26,7 +26,7 @@ const service = record({
   unavailableRanges: integer('Ranges without a leader or a quorum'),
   underReplicatedRanges: integer('Ranges with too few working voters'),
   unservedSpans: integer('Key spans without any reachable replica'),
-  lacksNodes: Type.Optional(Type.Boolean({ description: 'A decommission has left fewer nodes than votersPerRange' })),
+  lacksNodes: Type.Optional(Type.Boolean({ description: 'It has fewer nodes than it had and than votersPerRange, and that is not accepted' })),
 })
 
 const node = record({
@@ -35,6 +35,7 @@ const node = record({
   machine: Type.Optional(orNull(text('Its node.machine; null if it has none, or no node remembers it'))),
   state: text('up or down'),
   lifecycle: text('active, drained, decommissioning or decommissioned'),
+  isLost: Type.Optional(flag('A recovery has declared its data lost')),
   lowDisk: flag('Whether free disk space is below the limit'),
   replicas: integer('Ranges that have the node as a member, in all services'),
   leaders: integer('Ranges that the node leads, in all services'),

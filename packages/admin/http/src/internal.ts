@@ -9,7 +9,7 @@ export {
   startLocalAdminServer,
 } from './admin-server.ts'
 export type { AdminResponses } from './endpoints.ts'
-export type { Lifecycle, LifecycleProgress, NodeNames, NodeSelection, StopCheck } from './lifecycle.ts'
+export type { AcceptedSize, Lifecycle, LifecycleProgress, NodeNames, NodeSelection, StopCheck } from './lifecycle.ts'
 export type { ListedMqttClient, MqttClient, MqttClientPage, MqttOverview } from './mqtt-overview.ts'
 export { HttpError } from './problem.ts'
 export type { CursorBases } from './keys/event-ids.ts'

@@ -1,4 +1,4 @@
-/** The HTTP form of `base-kv node drain|undrain|decommission|can-stop` and `base-kv cluster recover`. */
+/** The HTTP form of `base-kv node drain|undrain|decommission|can-stop` and `base-kv cluster accept-size|recover`. */
 import { Type } from '@sinclair/typebox'
 import { KvError } from '@base-kv/base/internal'
 import { endpoint } from './endpoint.ts'
@@ -123,6 +123,18 @@ export const lifecycleEndpoints = [
         reasons: check.reasons.slice(0, REASONS_MAX),
       }
     },
+  }),
+
+  endpoint({
+    method: 'PUT',
+    path: '/cluster/accept-size',
+    operationId: 'acceptClusterSize',
+    about: 'Accept that the cluster has fewer voters than it had, so that it counts as healthy. Adding a node ends this.',
+    answers: named(
+      'AcceptedSize',
+      record({ accepted: listOf(record({ service: text('A service that lacked nodes'), nodes: listOf(nodeName) })) }),
+    ),
+    handle: async (admin) => ({ accepted: await admin.lifecycle().acceptSize() }),
   }),
 
   endpoint({

@@ -17,6 +17,8 @@ export interface Lifecycle {
   undrain(node: string): Promise<LifecycleProgress | void>
   /** Several nodes are judged together. */
   decommission(...nodes: NodeNames): Promise<void>
+  /** Lets the services that lack nodes count as healthy, until they gain or lose another. @returns those services */
+  acceptSize(): Promise<AcceptedSize[]>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */
   stopObstacles(node: string): Promise<string[]>
@@ -37,6 +39,12 @@ export interface LifecycleProgress {
   readonly done: boolean
   /** Empty when done. */
   readonly waitingFor: string
+}
+
+export interface AcceptedSize {
+  readonly service: string
+  /** The names of the nodes that it has. */
+  readonly nodes: string[]
 }
 
 export interface StopCheck {

@@ -9,8 +9,9 @@ import type { Lifecycle as WorkingLifecycle } from './lifecycle.ts'
 /** @deprecated Use `MetricFamily`. */
 export type Figure = MetricFamily
 
+type AddedToLifecycle = 'acceptSize' | 'checkStop' | 'select'
 export interface Lifecycle
-  extends Omit<WorkingLifecycle, 'checkStop' | 'select'>, Partial<Pick<WorkingLifecycle, 'checkStop' | 'select'>> {}
+  extends Omit<WorkingLifecycle, AddedToLifecycle>, Partial<Pick<WorkingLifecycle, AddedToLifecycle>> {}
 
 type Added =
   | 'isDecommissioned'
@@ -67,6 +68,7 @@ const completeLifecycle = (lifecycle: Lifecycle): WorkingLifecycle =>
       select: (selection) => [
         'node' in selection ? selection.node : fail('Unimplemented', 'this node knows no machines'),
       ],
+      acceptSize: () => fail('Unimplemented', 'this node cannot accept a smaller cluster'),
       checkStop: async (node) => ({ reasons: await lifecycle.stopObstacles(node) }),
     },
     {

@@ -4,6 +4,7 @@ import { callAdmin } from './call-admin.ts'
 import { type ClientFlags, clientOptions } from './client-options.ts'
 
 const PROBE_TIMEOUT_MS = 5_000
+const REPORT_TIMEOUT = '10s'
 
 /**
  * Narrows the endpoints to the one that reaches the most nodes. Cluster-wide commands are used when nodes are in trouble,
@@ -40,6 +41,10 @@ export async function chooseCoordinator(flags: ClientFlags): Promise<ClientFlags
   }
   throw errors.find(({ retry }) => !retry) ?? errors[0]
 }
+
+/** A node's health report; null if it gives none. */
+export const healthAt = (coordinator: Partial<ClientFlags>): Promise<ClusterHealth | null> =>
+  callAdmin<ClusterHealth>({ ...coordinator, timeout: REPORT_TIMEOUT }, { path: '/cluster/health' }).catch(() => null)
 
 /** Whether the coordinator failed or timed out before it answered. */
 const isUnanswered = (thrown: unknown): boolean =>

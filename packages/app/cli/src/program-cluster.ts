@@ -11,7 +11,7 @@ const NODE = 'node name (n1, n2, …), broker name (b1, b2, …) or "leader"'
 export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   const cluster = command(
     'cluster',
-    'Start, break and stop a cluster on this machine; the subcommands upgrade and recover work on any cluster',
+    'Start, break and stop a cluster on this machine; the subcommands upgrade, accept-size and recover work on any cluster',
   ).commandsGroup(PLAYGROUND)
   withExamples(
     cluster,

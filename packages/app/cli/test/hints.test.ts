@@ -49,15 +49,8 @@ test.each(['dead', 'running'])('the removal of a %s third node is reported until
   expect(commandsIn(stderr)).toEqual([...new Set(commandsIn(report))])
   expect((await c.named('n1').admin.request('/readyz?strict')).status).toBe(200)
   if (state === 'dead') await c.named('n2').start()
-  await follow(c, await status(c, /undrain n2/))
+  await follow(c, /`base-kv node undrain n2`/.exec(await status(c, /undrain n2/))![0])
   await status(c, TOLERANT)
-})
-
-test('a cluster that shrinks on purpose is healthy once its rule is lowered', async () => {
-  const c = await startNodes(3)
-  await ok(c, 'node decommission n2 n3')
-  await follow(c, /only one node.*/.exec(await status(c, /^degraded[^]*only one node/))![0])
-  await status(c, /^healthy/)
 })
 
 test.each(['drain', 'decommission'])('status says how to undo the %s of a spare node', async (verb) => {

@@ -25,6 +25,7 @@ const { runCli } = await import('../src/run-cli.ts')
 const preSplitting = await import('../src/cluster/pre-split.ts')
 // The program loads a command when it runs. Loading is real I/O, which a script must not wait for.
 for (const name of [
+  'accept-size',
   'backup',
   'balancer',
   'balancer-explain',

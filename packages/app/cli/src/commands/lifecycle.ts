@@ -1,15 +1,16 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
-import { type ClusterHealth, clusterView, type NodeLifecycle, tooFewNodesHint } from '@base-kv/health/internal'
+import { clusterView, type NodeLifecycle } from '@base-kv/health/internal'
 import { callAdmin } from '../call-admin.ts'
-import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
+import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
 import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
 import { localStopHint } from '../cluster/local-hint.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { showingProgress } from '../show-progress.ts'
+import { warnOfTooFewNodes } from './accept-size.ts'
 
 const POLL_MS = 500
 const POLL_TIMEOUT = '10s'
@@ -131,9 +132,6 @@ async function changeAndWait(
   if (action === 'undrain') await warnOfStoppedNodes(selected.split(','), coordinator)
 }
 
-const healthAt = (coordinator: Partial<ClientFlags>): Promise<ClusterHealth | null> =>
-  callAdmin<ClusterHealth>({ ...coordinator, timeout: POLL_TIMEOUT }, { path: '/cluster/health' }).catch(() => null)
-
 /** Whether a range that one of these nodes holds is being copied. */
 async function isCopying(coordinator: ClientFlags, names: readonly string[]): Promise<boolean> {
   const { nodes = [], copies = [] } = (await healthAt(coordinator)) ?? {}
@@ -153,14 +151,6 @@ async function warnOfStoppedNodes(names: readonly string[], coordinator: ClientF
   for (const name of names)
     if (!health.nodes.some((node) => node.name === name && node.state !== 'down'))
       printWarning(`${name} is not reachable, so it adds no fault tolerance until you start it`)
-}
-
-export async function warnOfTooFewNodes(coordinator: Partial<ClientFlags>): Promise<void> {
-  const health = await healthAt(coordinator)
-  const short = health?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : [])) ?? []
-  if (!health || !short[0]) return
-  const hint = tooFewNodesHint(short[0], health.nodes)
-  printWarning(`${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${hint}`)
 }
 
 /** The request is idempotent, so another node gets it if the coordinator fails. */

@@ -29,10 +29,13 @@ export function showHealth(
         : [group[0]?.hint ?? '']
     for (const hint of hints) lines.push(labelled('    hint: ', asTyped(hint)))
   }
-  for (const { name, state, lifecycle, replicas, leaders } of nodes) {
+  for (const { name, state, lifecycle, isLost, replicas, leaders } of nodes) {
     if (lifecycle === 'active') continue
     const isIdle = state === 'up' && lifecycle !== 'decommissioning'
-    const undo = isIdle ? asTyped(`; \`base-kv node undrain ${name}\` returns it to service`) : ''
+    const step = isLost
+      ? 'a recovery has declared it lost, so stop it and empty its data directory'
+      : asTyped(`\`base-kv node undrain ${name}\` returns it to service`)
+    const undo = isIdle ? `; ${step}` : ''
     lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)${undo}`))
   }
   for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {

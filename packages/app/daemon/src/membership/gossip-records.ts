@@ -1,4 +1,4 @@
-/** What membership stores in gossip: one report per node, and registers for node lifecycles, retired services and upgrades. */
+/** What membership stores in gossip: one report per node, and registers for node lifecycles, accepted sizes, retired services and upgrades. */
 import { createHash } from 'node:crypto'
 import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
 import { isEpoch } from '@base-kv/identity/internal'
@@ -27,6 +27,8 @@ export interface LifecycleRequest {
   readonly stores: readonly string[]
   /** The services of those stores. Releases up to 0.5.0 do not record them. */
   readonly services?: readonly string[]
+  /** By service: the most nodes that it had had before a decommission. Releases up to 0.6.0 do not record this. */
+  readonly formerNodes?: Readonly<Record<string, number>>
   /** The node's `node.machine`. A removed node is in no member list, and those of release 0.4.0 have no machines. */
   readonly machine?: string | undefined
   /** A recovery has declared the stores lost, so they must not run again. Releases up to 0.4.0 do not record this. */
@@ -41,6 +43,7 @@ export interface Retirement {
 }
 
 const REGISTER_PREFIX = 'n/'
+const ACCEPTANCE_PREFIX = 'a/'
 const RETIREMENT_PREFIX = 's/'
 const UPGRADE_PREFIX = 'u/'
 /** A register can never be deleted, and their number is limited. From this many on, new names reuse those of old ones. */
@@ -131,6 +134,18 @@ export const lifecycleRequests = (registers: ReadonlyMap<string, Uint8Array>): M
 export const lostStores = (registers: ReadonlyMap<string, Uint8Array>): Set<string> =>
   new Set([...lifecycleRequests(registers).values()].flatMap(({ lost, stores }) => (lost ? stores : [])))
 
+/** @param nodes the names of the nodes with which an operator lets the service stay; null ends the acceptance */
+export const acceptanceRegister = (service: string, nodes: readonly string[] | null): [string, Uint8Array] => [
+  ACCEPTANCE_PREFIX + service,
+  Buffer.from(nodes ? JSON.stringify({ nodes }) : ''),
+]
+
+/** The accepted nodes, by service. */
+export function acceptances(registers: ReadonlyMap<string, Uint8Array>): Map<string, string[]> {
+  const own = [...registers].filter(([key, value]) => key.startsWith(ACCEPTANCE_PREFIX) && value.length > 0)
+  return new Map(own.map(([key, value]) => [key.slice(ACCEPTANCE_PREFIX.length), listOf(parseObject(value).nodes).filter(isText)]))
+}
+
 /** @param retirement null cancels it */
 export const retirementRegister = (service: string, retirement: Retirement | null): [string, Uint8Array] => [
   RETIREMENT_PREFIX + service,
@@ -168,7 +183,7 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
   const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
   return own.map(([key, value]) => {
-    const { kind, stores, services, node, machine, lost } =
+    const { kind, stores, services, formerNodes, node, machine, lost } =
       value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
     const request: LifecycleRequest | null =
       kind === 'drain' || kind === 'decommission'
@@ -176,6 +191,7 @@ function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
             kind,
             stores: listOf(stores).filter(isText),
             ...(services !== undefined && { services: listOf(services).filter(isText) }),
+            ...(formerNodes !== undefined && { formerNodes: countsOf(formerNodes) }),
             ...(isText(machine) && { machine }),
             ...(lost === true && { lost }),
           }
@@ -195,6 +211,8 @@ function parseObject(bytes: Uint8Array): Record<string, unknown> {
 }
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : [])
+const countsOf = (value: unknown): Record<string, number> =>
+  Object.fromEntries(Object.entries(value ?? {}).filter(([, count]) => Number.isInteger(count)))
 const isText = (value: unknown): value is string => typeof value === 'string'
 
 function isProblem(value: unknown): value is HealthProblem {

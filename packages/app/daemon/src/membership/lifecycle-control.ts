@@ -1,4 +1,4 @@
-/** Drain, decommission, can-stop and recovery, for any node of the cluster. */
+/** Drain, decommission, can-stop and recovery, for any node of the cluster, and the acceptance of a smaller cluster. */
 import { KvError, toKvError } from '@base-kv/base/internal'
 import type { KvClient } from '@base-kv/client/internal'
 import {
@@ -10,16 +10,19 @@ import {
   incomingVoters,
   isFullyServed,
   isOutage,
+  isShortOfNodes,
   type NodeLifecycle,
   observeCluster,
   recoverCluster,
   type RecoveryReport,
   type RecoveryRequest,
+  remainingNodes,
   repairHint,
   spareVoters,
   surveyServices,
 } from '@base-kv/health/internal'
 import {
+  type AcceptedSize,
   HttpError,
   type Lifecycle,
   type LifecycleProgress,
@@ -30,6 +33,7 @@ import {
 import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import {
+  acceptanceRegister,
   type LifecycleRequest,
   lifecycleRequests,
   lifecycleWrites,
@@ -137,6 +141,15 @@ export class LifecycleControl implements Lifecycle {
     await this.#requestFor(nodes, 'decommission', observation)
   }
 
+  async acceptSize(): Promise<AcceptedSize[]> {
+    const observation = this.#deps.monitor.observe()
+    const accepted = surveyServices(observation)
+      .filter((survey) => isShortOfNodes(observation, survey))
+      .map((survey) => ({ service: survey.name, nodes: remainingNodes(observation, survey) }))
+    if (accepted.length > 0) await this.#store(new Map(accepted.map(({ service, nodes }) => acceptanceRegister(service, nodes))))
+    return accepted
+  }
+
   progress(name: string): LifecycleProgress {
     this.#requireKnown(name)
     const { monitor, overlay } = this.#deps
@@ -220,6 +233,7 @@ export class LifecycleControl implements Lifecycle {
     const members = roster.members()
     const needed = new Set(members.flatMap(({ id, service }) => (incomplete.includes(service) ? id : [])))
     const machines = roster.machines(members)
+    const formerNodes = Object.fromEntries(roster.formerNodes(members))
     const earlier = lifecycleRequests(overlay.choices())
     const requests = lost.flatMap(({ node, stores: all }): [string, LifecycleRequest][] => {
       const stores = all.filter((id) => !needed.has(id))
@@ -227,7 +241,7 @@ export class LifecycleControl implements Lifecycle {
       if (stores.length === 0) return []
       if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
       const machine = machines.get(node)
-      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), machine, lost: true }]]
+      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), formerNodes, machine, lost: true }]]
     })
     return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
@@ -305,25 +319,31 @@ export class LifecycleControl implements Lifecycle {
     observation: ClusterObservation,
   ): Promise<void> {
     const machines = this.#deps.roster.machines()
+    const formerNodes = Object.fromEntries(this.#deps.roster.formerNodes())
     const requestOf = (node: string): LifecycleRequest => {
       const own = allMembers(observation).filter((one) => one.node === node)
       return {
         kind,
         stores: own.map(({ id }) => id),
         services: own.map(({ service }) => service),
+        ...(kind === 'decommission' && { formerNodes }),
         machine: machines.get(node),
       }
     }
     return this.#request(new Map(nodes.map((node) => [node, requestOf(node)])))
   }
 
-  async #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {
+  #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {
     const { overlay, roster } = this.#deps
-    const writes = lifecycleWrites(overlay.registers(), requests, roster.members())
+    return this.#store(lifecycleWrites(overlay.registers(), requests, roster.members()))
+  }
+
+  async #store(writes: ReadonlyMap<string, Uint8Array>): Promise<void> {
+    const { overlay } = this.#deps
     const outcome = await overlay.choose(writes)
     const hint = 'check `base-kv status`; the command is safe to repeat'
     if (outcome === 'overtaken')
-      throw new KvError('BadVersion', 'a newer request for this node took precedence', { hint })
+      throw new KvError('BadVersion', 'a newer request took precedence', { hint })
     const hasLivePeer = overlay.members().some(({ state }, at) => at > 0 && (state === 'alive' || state === 'suspect'))
     if (outcome === 'notSpread' && hasLivePeer) {
       throw new KvError('OutcomeUnknown', 'no second node confirmed the request in time', { hint })

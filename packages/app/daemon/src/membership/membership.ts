@@ -5,7 +5,7 @@ import type { NodeIdentity } from '@base-kv/identity/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
-import { encodeReport, type OwnFindings } from './gossip-records.ts'
+import { acceptanceRegister, encodeReport, type OwnFindings } from './gossip-records.ts'
 import { Roster } from './roster.ts'
 
 /** Changes arrive in bursts, and one pass covers them all. */
@@ -97,6 +97,7 @@ export class Membership {
     const before = ids()
     this.#stores = this.roster.members(stores).filter(({ id }) => !this.#ownStores.has(id))
     if (ids() !== before) overlay.changed()
+    this.#endAcceptances()
     this.#deps.onReconciled()
   }
 
@@ -134,6 +135,17 @@ export class Membership {
     if (gone.length === 0) return
     identity.forget(gone)
     for (const id of gone) this.#departing.delete(id)
+  }
+
+  /** An accepted size no longer applies once a node has been added, even if that node leaves again. */
+  #endAcceptances(): void {
+    const { overlay, log } = this.#deps
+    const services = this.roster.grownServices()
+    if (services.length === 0) return
+    log.info('a node has been added, so the accepted size no longer applies', { services: services.join() })
+    overlay.choose(new Map(services.map((service) => acceptanceRegister(service, null)))).catch((thrown: unknown) => {
+      log.error('cannot store the end of the accepted size', { error: String(thrown) })
+    })
   }
 
   #report(live: ReadonlySet<string>): void {

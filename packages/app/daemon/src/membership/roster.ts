@@ -7,7 +7,7 @@ import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecyc
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
-import { decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
+import { acceptances, decodeReport, lifecycleRequests, type NodeReport, retirements } from './gossip-records.ts'
 
 export class Roster {
   readonly #overlay: Overlay
@@ -83,13 +83,46 @@ export class Roster {
     return lifecycles
   }
 
-  /** The services that have lost a node to a decommission, other than that of a recovery, which cannot be undone. */
-  shrunkServices(all: readonly string[], lifecycles: ReadonlyMap<string, NodeLifecycle>): Set<string> {
-    return new Set(
-      [...lifecycleRequests(this.#overlay.choices())].flatMap(([node, { lost, services = all }]) =>
-        !lost && lifecycles.get(node) === 'decommissioning' ? services : [],
-      ),
-    )
+  /** The nodes whose present stores a recovery has declared lost. */
+  lostNodes(lifecycles: ReadonlyMap<string, NodeLifecycle>): Set<string> {
+    const requests = [...lifecycleRequests(this.#overlay.choices())]
+    return new Set(requests.flatMap(([node, { lost }]) => (lost && lifecycles.has(node) ? node : [])))
+  }
+
+  /**
+   * By service, the most nodes that it has had. A node stays a member until it is decommissioned, and that request then records the
+   * number. For a request of an earlier release, its node counts like a member.
+   */
+  formerNodes(members = this.members(), lifecycles = this.lifecycles()): Map<string, number> {
+    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(([node]) => lifecycles.get(node) === 'decommissioning')
+    const countOf = (service: string): number => {
+      const names = new Set(members.flatMap((member) => (member.service === service ? member.node : [])))
+      let recorded = 0
+      for (const [node, { formerNodes, services = [service] }] of removed) {
+        if (formerNodes) {
+          names.delete(node)
+          recorded = Math.max(recorded, formerNodes[service] ?? 0)
+        } else if (services.includes(service)) names.add(node)
+      }
+      return Math.max(names.size, recorded)
+    }
+    return new Map([...new Set(members.map(({ service }) => service))].map((service) => [service, countOf(service)]))
+  }
+
+  /** As `formerNodes`, but with the lower numbers that an operator has accepted. */
+  expectedNodes(members: ClusterMember[], lifecycles: Map<string, NodeLifecycle>): Map<string, number> {
+    const expected = this.formerNodes(members, lifecycles)
+    for (const [service, nodes] of acceptances(this.#overlay.choices())) expected.set(service, nodes.length)
+    return expected
+  }
+
+  /** The services to which a node has been added since an operator accepted their size. */
+  grownServices(): string[] {
+    const accepted = [...acceptances(this.#overlay.choices())]
+    if (accepted.length === 0) return []
+    const lifecycles = this.lifecycles()
+    const staying = liveMembers(this.#overlay.landscape().stores.filter(({ descriptor }) => descriptor.leaving !== 'forGood')).filter(({ node }) => lifecycles.get(node) !== 'decommissioning')
+    return accepted.flatMap(([service, nodes]) => staying.some((one) => one.service === service && !nodes.includes(one.node)) ? service : [])
   }
 
   /** The machine of each node that names one, whether or not it runs. */

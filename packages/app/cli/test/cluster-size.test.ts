@@ -1,0 +1,122 @@
+/** A cluster with fewer voters than it had is degraded until `cluster accept-size`, however it lost them. */
+import { expect } from '@jest/globals'
+import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { until } from '@base-kv/test-kit/internal'
+import { ok, run } from './simulated-cli.ts'
+
+const TWO_SERVICES = { settings: { stores: ['kv.store', 'dist.worker'] } }
+const SHRUNK = /^degraded[^]*run `base-kv cluster accept-size`/
+const TOLERANT = /^healthy.*any one node may fail\n/
+
+/** Waits until `status` matches, and the named nodes report the same verdict. */
+async function status(c: NodeCluster, expected: RegExp, names = ['n1']): Promise<string> {
+  await sleep(5_000)
+  return until(`status matches ${expected}`, async () => {
+    await sleep(2_000)
+    const { stdout } = await run(c, 'status -o table')
+    for (const name of names) {
+      const { json } = await c.named(name).admin.request<{ status: string }>('/cluster/health')
+      if (!stdout.startsWith(json.status)) return false
+    }
+    return expected.test(stdout) && stdout
+  })
+}
+
+async function remove(c: NodeCluster, ...names: string[]): Promise<void> {
+  await ok(c, `node decommission ${names.join(' ')}`)
+  for (const name of names) await c.named(name).stop()
+}
+
+async function loseTwo(c: NodeCluster): Promise<void> {
+  for (const name of ['n2', 'n3']) c.named(name).crash()
+  await sleep(15_000)
+}
+
+test.each<[string, (c: NodeCluster) => Promise<unknown>]>([
+  ['a decommission', (c) => remove(c, 'n2', 'n3')],
+  ['cluster recover', (c) => loseTwo(c).then(() => ok(c, 'cluster recover --lost n2,n3 --accept-data-loss'))],
+  ['range recover', (c) => loseTwo(c).then(() => ok(c, 'range recover --all --node n1 --lost n2,n3 --accept-data-loss'))],
+])('one copy after %s is degraded until it is accepted, and gets three voters from new nodes', async (_, shrink) => {
+  const c = await startNodes(3, { mayDiverge: true })
+  await status(c, TOLERANT)
+  await shrink(c)
+  await status(c, SHRUNK)
+  expect(JSON.parse(await ok(c, 'cluster accept-size'))).toEqual({ accepted: [{ service: 'kv.store', nodes: ['n1'] }] })
+  await status(c, /^healthy: 1 of 1/)
+  for (let count = 0; count < 2; count++) await c.add().start()
+  await status(c, TOLERANT)
+})
+
+test('one command covers all services, outlasts a restart, and does not cover a further loss', async () => {
+  const c = await startNodes(3, TWO_SERVICES)
+  const both = ['n1', 'n2']
+  await remove(c, 'n3')
+  const restart = async () => {
+    for (const name of both) c.named(name).crash()
+    for (const name of both) await c.named(name).start()
+  }
+  await restart()
+  await status(c, SHRUNK, both)
+  await ok(c, 'cluster accept-size')
+  await restart()
+  await status(c, /^healthy: 2 of 2/, both)
+  expect(await ok(c, 'cluster accept-size -o table')).toContain('nothing was changed')
+  await remove(c, 'n2')
+  await status(c, SHRUNK)
+})
+
+test.each(['new', 'undrained'])('a %s node ends the acceptance, even if it leaves again', async (kind) => {
+  const c = await startNodes(3)
+  await ok(c, 'node decommission n3')
+  await ok(c, 'cluster accept-size')
+  await status(c, /^healthy/, ['n1', 'n2', 'n3'])
+  await (kind === 'new' ? c.add().start() : ok(c, 'node undrain n3'))
+  await status(c, TOLERANT)
+  await remove(c, kind === 'new' ? 'n4' : 'n3')
+  await status(c, SHRUNK, ['n1', 'n2'])
+})
+
+test('a loss cannot be accepted in advance, and a partial return does not end it', async () => {
+  const c = await startNodes(3)
+  expect(JSON.parse(await ok(c, 'cluster accept-size'))).toEqual({ accepted: [] })
+  await ok(c, 'node decommission n3')
+  await remove(c, 'n2')
+  await status(c, SHRUNK)
+  await ok(c, 'cluster accept-size')
+  await ok(c, 'node undrain n3')
+  expect(await status(c, SHRUNK, ['n1', 'n3'])).toContain('has 2 of 3 voters')
+})
+
+test('a cluster that began with two nodes is healthy with any two', async () => {
+  const c = await startNodes(2)
+  await status(c, /^healthy: 2 of 2.* may fail\n/)
+  await remove(c, 'n2')
+  await status(c, SHRUNK)
+  await c.add().start()
+  await status(c, /^healthy: 2 of 2/, ['n1', 'n3'])
+})
+
+test('the undrain of a node that is gone, which release 0.6.0 advised, still ends the warning', async () => {
+  const c = await startNodes(3)
+  await remove(c, 'n3')
+  await status(c, SHRUNK)
+  await ok(c, 'node undrain n3')
+  await status(c, /^healthy: 2 of 2/, ['n1', 'n2'])
+})
+
+test('a lowered rule still ends the warning, and is named once it keeps new nodes empty', async () => {
+  const c = await startNodes(3)
+  await remove(c, 'n2', 'n3')
+  await ok(c, 'balancer rules set replica-count votersPerRange=1')
+  await status(c, /^healthy: 1 of 1.* may fail\n/)
+  for (let count = 0; count < 2; count++) await c.add().start()
+  await status(c, /^healthy: 3 of 3.*of kv.store has only one voter, because its rule votersPerRange is 1/)
+})
+
+test('a node that was declared lost is not offered for an undrain', async () => {
+  const c = await startNodes(3, { mayDiverge: true })
+  await loseTwo(c)
+  await ok(c, 'cluster recover --lost n2,n3 --accept-data-loss')
+  await c.named('n3').start()
+  expect(await status(c, /node n3 is decommissioned.*empty its data directory/)).not.toContain('undrain')
+})
