@@ -163,7 +163,7 @@ function rangeProblems(
   else if (!isAvailable(range)) {
     const hasQuorum = spareVoters(range) >= 0
     const areReplaced = missing.every((id) => survey.stores.some((one) => one.id !== id && one.node === nameOf(id)))
-    const cause = !hasQuorum && areReplaced ? 'replaced' : isNew ? 'bootstrap' : null
+    const cause = !hasQuorum && areReplaced ? 'replaced' : isNew ? 'bootstrap' : hasQuorum ? 'election' : null
     add('RangeUnavailable', `has no ${hasQuorum ? 'leader' : 'quorum'}${absent}`, cause ? { cause } : {})
   }
   if (range.availability === 'stalled' && range.descriptor.state === 'WaitingForMerge')

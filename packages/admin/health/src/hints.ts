@@ -71,7 +71,7 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   changing: 'this is normal during a transfer, split or merge; requests wait for the new leader',
   corrupt: (_, { preview }) =>
     `start a node with an intact replica, restore a backup, or extract the intact keys with \`base-kv node salvage DIRECTORY\`; then run ${preview()}`,
-  election: 'all its voters are running, so an election should end this within seconds; if not, see their logs',
+  election: 'a quorum of its voters is running, so an election should end this within seconds; if not, see their logs',
   frozen: 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones',
   partitioned: LINK_HINT,
   removed: (node, { inOutage }) =>

@@ -67,8 +67,8 @@ describe('health', () => {
     expect(assessHealth(observation).problems[0]?.hint).toMatch(/add a node to take its replicas$/)
   })
 
-  test('an election among running voters does not suggest a recovery', () => {
-    const [problem] = assessHealth(cluster('abc', { voters: 'abc', on: { a: { role: 'Candidate' } } })).problems
+  test.each(['abc', 'abC', 'abd'])('an election among a quorum of %s does not suggest a recovery', (voters) => {
+    const [problem] = assessHealth(cluster('abc', { voters, on: { a: { role: 'Candidate' } } })).problems
     expect(problem).toMatchObject({ code: 'RangeUnavailable', hint: expect.stringContaining('an election') })
   })
 
