@@ -1,8 +1,10 @@
-import { writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { deadLinks } from '../harness/dead-links.ts'
+import { deadLinks, deadReferences } from '../harness/dead-links.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const ROOT = join(import.meta.dirname, '../..')
 
 test('the link check reports missing files, missing anchors and links that leave the folder', () => {
   const folder = temporaryFolder()
@@ -20,6 +22,26 @@ test('the link check reports missing files, missing anchors and links that leave
 
 test('every link in the manual and the READMEs resolves', () => {
   expect(
-    deadLinks(join(import.meta.dirname, '../..')).filter((link) => /^(docs\/|packages\/|README)/.test(link)),
+    deadLinks(ROOT).filter((link) => /^(docs\/|packages\/|README)/.test(link)),
   ).toEqual([])
+})
+
+test('the reference check reports missing pages and sections', () => {
+  using folder = temporaryFolder()
+  mkdirSync(join(folder.path, 'docs'))
+  writeFileSync(join(folder.path, 'docs/a.md'), '## Here\n')
+  writeFileSync(join(folder.path, 'a.ts'), "'see docs/a.md#here, docs/a.md#moved, docs/a.md or docs/b.md.'")
+  expect(deadReferences(folder.path, ['a.ts'])).toEqual(['a.ts -> docs/a.md#moved', 'a.ts -> docs/b.md'])
+})
+
+test('every page and section that a hint, an error, an alert or the chart names exists', () => {
+  const patterns = ['packages/*/*/src/**/*.{ts,tsx}', 'deploy/**/*.{yaml,tpl,txt,sh}', 'docs/prometheus/alerts.yaml']
+  const files = globSync(patterns, { cwd: ROOT })
+  expect(files).toContain('packages/admin/health/src/hints.ts')
+  expect(deadReferences(ROOT, files)).toEqual([])
+})
+
+test('the hints of status name sections, so that the check above notices a procedure that moves', () => {
+  const hints = readFileSync(join(ROOT, 'packages/admin/health/src/hints.ts'), 'utf8')
+  expect(hints.match(/docs\/[\w/-]+\.md(?!#)/g)).toBeNull()
 })

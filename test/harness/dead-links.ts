@@ -16,6 +16,15 @@ export function deadLinks(folder: string): string[] {
   })
 }
 
+/** Lists the pages and sections of the manual, such as `docs/backup.md#restore`, that these files name but that do not exist. */
+export function deadReferences(root: string, files: readonly string[]): string[] {
+  return files.flatMap((file) =>
+    Array.from(readFileSync(join(root, file), 'utf8').matchAll(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g), ([link]) => link)
+      .filter((link) => !resolves(root, 'README.md', link))
+      .map((link) => `${file} -> ${link}`),
+  )
+}
+
 function resolves(folder: string, page: string, link: string): boolean {
   const [path, anchor] = link.split('#').map(decodeURIComponent)
   const target = path ? join(folder, dirname(page), path) : join(folder, page)

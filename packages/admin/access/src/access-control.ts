@@ -18,7 +18,7 @@ import type { TokenVerifier } from './token-verifier.ts'
 import type { User } from './user.ts'
 
 const AUDITED_CHARS_MAX = 2048
-const GRANTS_HINT = 'grants are in the file named by auth.file; see docs/security.md'
+const GRANTS_HINT = 'grants are in the file named by auth.file; see docs/security.md#access-control'
 
 export interface AccessControlOptions {
   /** Null: access control is off. Every call is allowed, and administrative changes are still logged. */

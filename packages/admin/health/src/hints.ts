@@ -48,7 +48,7 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   KeysUnserved: (_, { preview }) =>
     `start the missing nodes; if all their disks are lost, restore a backup, or run ${preview()} to continue without the keys`,
   ReplicasDiffer:
-    'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/concepts.md',
+    'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/backup.md#diverged-replicas',
   IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
   CannotConnect: 'see the logs of both nodes',
   NodeDown: (node, { inOutage, lastResort }) => NODE_DOWN_HINT + (inOutage.has(node) ? '' : lastResort(node)),
@@ -60,7 +60,7 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   ClockSkew: 'synchronize the clock of its machine with NTP',
   BrokerDown:
     'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
-  CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md',
+  CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md#renew-certificates',
   AccessFilesDiffer: 'give every node the same auth.file',
   CannotReload: 'the node keeps what it has loaded before; repair the file or the JWKS server before you restart it',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',

@@ -131,7 +131,7 @@ class SocketCredentials extends grpc.ChannelCredentials {
   }
 }
 
-const CERTIFICATE_HINT = 'both sides need a valid certificate signed by a CA in tls.ca; see docs/security.md'
+const CERTIFICATE_HINT = 'both sides need a valid certificate signed by a CA in tls.ca; see docs/security.md#set-up-tls'
 
 /** Something listens at the address, but does not accept this side's connection or credentials. */
 export const isRefusal = ({ code, reason }: KvError): boolean =>

@@ -189,7 +189,7 @@ export class NodeSecurity {
     if (isDeepStrictEqual(certificates, this.tls)) return certificates
     // A certificate issued just now by a host with a faster clock becomes valid by itself.
     const problem = this.#problemOf(certificates, CLOCK_SKEW_MS)
-    if (problem && !this.#problemOf(this.tls)) throw new KvError('BadConfig', problem, { hint: 'see docs/security.md' })
+    if (problem && !this.#problemOf(this.tls)) throw new KvError('BadConfig', problem, { hint: 'see docs/security.md#use-your-own-ca' })
     return certificates
   }
 
