@@ -113,12 +113,14 @@ function jwksOf(text: string): JsonWebKey[] {
 
 function publicJwkOf(given: string | JsonWebKey): JsonWebKey | 'unsuitable' | 'malformed' {
   try {
-    const { kty, kid, alg, use, key_ops: listed } = typeof given === 'string' ? ({} as JsonWebKey) : given
-    // .NET writes an unset key_ops as an empty list.
+    // .NET writes unset members as null, and an unset key_ops also as an empty list.
+    const members = typeof given === 'string' ? [] : Object.entries(given)
+    const jwk: JsonWebKey = Object.fromEntries(members.filter(([, value]) => value !== null))
+    const { kty, kid, alg, use, key_ops: listed } = jwk
     const operations = [listed ?? []].flat()
     if (use === 'enc' || (operations.length > 0 && !operations.includes('verify'))) return 'unsuitable'
     if (kty && !KEY_TYPES.has(kty)) return 'unsuitable'
-    const key = createPublicKey(typeof given === 'string' ? given : { key: given, format: 'jwk' })
+    const key = createPublicKey(typeof given === 'string' ? given : { key: jwk, format: 'jwk' })
     if ((key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN) return 'unsuitable'
     return { ...key.export({ format: 'jwk' }), kid, alg }
   } catch (thrown) {

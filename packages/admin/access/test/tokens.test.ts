@@ -205,3 +205,11 @@ test('neither an empty key_ops nor a malformed neighbour disables a key', async 
   const server = await serve({ jwk: { kty: 'RSA' } }, { jwk: { ...first.jwk, key_ops: [] } })
   expect(await open({ jwksUrl: server.url }).judge(first.token())).toBe('shop')
 })
+
+test.each(['RS256', 'ES256', 'EdDSA'])('a %s key whose unset members are null is usable', async (alg) => {
+  const key = signingKey('any', alg)
+  const names = 'alg crv d dp dq e k key_ops n oth p q qi use x x5c y'.split(' ')
+  const unset = Object.fromEntries(names.map((name) => [name, null]))
+  const server = await serve({ jwk: { ...unset, ...key.jwk, kid: null } })
+  expect(await open({ jwksUrl: server.url }).judge(key.token())).toBe('shop')
+})
