@@ -75,10 +75,10 @@ export async function readTlsSection(section: string, files: Partial<TlsFiles>):
     tls[name] = isKey ? decrypted(pem, passphrase, { setting, section, name }) : pem
   }
   try {
-    createSecureContext(tls)
-    if (tls.clientCert) createSecureContext({ cert: tls.clientCert, key: tls.clientKey })
     requireOwnKey(`${section}.key`, tls.cert, tls.key)
     requireOwnKey(`${section}.clientKey`, tls.clientCert, tls.clientKey)
+    createSecureContext(tls)
+    if (tls.clientCert) createSecureContext({ cert: tls.clientCert, key: tls.clientKey })
   } catch (cause) {
     throw new KvError('BadConfig', `the TLS files cannot be used: ${(cause as Error).message}`, {
       hint: `the ${section} settings must name PEM files, and each key must match its certificate`,
@@ -88,10 +88,13 @@ export async function readTlsSection(section: string, files: Partial<TlsFiles>):
   return tls
 }
 
-/** OpenSSL keeps a certificate and a key for each key type, and so compares the two only if their types are the same. */
+/** OpenSSL names no setting in its error, and compares a key with its certificate only if their types are the same. */
 function requireOwnKey(setting: string, cert: Buffer | undefined, key: Buffer | undefined): void {
-  if (cert && key && !parseCertificates(cert)[0]?.checkPrivateKey(createPrivateKey(key)))
-    throw new Error(`${setting} does not match its certificate`)
+  if (!cert || !key) return
+  const privateKey = createPrivateKey(key)
+  const at = parseCertificates(cert).findIndex((one) => one.checkPrivateKey(privateKey))
+  if (at < 0) throw new Error(`${setting} does not match its certificate`)
+  if (at > 0) throw new Error(`${setting} matches certificate ${at + 1} of the chain; put that certificate first, before its CAs`)
 }
 
 interface Decryption {

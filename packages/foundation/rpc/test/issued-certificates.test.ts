@@ -86,6 +86,16 @@ test.each(['rsa', 'ed25519', 'ec'])('a certificate is refused with a foreign %s 
     await expect(readTls({ ...files, ...wrong })).rejects.toMatchObject({ code: 'BadConfig' })
 })
 
+test('the error tells a foreign key from a chain in the wrong order', async () => {
+  const write = fileWriter()
+  const { ca, cert, key } = root.issue()
+  const files = { ca: write('ca', ca), cert: write('cert', cert), key: write('key', key) }
+  const renewed = write('renewed', root.issue().key)
+  await expect(readTls({ ...files, key: renewed })).rejects.toThrow('tls.key does not match its certificate')
+  const reversed = write('reversed', [ca, cert].join('\n'))
+  await expect(readTls({ ...files, cert: reversed })).rejects.toThrow('put that certificate first')
+})
+
 test('a key is decrypted again only when it or its passphrase changes', async () => {
   const write = fileWriter()
   const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'right' } as const

@@ -171,7 +171,7 @@ export class NodeSecurity {
   #failure(what: string, { message, hint }: KvError): LoadFailure {
     if (!this.#reloadFailures.some((known) => known.what === what && known.reason === message))
       this.#deps.log.error(`cannot reload ${what}; keeping the previous version`, { error: message, hint })
-    return { what, reason: message }
+    return { what, reason: message, hint: 'the node keeps what it has loaded before; repair the file before you restart it' }
   }
 
   #useAccessFile(loaded: AccessFile): void {
