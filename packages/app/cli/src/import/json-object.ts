@@ -5,26 +5,11 @@ import { type ImportRecord, invalid, quoted, type Reader, type ReadFlags, textBy
 const DEPTH_MAX = 100
 const HINT =
   'the json format is one object, such as {"a":"1","b":"2"}; for an export, use --from jsonl, --from etcd or --from consul'
-/** The members of common HTTP error bodies, including those of etcd and base-kv. */
-const ERROR_TEXT = /^(?:errors?|message|detail)(?:\/|$)/
-const ERROR_DETAIL = /^(?:code|status|statusCode|type|title|details|reason|hint|reqId|applied)$/
 
-export const readJsonObject: Reader = async function* (input, { nested, from }, warn) {
+export const readJsonObject: Reader = async function* (input, { nested }) {
   const cursor = new JsonCursor(input)
   await cursor.requireObject(cursor.place, HINT)
-  const { place } = cursor
-  let mayBeError = from === undefined
-  let hasErrorText = false
-  for await (const member of members(cursor, [], nested)) {
-    if (mayBeError) {
-      const name = Buffer.from(member.key).toString()
-      hasErrorText ||= ERROR_TEXT.test(name)
-      mayBeError = ERROR_TEXT.test(name) || ERROR_DETAIL.test(name)
-    }
-    yield member
-  }
-  if (mayBeError && hasErrorText)
-    warn(place, 'this looks like the error response of a failed download; if it is data, add --from json')
+  yield* members(cursor, [], nested)
   if ((await cursor.peek()) !== '') throw invalid(cursor.place, 'text follows the end of the object', HINT)
 }
 
