@@ -23,6 +23,7 @@ export const healthSeverities = {
   BootstrapsAlone: 'info',
   SharedMachine: 'info',
   BalancerConflict: 'info',
+  NoPreferredZone: 'info',
 } as const
 
 /** Tells apart the problems of one code that need different remedies. */

@@ -66,6 +66,7 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
   SharedMachine: 'add machines if there are fewer than voters; otherwise see `base-kv balancer why`',
   BalancerConflict: 'disable one of the two balancers, or change its rules; see `base-kv balancer why`',
+  NoPreferredZone: 'compare the rule preferredZones with the setting node.zone, or start a node in one of those zones',
 
   bootstrap: BOOTSTRAP_HINT,
   changing: 'this is normal during a transfer, split or merge; requests wait for the new leader',

@@ -11,6 +11,7 @@ const REPORTED_BY_NODES: ReadonlySet<string> = new Set([
   'CannotReload',
   'BootstrapsAlone',
   'BalancerConflict',
+  'NoPreferredZone',
 ])
 
 /**

@@ -89,3 +89,12 @@ test('a zone name with a leading zero keeps it in the configuration and in JSON 
     'range-leader: set preferredZones=03\n',
   )
 })
+
+test('a trailing comma is ignored, and status reports a list in which no zone has a node', async () => {
+  const c = await start(['east', 'west', 'far'], { preferredZones: 'eats,wets,' })
+  expect(await ok(c, 'status -o table')).toMatch(/^healthy[^]*no live node is in a preferred zone \(eats, wets\)/)
+  expect(await ok(c, 'balancer rules set range-leader preferredZones=eats,west, -o table')).toContain('=eats,west\n')
+  await sleep(3_000)
+  expect(await ok(c, 'status -o table')).not.toContain('preferred')
+  expect((await run(c, 'balancer rules set range-leader preferredZones=,')).stderr).toContain('expected a list')
+}, 120_000)

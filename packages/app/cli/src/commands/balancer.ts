@@ -1,5 +1,5 @@
 /** balancer list, state, enable, disable, rules, plan and log, through the admin API. */
-import { toKvError, ZONES_RULE } from '@base-kv/base/internal'
+import { KvError, toKvError, ZONES_RULE } from '@base-kv/base/internal'
 import { shortStore } from '@base-kv/health/internal'
 import { callAdmin, type Read } from '../call-admin.ts'
 import type { ClientFlags } from '../client-options.ts'
@@ -189,7 +189,17 @@ export async function rulesSet(name: string, given: readonly string[], flags: Cl
     { method: 'PUT', path: RULES, body },
     `${name}: set ${rulesText(body, parseFormat(flags.output))}`,
     remarks,
-  )
+  ).catch(async (thrown: unknown) => {
+    throw ZONES_RULE in body ? await explainZonesRefusal(thrown, flags) : thrown
+  })
+}
+
+/** Releases up to 0.5.0 have no rules with lists, and refuse the rule like a misspelt one. */
+async function explainZonesRefusal(thrown: unknown, flags: ClientFlags): Promise<unknown> {
+  const { code } = toKvError(thrown)
+  const named = code === 'BadRequest' ? await fetchNamed(flags).catch(() => null) : null
+  if (!named || named.some(({ listRules }) => listRules)) return thrown
+  return new KvError(code, `${ZONES_RULE} needs release 0.6.0 or later on every node`, { hint: 'upgrade the nodes first', cause: thrown })
 }
 
 /** @param given names of rules; none: all */

@@ -1,5 +1,5 @@
 /** Feeds the health model with what this node knows. */
-import type { Clock } from '@base-kv/base/internal'
+import { type Clock, ZONES_RULE } from '@base-kv/base/internal'
 import {
   assessHealth,
   brokerProblems,
@@ -13,10 +13,10 @@ import {
 } from '@base-kv/health/internal'
 import { highestLevel, supportedLevelOf } from '@base-kv/landscape/internal'
 import type { BrokerMonitor } from '@base-kv/live/internal'
-import type { DescribedStore, Overlay } from '@base-kv/overlay/internal'
+import type { DescribedStore, LandscapeStore, Overlay } from '@base-kv/overlay/internal'
 import { movesOfAspect } from '@base-kv/runtime/internal'
 import type { NodePeers } from '@base-kv/server/internal'
-import type { BalancerControl } from '@base-kv/steering/internal'
+import type { BalancerControl, BalancerState } from '@base-kv/steering/internal'
 import type { NodeConfig } from '../config/index.ts'
 import type { Roster } from './roster.ts'
 
@@ -87,6 +87,7 @@ export class HealthMonitor {
         ...outdatedNodes(stores),
         ...brokerProblems(this.#deps.brokers.list()),
         ...[...services].flatMap((service) => this.#conflicts(service)),
+        ...[...services].flatMap((service) => this.#emptyZones(service, live)),
       ],
     }
   }
@@ -178,10 +179,22 @@ export class HealthMonitor {
     )
   }
 
+  /** A list in which no zone has a node has no effect, and is usually misspelt. */
+  #emptyZones(service: string, live: readonly LandscapeStore[]): HealthProblem[] {
+    const zones = this.#activeStates(service).find(({ listRules }) => listRules?.[ZONES_RULE])?.listRules?.[ZONES_RULE]
+    const isInZones = ({ descriptor: { name, attributes } }: LandscapeStore): boolean =>
+      name === service && zones?.includes(attributes?.['zone'] ?? '') === true
+    if (!zones || live.some(isInZones)) return []
+    return [healthProblem('NoPreferredZone', `${service}: no live node is in a preferred zone (${zones.join(', ')})`, { service })]
+  }
+
+  #activeStates(service: string): BalancerState[] {
+    const states = [...this.#deps.balancers.states(service).values()].flatMap((byStore) => [...byStore.values()])
+    return states.filter(({ disable }) => !disable)
+  }
+
   #votersPerRange(service: string): number | null {
-    const counts = [...this.#deps.balancers.states(service).values()]
-      .flatMap((byStore) => [...byStore.values()])
-      .flatMap(({ disable, loadRules }) => (disable ? [] : (loadRules.votersPerRange ?? [])))
+    const counts = this.#activeStates(service).flatMap(({ loadRules }) => loadRules.votersPerRange ?? [])
     return counts.length > 0 ? Math.max(...counts) : null
   }
 }
