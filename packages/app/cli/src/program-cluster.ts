@@ -86,8 +86,10 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
 
   const nodeCommand = (name: 'stop' | 'start' | 'pause' | 'resume', about: string, argument: string) => {
     const one = withData(command(name, about))
-      .argument('<node>', argument)
-      .action(async (node: string, flags) => (await control())[name](await folder(flags), node, say))
+      .argument('<node...>', argument)
+      .action(async (nodes: string[], flags) => {
+        for (const node of nodes) await (await control())[name](await folder(flags), node, say)
+      })
     return withExamples(one, name === 'start' || name === 'resume' ? `cluster ${name} n2` : `cluster ${name} leader`)
   }
   const kill = withData(command('kill', 'Kill nodes or brokers (SIGKILL); they are not restarted'))
