@@ -31,6 +31,7 @@ export function Health({ health }: { health: ClusterHealth }) {
   // A partial sum would look like lost data.
   const isMeasured = ranges.every((range) => range.bytes !== null)
   const own = services.find(({ name }) => name === service)
+  const hasOutage = own !== undefined && own.unavailableRanges + own.unservedSpans > 0
   const stats = {
     'Nodes up': `${members.filter(({ state }) => state === 'up').length} of ${members.length}`,
     'Failures tolerated': Math.max(0, faultTolerance),
@@ -53,7 +54,7 @@ export function Health({ health }: { health: ClusterHealth }) {
           {Object.entries(stats).map(([name, value]) => (
             <div key={name}>
               <dt>{name}</dt>
-              <dd>{value}</dd>
+              <dd class={name === 'Unavailable' && hasOutage ? 'bad' : undefined}>{value}</dd>
             </div>
           ))}
         </dl>
@@ -69,16 +70,24 @@ export function Health({ health }: { health: ClusterHealth }) {
   )
 }
 
-function ProblemGroup({ problems: [first, ...rest] }: { problems: readonly HealthProblem[] }) {
+/** Each node is shown, because nodes are few and each needs its own action. Further ranges are folded. */
+function ProblemGroup({ problems }: { problems: readonly HealthProblem[] }) {
+  const [first] = problems
   if (!first) return null
+  const shown = problems.filter((problem) => problem === first || (problem.node && !problem.range))
+  const rest = problems.filter((problem) => !shown.includes(problem))
   return (
     <li>
       <span class="tag">
         <Badge tone={tones[first.severity]}>{first.severity}</Badge>
       </span>
       <div>
-        <Message problem={first} />
-        <Hint text={first.hint} />
+        {shown.map((problem) => (
+          <Message key={problem.message} problem={problem} />
+        ))}
+        {[...new Set(shown.map(({ hint }) => hint))].map((hint) => (
+          <Hint key={hint} text={hint} />
+        ))}
         {rest.length > 0 && (
           <details>
             <summary>{plural(rest.length, 'similar problem')}</summary>

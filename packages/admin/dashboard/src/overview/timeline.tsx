@@ -14,7 +14,7 @@ const tones: Record<ClusterEvent['kind'], Tone> = {
   down: 'bad',
   up: 'good',
   removed: 'muted',
-  unavailable: 'warn',
+  unavailable: 'bad',
   election: 'warn',
   transfer: 'info',
   split: 'muted',
@@ -119,13 +119,12 @@ function Message({ event, reasonOf }: { event: ClusterEvent; reasonOf: ReasonOf 
       )}
       {failover && (
         <small>
-          Failover took{' '}
+          Elected{' '}
           <b>
             {!range && 'up to '}
             {duration(failover.ms)}
           </b>{' '}
-          until the election
-          {failover.wasIdle && '. The range was idle, so add about 3 s if its leader froze or was partitioned.'}
+          after {failover.wasIdle ? 'the idle range noticed the failure' : 'the last message of the old leader'}
         </small>
       )}
       {reason && (
