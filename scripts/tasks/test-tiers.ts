@@ -18,6 +18,7 @@ export const slowUnitFiles: readonly string[] = [
     'balancer-wording',
     'can-stop',
     'cluster-recover',
+    'cluster-size',
     'completion',
     'degraded',
     'fault-matrix',

@@ -6,7 +6,7 @@ import { ok, run } from './simulated-cli.ts'
 
 const TWO_SERVICES = { settings: { stores: ['kv.store', 'dist.worker'] } }
 const SHRUNK = /^degraded[^]*run `base-kv cluster accept-size`/
-const TOLERANT = /^healthy.*any one node may fail\n/
+const TOLERANT = /^healthy.*any one node may fail/
 
 /** Waits until `status` matches, and the named nodes report the same verdict. */
 async function status(c: NodeCluster, expected: RegExp, names = ['n1']): Promise<string> {
@@ -35,7 +35,10 @@ async function loseTwo(c: NodeCluster): Promise<void> {
 test.each<[string, (c: NodeCluster) => Promise<unknown>]>([
   ['a decommission', (c) => remove(c, 'n2', 'n3')],
   ['cluster recover', (c) => loseTwo(c).then(() => ok(c, 'cluster recover --lost n2,n3 --accept-data-loss'))],
-  ['range recover', (c) => loseTwo(c).then(() => ok(c, 'range recover --all --node n1 --lost n2,n3 --accept-data-loss'))],
+  [
+    'range recover',
+    (c) => loseTwo(c).then(() => ok(c, 'range recover --all --node n1 --lost n2,n3 --accept-data-loss')),
+  ],
 ])('one copy after %s is degraded until it is accepted, and gets three voters from new nodes', async (_, shrink) => {
   const c = await startNodes(3, { mayDiverge: true })
   await status(c, TOLERANT)
@@ -93,6 +96,16 @@ test('a cluster that began with two nodes is healthy with any two', async () => 
   await remove(c, 'n2')
   await status(c, SHRUNK)
   await c.add().start()
+  await status(c, /^healthy: 2 of 2/, ['n1', 'n3'])
+})
+
+test('a replacement that is started before the recovery does not raise the former size', async () => {
+  const c = await startNodes(2, { mayDiverge: true })
+  c.named('n2').crash()
+  await sleep(15_000)
+  await c.add().start()
+  await sleep(5_000)
+  await ok(c, 'cluster recover --lost n2 --accept-data-loss')
   await status(c, /^healthy: 2 of 2/, ['n1', 'n3'])
 })
 

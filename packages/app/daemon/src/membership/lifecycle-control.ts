@@ -146,7 +146,8 @@ export class LifecycleControl implements Lifecycle {
     const accepted = surveyServices(observation)
       .filter((survey) => isShortOfNodes(observation, survey))
       .map((survey) => ({ service: survey.name, nodes: remainingNodes(observation, survey) }))
-    if (accepted.length > 0) await this.#store(new Map(accepted.map(({ service, nodes }) => acceptanceRegister(service, nodes))))
+    if (accepted.length > 0)
+      await this.#store(new Map(accepted.map(({ service, nodes }) => acceptanceRegister(service, nodes))))
     return accepted
   }
 
@@ -202,17 +203,20 @@ export class LifecycleControl implements Lifecycle {
   }
 
   recover(request: RecoveryRequest): Promise<RecoveryReport> {
-    const { overlay, roster } = this.#deps
+    const { overlay, roster, monitor } = this.#deps
     return this.#withClients(async (clients) => {
       const members = roster.members()
       const retired = retirements(overlay.choices())
       const isDone = (service: string) => retired.has(service) && !members.some((one) => one.service === service)
       const retire = (request.retire ?? []).filter((service) => !isDone(service))
+      // A node that was started as a replacement has not been a voter yet.
+      const empty = new Set(monitor.observe().stores.flatMap(({ id, ranges }) => (ranges?.length ? [] : id)))
+      const formerNodes = Object.fromEntries(roster.formerNodes(members.filter(({ id }) => !empty.has(id))))
       const epochOf = (service: string) => roster.epochOf(service)
       const deps = { clients, members, lifecycles: roster.lifecycles(), epochOf }
       const report = { ...(await recoverCluster({ ...request, retire }, deps)), retired: request.retire ?? [] }
       if (request.dryRun) return report
-      const registers = this.#decommissionLost(report)
+      const registers = this.#decommissionLost(report, formerNodes)
       for (const service of retire) {
         const own = members.flatMap((member) => (member.service === service ? member.id : []))
         const stores = [...new Set([...own, ...(retired.get(service)?.stores ?? [])])]
@@ -228,12 +232,14 @@ export class LifecycleControl implements Lifecycle {
    * Without this, ranges that kept their quorum would wait for the lost stores. Those of an incomplete service stay
    * members, because its keys can only come back with them.
    */
-  #decommissionLost({ lost, incomplete = [] }: RecoveryReport): Map<string, Uint8Array> {
+  #decommissionLost(
+    { lost, incomplete = [] }: RecoveryReport,
+    formerNodes: Record<string, number>,
+  ): Map<string, Uint8Array> {
     const { overlay, roster } = this.#deps
     const members = roster.members()
     const needed = new Set(members.flatMap(({ id, service }) => (incomplete.includes(service) ? id : [])))
     const machines = roster.machines(members)
-    const formerNodes = Object.fromEntries(roster.formerNodes(members))
     const earlier = lifecycleRequests(overlay.choices())
     const requests = lost.flatMap(({ node, stores: all }): [string, LifecycleRequest][] => {
       const stores = all.filter((id) => !needed.has(id))
@@ -241,7 +247,18 @@ export class LifecycleControl implements Lifecycle {
       if (stores.length === 0) return []
       if (before?.kind === 'decommission') stores.push(...before.stores.filter((id) => !stores.includes(id)))
       const machine = machines.get(node)
-      return [[node, { kind: 'decommission', stores: stores.slice(0, DECOMMISSIONED_STORES_MAX), formerNodes, machine, lost: true }]]
+      return [
+        [
+          node,
+          {
+            kind: 'decommission',
+            stores: stores.slice(0, DECOMMISSIONED_STORES_MAX),
+            formerNodes,
+            machine,
+            lost: true,
+          },
+        ],
+      ]
     })
     return lifecycleWrites(overlay.registers(), new Map(requests), members)
   }
@@ -342,8 +359,7 @@ export class LifecycleControl implements Lifecycle {
     const { overlay } = this.#deps
     const outcome = await overlay.choose(writes)
     const hint = 'check `base-kv status`; the command is safe to repeat'
-    if (outcome === 'overtaken')
-      throw new KvError('BadVersion', 'a newer request took precedence', { hint })
+    if (outcome === 'overtaken') throw new KvError('BadVersion', 'a newer request took precedence', { hint })
     const hasLivePeer = overlay.members().some(({ state }, at) => at > 0 && (state === 'alive' || state === 'suspect'))
     if (outcome === 'notSpread' && hasLivePeer) {
       throw new KvError('OutcomeUnknown', 'no second node confirmed the request in time', { hint })
