@@ -139,7 +139,9 @@ const resultSections: Readonly<Record<string, Section>> = {
   throughput: section<Results>('latest', ({ points }) => [throughputTable(points)], schedule),
   latency: section('latest', ({ points }) => [latencyTable(points)]),
   memory: section('latest', (results) => [memoryTable(results)]),
-  'failover-headline': section<FailoverResults>('failover', (results) => [failoverTable(results, false)]),
+  'failover-headline': section<FailoverResults>('failover', (results) => [
+    failoverTable(results, false).filter(([name], at) => at === 0 || name?.endsWith(': new puts')),
+  ]),
   failover: section<FailoverResults>('failover', (results) => [failoverTable(results)]),
   distance: section<DistanceResults>('distance', (results) => [distanceTable(results)]),
   sharding: section<ShardingResults>(
