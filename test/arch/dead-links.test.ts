@@ -21,9 +21,7 @@ test('the link check reports missing files, missing anchors and links that leave
 })
 
 test('every link in the manual and the READMEs resolves', () => {
-  expect(
-    deadLinks(ROOT).filter((link) => /^(docs\/|packages\/|README)/.test(link)),
-  ).toEqual([])
+  expect(deadLinks(ROOT).filter((link) => /^(docs\/|packages\/|README)/.test(link))).toEqual([])
 })
 
 test('the reference check reports missing pages and sections', () => {

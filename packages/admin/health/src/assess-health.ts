@@ -158,8 +158,7 @@ function rangeProblems(
     add('RangeUnavailable', 'has no quorum: its voters cannot reach each other', { cause: 'partitioned' })
   else if (range.availability === 'changing')
     add('RangeUnavailable', 'is changing its leader', { severity: 'info', cause: 'changing' })
-  else if (!isAvailable(range) && missing.length === 0)
-    add('RangeUnavailable', 'has no leader', { cause: 'election' })
+  else if (!isAvailable(range) && missing.length === 0) add('RangeUnavailable', 'has no leader', { cause: 'election' })
   else if (!isAvailable(range)) {
     const hasQuorum = spareVoters(range) >= 0
     const areReplaced = missing.every((id) => survey.stores.some((one) => one.id !== id && one.node === nameOf(id)))
@@ -250,18 +249,13 @@ function nodeProblems(
   }
   const addresses = [...new Set(stores.flatMap((store) => (store.node === node ? (store.address ?? []) : [])))].sort()
   if (addresses.length > 1) {
-    problems.push(
-      finding('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }),
-    )
+    problems.push(finding('IdentityConflict', `several nodes are named ${node}: ${addresses.join(', ')}`, { node }))
   }
   return problems
 }
 
 /** One for each direction in which a reachable node cannot connect to another. */
-function linkProblems(
-  { stores, startingNodes }: ClusterObservation,
-  surveys: readonly ServiceSurvey[],
-): Finding[] {
+function linkProblems({ stores, startingNodes }: ClusterObservation, surveys: readonly ServiceSurvey[]): Finding[] {
   const nodeOf = new Map(stores.map(({ id, node }) => [id, node]))
   const votes = (node: string): boolean =>
     surveys.some(({ ranges }) => ranges.some(({ voterSets }) => voterSets.flat().some((id) => nodeOf.get(id) === node)))
@@ -283,8 +277,7 @@ function withJoinObstacle(problem: Finding, _at: number, all: readonly Finding[]
   const seesNoRange =
     problem.code === 'NotBootstrapped' || (problem.code === 'KeysUnserved' && startKey === null && endKey === null)
   const obstacle = seesNoRange && all.find(({ code }) => code === 'CannotConnect')
-  return obstacle
- ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
+  return obstacle ? { ...problem, message: `${problem.message}; ${obstacle.message}`, hint: obstacle.hint } : problem
 }
 
 /** Removes duplicates, sorts by severity and applies the limit. */

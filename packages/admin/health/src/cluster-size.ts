@@ -6,7 +6,10 @@ import { allMembers, type ServiceSurvey } from './survey.ts'
  * The sorted names of the nodes that the service has now. A node that is down counts while it is joining, or while a range has it
  * as a member or may have.
  */
-export function remainingNodes(observation: ClusterObservation, { name, stores, ranges, gaps }: ServiceSurvey): string[] {
+export function remainingNodes(
+  observation: ClusterObservation,
+  { name, stores, ranges, gaps }: ServiceSurvey,
+): string[] {
   const held = new Set(ranges.flatMap(({ members }) => members))
   const remaining = allMembers(observation).filter(({ id, service, node }) => {
     if (service !== name || isRemoved(observation.lifecycles?.get(node))) return false

@@ -53,14 +53,18 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   CannotConnect: 'see the logs of both nodes',
   NodeDown: (node, { inOutage, lastResort }) => NODE_DOWN_HINT + (inOutage.has(node) ? '' : lastResort(node)),
   LinkDown: LINK_HINT,
-  NodeDegraded: (node, { inOutage, lastResort }) => inOutage.has(node) ? 'check its disk, network and CPU, and stop no other node' : `check its disk, network and CPU, and ask \`base-kv node can-stop ${node}\` before you stop another node${lastResort(node)}`,
+  NodeDegraded: (node, { inOutage, lastResort }) =>
+    inOutage.has(node)
+      ? 'check its disk, network and CPU, and stop no other node'
+      : `check its disk, network and CPU, and ask \`base-kv node can-stop ${node}\` before you stop another node${lastResort(node)}`,
   LowDisk: 'free disk space, delete keys or add a node',
   ReplicaCorrupt: 'check the disk; the leader replaces it automatically, as long as the range has a quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   ClockSkew: 'synchronize the clock of its machine with NTP',
   BrokerDown:
     'restart it, or check its connection to the nodes; if it is permanently gone, run `base-kv mqtt forget ID`',
-  CertificateExpiring: 'renew it; after its expiry, every new connection fails; see docs/security.md#renew-certificates',
+  CertificateExpiring:
+    'renew it; after its expiry, every new connection fails; see docs/security.md#renew-certificates',
   AccessFilesDiffer: 'give every node the same auth.file',
   CannotReload: 'the node keeps what it has loaded before; repair the file or the JWKS server before you restart it',
   BootstrapsAlone: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds',
@@ -76,15 +80,21 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   frozen: 'the merge needs every replica of both ranges; start the missing nodes, or repair the degraded ones',
   partitioned: LINK_HINT,
   removed: (node, { inOutage }) =>
-    inOutage.has(node) ? 'start it; but never start a node that a recovery has declared lost' : 'it is being removed, and need not be started',
-  replaced: (_, { preview }) => `those nodes run with new, empty stores; put the old store directories back, or run ${preview()}`,
+    inOutage.has(node)
+      ? 'start it; but never start a node that a recovery has declared lost'
+      : 'it is being removed, and need not be started',
+  replaced: (_, { preview }) =>
+    `those nodes run with new, empty stores; put the old store directories back, or run ${preview()}`,
   stalled: 'repair the disk or the network of its voters, start those that are missing, or wait while they catch up',
-  starting: 'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another',
+  starting:
+    'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another',
   tooFewNodes: (_, { nodes }) => tooFewNodesHint(nodes),
 }
 
 const previewCommand = (lost: readonly string[]): string =>
-  `\`base-kv cluster recover --dry-run${lost.length > 0 ? ` --lost ${lost.join()}` : ''}\``
+  lost.length > 0
+    ? `\`base-kv cluster recover --dry-run --lost ${lost.join()}\``
+    : '`base-kv cluster recover --dry-run`'
 
 const UNKNOWN: Situation = { nodes: [], inOutage: new Set(), preview: () => previewCommand([]), lastResort: () => '' }
 
@@ -111,7 +121,8 @@ export function withHints(findings: readonly Finding[], cluster: AssessedCluster
     nodes,
     inOutage: new Set(allMembers(observation).flatMap(({ node, service }) => (failing.includes(service) ? node : []))),
     preview: () => (preview ??= previewCommand(missingNodes(observation))),
-    lastResort: (node) => `; if it cannot be repaired, ${isReplaceable(node, cluster) ? `remove it with \`base-kv node decommission ${node}\`` : 'add a node to take its replicas'}`,
+    lastResort: (node) =>
+      `; if it cannot be repaired, ${isReplaceable(node, cluster) ? `remove it with \`base-kv node decommission ${node}\`` : 'add a node to take its replicas'}`,
   }
   return findings.map((one) => withHint(one, situation))
 }
@@ -141,7 +152,9 @@ function isReplaceable(node: string, { nodes, surveys }: AssessedCluster): boole
 
 /** What to do if services lack nodes. It names only running nodes, because the others may have been gone for years. */
 export function tooFewNodesHint(nodes: readonly NodeHealth[]): string {
-  const idle = nodes.flatMap(({ name, state, lifecycle, isLost }) => (state === 'up' && isRemoved(lifecycle) && !isLost ? name : []))
+  const idle = nodes.flatMap(({ name, state, lifecycle, isLost }) =>
+    state === 'up' && isRemoved(lifecycle) && !isLost ? name : [],
+  )
   const undo = idle.length > 0 ? `, or run \`base-kv node undrain ${idle.join(' ')}\`` : ''
   return `the cluster has fewer nodes than it had; add a node${undo}; to stay at this size, run \`base-kv cluster accept-size\``
 }

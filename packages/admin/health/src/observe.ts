@@ -54,7 +54,11 @@ export function observeCluster(
 }
 
 function epochsOf({ services, problems }: ClusterHealth): Map<string, string> {
-  const forming = new Set(problems.flatMap(({ code, cause, service }) => (code === 'NotBootstrapped' || cause === 'bootstrap' ? service : [])))
+  const forming = new Set(
+    problems.flatMap(({ code, cause, service }) =>
+      code === 'NotBootstrapped' || cause === 'bootstrap' ? service : [],
+    ),
+  )
   return new Map(services.flatMap(({ name, epoch }) => (epoch && !forming.has(name) ? [[name, epoch]] : [])))
 }
 

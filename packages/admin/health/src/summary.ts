@@ -44,7 +44,10 @@ export function summarize(health: Omit<ClusterHealth, 'summary'>, surveys: reado
  * Names a range whose number of voters sets the fault tolerance, and the rule that keeps it at that number although its service has
  * the nodes for more. It is silent about the usual case: ranges that are all alike, and that tolerate a failure or have too few nodes to.
  */
-function limitingRange({ status, faultTolerance, services }: Omit<ClusterHealth, 'summary'>, surveys: readonly ServiceSurvey[]): string {
+function limitingRange(
+  { status, faultTolerance, services }: Omit<ClusterHealth, 'summary'>,
+  surveys: readonly ServiceSurvey[],
+): string {
   const votersOf = ({ voterSets }: SurveyedRange): number => voterSets[0]?.length ?? 0
   const toleranceOf = (voters: number): number => Math.floor((voters - 1) / 2)
   const limits = surveys.flatMap((survey) => {
@@ -52,7 +55,8 @@ function limitingRange({ status, faultTolerance, services }: Omit<ClusterHealth,
     if (!range) return []
     const voters = votersOf(range)
     const rule = services.find(({ name }) => name === survey.name)?.votersPerRange
-    const hasSpareNodes = toleranceOf(survey.stores.filter(({ leaving }) => leaving !== 'forGood').length) > faultTolerance
+    const hasSpareNodes =
+      toleranceOf(survey.stores.filter(({ leaving }) => leaving !== 'forGood').length) > faultTolerance
     const text = `range ${rangeName(survey, range)} of ${survey.name} has only ${voters === 1 ? 'one voter' : `${voters} voters`}`
     const isRuled = hasSpareNodes && rule === voters
     return { isRuled, text: isRuled ? `${text}, because its rule votersPerRange is ${rule}` : text }
@@ -74,4 +78,3 @@ function toleranceText({
   if (machines === 0) return `${any(nodes, 'node')} may fail, but no machine may`
   return `${any(nodes, 'node')} or ${any(machines, 'machine')} may fail`
 }
-

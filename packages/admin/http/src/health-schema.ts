@@ -26,7 +26,9 @@ const service = record({
   unavailableRanges: integer('Ranges without a leader or a quorum'),
   underReplicatedRanges: integer('Ranges with too few working voters'),
   unservedSpans: integer('Key spans without any reachable replica'),
-  lacksNodes: Type.Optional(Type.Boolean({ description: 'It has fewer nodes than it had and than votersPerRange, and that is not accepted' })),
+  lacksNodes: Type.Optional(
+    Type.Boolean({ description: 'It has fewer nodes than it had and than votersPerRange, and that is not accepted' }),
+  ),
 })
 
 const node = record({

@@ -129,7 +129,8 @@ export const lifecycleEndpoints = [
     method: 'PUT',
     path: '/cluster/accept-size',
     operationId: 'acceptClusterSize',
-    about: 'Accept that the cluster has fewer voters than it had, so that it counts as healthy. Adding a node ends this.',
+    about:
+      'Accept that the cluster has fewer voters than it had, so that it counts as healthy. Adding a node ends this.',
     answers: named(
       'AcceptedSize',
       record({ accepted: listOf(record({ service: text('A service that lacked nodes'), nodes: listOf(nodeName) })) }),

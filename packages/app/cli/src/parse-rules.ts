@@ -58,7 +58,12 @@ function ruleValue(name: string, text: string): RuleValue {
   }
   if (isZonesRule(name)) {
     const names = text.trim().replace(/^\[(.*)]$/s, '$1')
-    return names.trim() === '' ? [] : names.replace(/,\s*$/, '').split(',').map((one) => one.trim().replace(/^"(.*)"$/, '$1'))
+    return names.trim() === ''
+      ? []
+      : names
+          .replace(/,\s*$/, '')
+          .split(',')
+          .map((one) => one.trim().replace(/^"(.*)"$/, '$1'))
   }
   // `Number` adds the forms that YAML and JSON parse themselves, such as 1e6.
   const value = Number(coerceQuantity(name, text))

@@ -44,9 +44,10 @@ export function addLifecycleCommands(
   withExamples(canStop, 'node can-stop n3', 'node can-stop n3 n4 --wait', 'node can-stop --machine m2')
   groups.node.addCommand(addClientOptions(canStop, { withStore: false, timeout: '2m' }))
 
-  const acceptSize = command('accept-size', 'Let a cluster that has lost voters count as healthy, until a node is added').action(
-    async (flags) => (await import('./commands/accept-size.ts')).acceptSize(flags),
-  )
+  const acceptSize = command(
+    'accept-size',
+    'Let a cluster that has lost voters count as healthy, until a node is added',
+  ).action(async (flags) => (await import('./commands/accept-size.ts')).acceptSize(flags))
   withExamples(acceptSize, 'cluster accept-size')
   groups.cluster.addCommand(addClientOptions(acceptSize, { withStore: false, timeout: '30s' }))
 

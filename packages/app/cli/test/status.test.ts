@@ -97,7 +97,9 @@ test('status names the range that lowers the fault tolerance of a healthy cluste
   expect(await ok(c, 'status -o raw')).toMatch(/any one node may fail\n$/)
   await ok(c, 'balancer rules set replica-count votersPerRange=1 --service dist.worker')
   await sleep(30_000)
-  expect(await ok(c, 'status -o raw')).toMatch(/^healthy.* may fail \(range r0 of dist.worker has only one voter, because its rule votersPerRange is 1\)/)
+  expect(await ok(c, 'status -o raw')).toMatch(
+    /^healthy.* may fail \(range r0 of dist.worker has only one voter, because its rule votersPerRange is 1\)/,
+  )
 })
 
 test('the voters have names when only one node has restarted', async () => {

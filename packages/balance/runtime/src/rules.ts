@@ -71,7 +71,11 @@ function isValid(spec: AnyRuleSpec, value: unknown): boolean {
 
 /** Accepts a list, or names with commas between them. A name that consists of digits arrives as a number. */
 function namesOf(value: unknown): string[] | null {
-  const items: unknown[] = Array.isArray(value) ? value : typeof value === 'string' ? value.replace(/,\s*$/, '').split(',') : [value]
+  const items: unknown[] = Array.isArray(value)
+    ? value
+    : typeof value === 'string'
+      ? value.replace(/,\s*$/, '').split(',')
+      : [value]
   const isName = (item: unknown): boolean => typeof item === 'string' || Number.isSafeInteger(item)
   return items.every(isName) ? items.map((item) => String(item).trim()) : null
 }

@@ -94,7 +94,8 @@ function requireOwnKey(setting: string, cert: Buffer | undefined, key: Buffer | 
   const privateKey = createPrivateKey(key)
   const at = parseCertificates(cert).findIndex((one) => one.checkPrivateKey(privateKey))
   if (at < 0) throw new Error(`${setting} does not match its certificate`)
-  if (at > 0) throw new Error(`${setting} matches certificate ${at + 1} of the chain; put that certificate first, before its CAs`)
+  if (at > 0)
+    throw new Error(`${setting} matches certificate ${at + 1} of the chain; put that certificate first, before its CAs`)
 }
 
 interface Decryption {

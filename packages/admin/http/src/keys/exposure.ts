@@ -30,7 +30,8 @@ interface Caller {
 const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip']
 /** Names that public DNS cannot point at this node: single labels, and reserved or cluster-internal suffixes. */
 const PRIVATE_NAME = /^[^.]+$|\.(localhost|internal|svc|svc\.cluster\.local)$/
-const SETTING_HINT = 'set admin.keys to true if every caller of the admin port may use the keys; see docs/http-keys.md#who-can-reach-the-keys'
+const SETTING_HINT =
+  'set admin.keys to true if every caller of the admin port may use the keys; see docs/http-keys.md#who-can-reach-the-keys'
 
 export function refuseCaller({ headers, socket }: Caller, protection: Protection): KvError | undefined {
   const { callers, hasTls, hasAccessControl } = protection

@@ -11,13 +11,18 @@ import { printWarning } from '../output/print-warning.ts'
 export async function acceptSize(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const call = { method: 'PUT', path: '/cluster/accept-size' } as const
-  const answer = await callAdmin<AdminResponses['PUT /cluster/accept-size']>(await chooseCoordinator(flags), call).catch(
-    (thrown: unknown) => {
-      if (toKvError(thrown).code !== 'NotFound') throw withRepeatHint(thrown)
-      throw new KvError('Unimplemented', 'the contacted node runs a release without this command', { hint: 'upgrade every node first' })
-    },
+  const answer = await callAdmin<AdminResponses['PUT /cluster/accept-size']>(
+    await chooseCoordinator(flags),
+    call,
+  ).catch((thrown: unknown) => {
+    if (toKvError(thrown).code !== 'NotFound') throw withRepeatHint(thrown)
+    throw new KvError('Unimplemented', 'the contacted node runs a release without this command', {
+      hint: 'upgrade every node first',
+    })
+  })
+  const lines = answer.accepted.map(
+    ({ service, nodes }) => `${service} counts as healthy on ${nodes.join(', ')}, until a node is added\n`,
   )
-  const lines = answer.accepted.map(({ service, nodes }) => `${service} counts as healthy on ${nodes.join(', ')}, until a node is added\n`)
   await print(format, {
     json: answer,
     table: () => lines.join('') || 'no service lacks nodes: nothing was changed\n',
@@ -29,5 +34,7 @@ export async function warnOfTooFewNodes(coordinator: Partial<ClientFlags>): Prom
   const { services = [], nodes = [] } = (await healthAt(coordinator)) ?? {}
   const short = services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : []))
   if (short.length === 0) return
-  printWarning(`${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${tooFewNodesHint(nodes)}`)
+  printWarning(
+    `${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${tooFewNodesHint(nodes)}`,
+  )
 }

@@ -199,7 +199,10 @@ async function explainZonesRefusal(thrown: unknown, flags: ClientFlags): Promise
   const { code } = toKvError(thrown)
   const named = code === 'BadRequest' ? await fetchNamed(flags).catch(() => null) : null
   if (!named || named.some(({ listRules }) => listRules)) return thrown
-  return new KvError(code, `${ZONES_RULE} needs release 0.6.0 or later on every node`, { hint: 'upgrade the nodes first', cause: thrown })
+  return new KvError(code, `${ZONES_RULE} needs release 0.6.0 or later on every node`, {
+    hint: 'upgrade the nodes first',
+    cause: thrown,
+  })
 }
 
 /** @param given names of rules; none: all */

@@ -143,7 +143,9 @@ export const acceptanceRegister = (service: string, nodes: readonly string[] | n
 /** The accepted nodes, by service. */
 export function acceptances(registers: ReadonlyMap<string, Uint8Array>): Map<string, string[]> {
   const own = [...registers].filter(([key, value]) => key.startsWith(ACCEPTANCE_PREFIX) && value.length > 0)
-  return new Map(own.map(([key, value]) => [key.slice(ACCEPTANCE_PREFIX.length), listOf(parseObject(value).nodes).filter(isText)]))
+  return new Map(
+    own.map(([key, value]) => [key.slice(ACCEPTANCE_PREFIX.length), listOf(parseObject(value).nodes).filter(isText)]),
+  )
 }
 
 /** @param retirement null cancels it */

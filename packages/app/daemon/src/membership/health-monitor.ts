@@ -185,7 +185,11 @@ export class HealthMonitor {
     const isInZones = ({ descriptor: { name, attributes } }: LandscapeStore): boolean =>
       name === service && zones?.includes(attributes?.['zone'] ?? '') === true
     if (!zones || live.some(isInZones)) return []
-    return [healthProblem('NoPreferredZone', `${service}: no live node is in a preferred zone (${zones.join(', ')})`, { service })]
+    return [
+      healthProblem('NoPreferredZone', `${service}: no live node is in a preferred zone (${zones.join(', ')})`, {
+        service,
+      }),
+    ]
   }
 
   #activeStates(service: string): BalancerState[] {

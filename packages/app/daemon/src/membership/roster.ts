@@ -94,7 +94,9 @@ export class Roster {
    * number. For a request of an earlier release, its node counts like a member.
    */
   formerNodes(members = this.members(), lifecycles = this.lifecycles()): Map<string, number> {
-    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(([node]) => lifecycles.get(node) === 'decommissioning')
+    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(
+      ([node]) => lifecycles.get(node) === 'decommissioning',
+    )
     const countOf = (service: string): number => {
       const names = new Set(members.flatMap((member) => (member.service === service ? member.node : [])))
       let recorded = 0
@@ -121,8 +123,12 @@ export class Roster {
     const accepted = [...acceptances(this.#overlay.choices())]
     if (accepted.length === 0) return []
     const lifecycles = this.lifecycles()
-    const staying = liveMembers(this.#overlay.landscape().stores.filter(({ descriptor }) => descriptor.leaving !== 'forGood')).filter(({ node }) => lifecycles.get(node) !== 'decommissioning')
-    return accepted.flatMap(([service, nodes]) => staying.some((one) => one.service === service && !nodes.includes(one.node)) ? service : [])
+    const staying = liveMembers(
+      this.#overlay.landscape().stores.filter(({ descriptor }) => descriptor.leaving !== 'forGood'),
+    ).filter(({ node }) => lifecycles.get(node) !== 'decommissioning')
+    return accepted.flatMap(([service, nodes]) =>
+      staying.some((one) => one.service === service && !nodes.includes(one.node)) ? service : [],
+    )
   }
 
   /** The machine of each node that names one, whether or not it runs. */

@@ -171,7 +171,11 @@ export class NodeSecurity {
   #failure(what: string, { message, hint }: KvError): LoadFailure {
     if (!this.#reloadFailures.some((known) => known.what === what && known.reason === message))
       this.#deps.log.error(`cannot reload ${what}; keeping the previous version`, { error: message, hint })
-    return { what, reason: message, hint: 'the node keeps what it has loaded before; repair the file before you restart it' }
+    return {
+      what,
+      reason: message,
+      hint: 'the node keeps what it has loaded before; repair the file before you restart it',
+    }
   }
 
   #useAccessFile(loaded: AccessFile): void {
@@ -189,7 +193,8 @@ export class NodeSecurity {
     if (isDeepStrictEqual(certificates, this.tls)) return certificates
     // A certificate issued just now by a host with a faster clock becomes valid by itself.
     const problem = this.#problemOf(certificates, CLOCK_SKEW_MS)
-    if (problem && !this.#problemOf(this.tls)) throw new KvError('BadConfig', problem, { hint: 'see docs/security.md#use-your-own-ca' })
+    if (problem && !this.#problemOf(this.tls))
+      throw new KvError('BadConfig', problem, { hint: 'see docs/security.md#use-your-own-ca' })
     return certificates
   }
 
