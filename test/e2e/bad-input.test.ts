@@ -44,7 +44,6 @@ describe('wrong usage exits 2', () => {
     [['node', 'add'], /`base-kv cluster add`/],
     [['cluster', 'stop'], /`base-kv cluster down`/],
     [['cluster', 'start'], /`base-kv cluster up`/],
-    [['cluster', 'start', 'n1', 'n2'], /`base-kv cluster up`/],
     [['cluster', 'restart', 'n2'], /cluster stop NODE` and then `base-kv cluster start NODE`/],
     [['cluster', 'partition', 'n2'], /`base-kv cluster pause NODE`/],
     [['scan', 'a/'], /scan --prefix/],

@@ -523,6 +523,8 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     await shows('Health', /^Unavailable0$/)
     await nodes.stop('n2', 'SIGKILL')
     await shows('Health', /^Unavailable1$/)
+    await panel('Health').locator('dd.bad').waitFor()
+    for (const name of ['n2', 'n3']) await shows('Health', new RegExp(`^node ${name} .* is unreachable$`))
   })
 
   test('does not claim that an outage filled its interval of the heat map', async () => {

@@ -110,6 +110,12 @@ describe('a first session', () => {
     expect(cluster.node(victim).pid).not.toBe(pid)
   })
 
+  test('one command stops or starts several nodes', async () => {
+    expect(await cluster.ok(['cluster', 'stop', 'n3', 'n1'])).toBe('stopped n3\nstopped n1\n')
+    expect(await cluster.ok(['cluster', 'start', 'n3', 'n1'])).toMatch(/^n3 is serving[^]*^n1 is serving/m)
+    for (const name of ['n1', 'n3']) await cluster.caughtUp(name)
+  })
+
   test('a paused node is noticed and comes back', async () => {
     const paused = await cluster.leader()
     await cluster.ok(['cluster', 'pause', 'leader'])

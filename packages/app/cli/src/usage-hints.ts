@@ -82,13 +82,12 @@ const FOREIGN_CLIENT_OPTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:command|dial)-timeout$/, '--timeout'],
 ]
 
-const ONE_NODE: ReadonlyMap<string, string> = new Map([
-  ['cluster start', 'name one node, or start all with `base-kv cluster up`'],
-  ['cluster stop', 'name one node, or stop all with `base-kv cluster down`'],
+const NO_NODE: ReadonlyMap<string, string> = new Map([
+  ['cluster start', 'name the nodes, or start all with `base-kv cluster up`'],
+  ['cluster stop', 'name the nodes, or stop all with `base-kv cluster down`'],
 ])
 
 const EXCESS_ARGUMENTS: ReadonlyMap<string, string> = new Map([
-  ...ONE_NODE,
   ['node start', `give --config FILE; ${onLocalNode('start NODE')}`],
   ['scan', 'to list a prefix, use `base-kv scan --prefix KEY`'],
   ['export', 'to export a prefix, use `base-kv export --prefix KEY`'],
@@ -110,7 +109,7 @@ export function habitHint(
     case 'commander.excessArguments':
       return EXCESS_ARGUMENTS.get(pathOf(command))
     case 'commander.missingArgument':
-      return ONE_NODE.get(pathOf(command))
+      return NO_NODE.get(pathOf(command))
     case 'commander.optionMissingArgument':
       return message.includes("'--prefix ") ? 'the prefix follows the option, as in --prefix user/' : undefined
     default:
