@@ -142,10 +142,10 @@ const drain = (name: string, refusedUnder: FaultName[]): Cell => ({
   refusedUnder,
   async verify(site) {
     if (site.c.named(name).up) expect(site.replicasOf(name).filter(({ isLeader }) => isLeader)).toEqual([])
-    expect(await site.lifecycleOf(name)).toBe('drained')
+    // The commands wait for one other node, which need not be the one that is asked.
+    await until('the node is drained', async () => (await site.lifecycleOf(name)) === 'drained')
     expect((await site.run('status')).stdout).toContain(`node ${name} is drained`)
     await site.ok(`node undrain ${name} --timeout 20s`)
-    // The command waits for one other node, which need not be the one that is asked.
     await until('the node is active', async () => (await site.lifecycleOf(name)) === 'active')
   },
 })
