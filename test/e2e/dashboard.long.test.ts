@@ -548,7 +548,7 @@ if (!chromiumPath) process.stderr.write('skipped, dashboard: no chromium on PATH
     expect(await panel('Health').innerText()).not.toContain('decommission')
     await nodes.stop('n2', 'SIGKILL')
     await shows('Health', 'base-kv cluster recover')
-    await page.getByText('bin/base-kv').waitFor()
+    await page.getByText('bin/base-kv', { exact: true }).waitFor()
   })
 
   test('keeps the failure of a node in view while transfers follow it', async () => {
