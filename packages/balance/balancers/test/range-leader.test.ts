@@ -26,6 +26,16 @@ describe('range leader balancer', () => {
     expect(leaderCounts(model)).toEqual([10, 10, 10])
   })
 
+  test('a store keeps its other range while it moves one to new stores', () => {
+    const model = new ModelCluster(6)
+    model.addRanges(2, everywhere)
+    const [moving] = model.ranges
+    moving!.target = { voters: [4, 5, 6], learners: [], term: moving!.term }
+    expect(newEvaluator().settle(model)).toBe(0)
+    moving!.target = undefined
+    expect(newEvaluator().settle(model)).toBe(1)
+  })
+
   test('an even distribution is left alone', () => {
     const model = new ModelCluster(3)
     model.addRanges(4, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])

@@ -487,6 +487,9 @@ export class LeaderPlan {
 /**
  * The leader of each range in the highest term that any replica reports. A former leader knows its successor before the
  * successor's own report arrives; without this, the target of a transfer would look empty and be given too much.
+ *
+ * A range that is moving off its leader's store has no entry. Its followers would otherwise be given that store's other
+ * ranges for the time of the move, although one of them is sending the copy.
  */
 function leadersOf({ landscape, route }: View) {
   const leaders = new Map<RangeId, { readonly leader: StoreId; readonly term: Term }>()
@@ -498,5 +501,7 @@ function leadersOf({ landscape, route }: View) {
       if (known === undefined || term > known.term) leaders.set(id, { leader, term })
     }
   }
+  for (const { store, range } of route)
+    if (range.target && !range.target.voters.includes(store.id)) leaders.delete(range.id)
   return leaders
 }
