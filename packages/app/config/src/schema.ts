@@ -286,10 +286,10 @@ export const schema: readonly SettingSpec[] = [
   {
     key: 'storage.copyBytesPerSecond',
     type: { kind: 'bytes', min: 4 * MIB, max: 128 * MIB },
-    default: 8 * MIB,
+    default: 32 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives replicas that move for balance or for a decommission. ' +
-      'Backups and consistency checks share it. An idle node copies at up to 128 MiB/s.',
+      'Backups and consistency checks share it, but keep to 8 MiB/s unless you set it. An idle node copies at up to 128 MiB/s.',
     tradeOff: 'A higher rate fills a new node sooner, but slows requests meanwhile.',
   },
   {

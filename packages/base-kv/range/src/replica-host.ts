@@ -105,6 +105,11 @@ interface SnapshotHost<R> {
    * @internal
    */
   rankSources?(range: R, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[]
+  /**
+   * Resolves when a snapshot may read `bytes` more bytes. Without it, `reading.pace` applies.
+   * @internal
+   */
+  paceSnapshot?(bytes: number, isUrgent: boolean): Promise<void>
   /** @internal */
   reportSends?(range: RangeId, leader: StoreId, report: SendReport): void
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream

@@ -140,6 +140,10 @@ export class RangeHost implements RangeDeps {
     })
   }
 
+  paceSnapshot(bytes: number, isUrgent: boolean): Promise<void> {
+    return this.#context.snapshotPace.take(bytes, isUrgent)
+  }
+
   rankSources(range: Range, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[] {
     return this.#parts.sources.rank(range, receiver, candidates)
   }

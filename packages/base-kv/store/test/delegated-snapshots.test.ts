@@ -5,7 +5,6 @@ import { featureLevels } from '@base-kv/landscape/internal'
 import { MessageType } from '@base-kv/raft/internal'
 import {
   changeReplicas,
-  type ChunkDelivery,
   converged,
   eagerCompaction,
   fill,
@@ -60,7 +59,7 @@ async function start({ cpu = {}, zones = {}, level = featureLevels.delegatedSnap
   await sleep(2 * (options?.raft?.electionTimeoutMs ?? 300))
   /** Every header, as "sender>receiver", with a plus if it resumes. */
   const copies: string[] = []
-  const script = { onChunk: (_: ChunkDelivery): void | Promise<void> => {} }
+  const script: Pick<StoreCluster, 'onChunk'> = { onChunk: () => {} }
   c.onChunk = (delivery) => {
     const { from, to, chunk } = delivery
     if (chunk.snapshot) copies.push(`${from.name}>${to.name}${chunk.resumed ? '+' : ''}`)

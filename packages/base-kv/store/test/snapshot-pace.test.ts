@@ -33,12 +33,12 @@ class Loop {
   }
 
   /** Sends for the given time. @returns bytes per second */
-  async send(forMs: number, streams = 1, isUrgent = false): Promise<number> {
+  async send(forMs: number, streams = 1, isUrgent: boolean | 'scan' = false): Promise<number> {
     const endMs = this.nowMs + forMs
     let bytes = 0
     const stream = async () => {
       while (this.nowMs < endMs) {
-        await this.pace.take(CHUNK, isUrgent)
+        await (isUrgent === 'scan' ? this.pace.takeForScan(CHUNK) : this.pace.take(CHUNK, isUrgent))
         bytes += CHUNK
         const costMs = (CHUNK / MIB) * this.msPerMib
         this.busyMs += costMs
@@ -162,3 +162,14 @@ test.each([
     expect(share).toBeLessThan(1.05)
   },
 )
+
+test.each([
+  [0.5, 8],
+  [0, 128],
+])('at a load of %d, backups and consistency checks read %i MiB/s although moves get 32', async (load, expected) => {
+  const loop = new Loop({}, { copyBytesPerSecond: 32 * MIB, scanBytesPerSecond: 8 * MIB })
+  loop.othersShare = load
+  const share = (await loop.send(30_000, 1, 'scan')) / MIB / expected
+  expect(share).toBeGreaterThan(0.85)
+  expect(share).toBeLessThan(1.05)
+})

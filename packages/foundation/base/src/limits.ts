@@ -142,7 +142,7 @@ export const sharedTimes = {
 } as const
 
 /**
- * How long it may take to copy or check a range of this size. A busy store reads 8 MiB/s for all its long reads together,
+ * How long it may take to copy or check a range of this size. A busy store may read only 8 MiB/s for all its long reads together,
  * and has up to four.
  */
 export const rangeReadTimeMaxMs = (bytes: number): number => Math.max(limits.readViewAgeMaxMs, (1_000 * bytes) / MIB)

@@ -15,6 +15,9 @@ import { memoryPlan, oversizedBuffers, refuseSmallLimit } from './memory-plan.ts
 import type { NodeConfig, ServiceConfig } from './node-config.ts'
 import { checkRelations, checkTls } from './relations.ts'
 
+/** Backups and consistency checks recur in a healthy cluster, and no dip in throughput waits for their end. */
+const DEFAULT_SCAN_BYTES_PER_SECOND = 8 * 1024 * 1024
+
 /**
  * The configuration of the node, or of the first one if `node.processes` asks for several.
  * @throws KvError BadConfig with the position, the key, the given value and the allowed ones
@@ -114,6 +117,10 @@ function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineS
       flushBytes: get<number | null>('storage.flushBytes') ?? Math.min(shares.flushBytes, limits.flushBytesSoft),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
       copyBytesPerSecond: get('storage.copyBytesPerSecond'),
+      scanBytesPerSecond:
+        origin('storage.copyBytesPerSecond').kind === 'default'
+          ? DEFAULT_SCAN_BYTES_PER_SECOND
+          : get('storage.copyBytesPerSecond'),
       repairBytesPerSecond: get('storage.repairBytesPerSecond'),
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),

@@ -49,6 +49,11 @@ export interface NodeConfig {
     readonly flushBytes: number
     readonly diskFreeBytesMin: number
     readonly copyBytesPerSecond?: number
+    /**
+     * The rate of backups and consistency checks on a busy node. It has no setting of its own.
+     * @internal
+     */
+    readonly scanBytesPerSecond?: number
     readonly repairBytesPerSecond?: number
     readonly ballastBytes: number
     readonly logEngine?: 'leveldb' | 'journal'

@@ -32,11 +32,11 @@ export class ReplicaSnapshots {
     this.#context = context
     this.#reads = reads
     this.incoming = new SnapshotIn(context.id, new SnapshotInstaller(context, applier))
-    const { host, reading } = context.host
+    const { host } = context
     this.outgoing = new SnapshotsOut({
-      host,
+      host: host.host,
       nowMs: () => context.nowMs(),
-      pace: (bytes) => reading.pace(bytes, this.isUrgent),
+      pace: (bytes) => host.paceSnapshot?.(bytes, this.isUrgent) ?? host.reading.pace(bytes, this.isUrgent),
       opened: () => this.#report(),
     })
   }

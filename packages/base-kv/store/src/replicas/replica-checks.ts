@@ -59,8 +59,8 @@ export class ReplicaChecks implements BackgroundReading {
     this.#readers--
   }
 
-  pace(bytes: number, isUrgent = false): Promise<void> {
-    return this.#context.snapshotPace.take(bytes, isUrgent)
+  pace(bytes: number): Promise<void> {
+    return this.#context.snapshotPace.takeForScan(bytes)
   }
 
   // ---- reports -------------------------------------------------------------------------------------------------------------

@@ -48,6 +48,8 @@ export interface SnapshotPaceOptions {
 export interface CopyRates {
   readonly copyBytesPerSecond?: number
   readonly repairBytesPerSecond?: number
+  /** For backups and consistency checks. Default: `copyBytesPerSecond`. */
+  readonly scanBytesPerSecond?: number
 }
 
 export const defaultSnapshotPace: SnapshotPaceOptions = {
@@ -65,6 +67,8 @@ export interface SnapshotPaceDeps {
   loopCpuMs(): number
 }
 
+type Purpose = 'usual' | 'urgent' | 'scan'
+
 export class SnapshotPace {
   readonly #options: SnapshotPaceOptions
   readonly #deps: SnapshotPaceDeps
@@ -72,7 +76,7 @@ export class SnapshotPace {
    * The minimum shares of the event loop's time that copies get. They may exceed 1, because much of the cost is on
    * other threads.
    */
-  readonly #floors: { readonly usual: number; readonly urgent: number }
+  readonly #floors: Readonly<Record<Purpose, number>>
   /** When the chunks admitted so far are paid for. */
   readonly #freeAtMs = { usual: 0, urgent: 0 }
   /** The share of the event loop's time that the foreground load leaves for copies, from 0 to 1. */
@@ -85,23 +89,33 @@ export class SnapshotPace {
   constructor(options: SnapshotPaceOptions, deps: SnapshotPaceDeps, rates: CopyRates = {}) {
     const shareFor = (bytesPerSecond = 0): number => ((bytesPerSecond / MIB) * options.costMsPerMib) / 1_000
     const usual = shareFor(rates.copyBytesPerSecond) || options.loopShareMin
-    this.#floors = { usual, urgent: Math.max(usual, shareFor(rates.repairBytesPerSecond)) }
+    const urgent = Math.max(usual, shareFor(rates.repairBytesPerSecond))
+    this.#floors = { usual, urgent, scan: shareFor(rates.scanBytesPerSecond) || usual }
     this.#options = options
     this.#deps = deps
   }
 
-  /** Resolves when a chunk of this size may proceed. */
-  async take(bytes: number, isUrgent = false): Promise<void> {
+  /** Resolves when a snapshot's chunk of this size may proceed. */
+  take(bytes: number, isUrgent = false): Promise<void> {
+    return this.#take(bytes, isUrgent ? 'urgent' : 'usual')
+  }
+
+  /** The same for a backup or a consistency check. They share the budget of the snapshots that are not urgent. */
+  takeForScan(bytes: number): Promise<void> {
+    return this.#take(bytes, 'scan')
+  }
+
+  async #take(bytes: number, purpose: Purpose): Promise<void> {
     const { clock } = this.#deps
     if (this.#bytesSinceMeasured >= SMALL_BYTES && clock.monotonicMs() >= this.#measureAtMs)
       this.#measuring ??= this.#measure()
     if (this.#measuring) await this.#measuring
     this.#bytesSinceMeasured += bytes
     const nowMs = clock.monotonicMs()
-    const budget = isUrgent ? 'urgent' : 'usual'
+    const budget = purpose === 'urgent' ? 'urgent' : 'usual'
     const waitMs = this.#freeAtMs[budget] - nowMs
     const { bytesPerSecondMax, costMsPerMib } = this.#options
-    const share = Math.max(this.#share, this.#floors[budget])
+    const share = Math.max(this.#share, this.#floors[purpose])
     // Without foreground load, only the byte rate applies.
     const costMs = this.#share < 1 ? ((bytes / MIB) * costMsPerMib) / share : 0
     this.#freeAtMs[budget] =
@@ -120,7 +134,7 @@ export class SnapshotPace {
     }
     const foreground = shares.toSorted((a, b) => a - b)[SAMPLES >> 1] ?? 1
     const { passMs, passMsAfterNews } = this.#options
-    const floor = this.#floors.usual
+    const floor = Math.min(this.#floors.usual, this.#floors.scan)
     const share = Math.min(1, Math.max(0, 1 - BACKOFF_SLOPE * (foreground - BASELINE_SHARE)))
     const hasChanged = Math.abs(Math.max(share, floor) - Math.max(this.#share, floor)) > SHARE_CHANGE_MIN
     this.#share = share

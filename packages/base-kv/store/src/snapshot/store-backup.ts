@@ -91,7 +91,7 @@ export class StoreBackup {
 
   async *#stream(id: RangeId, { view, state, checkFiles }: PinnedRange, onProgress: () => void): Chunks {
     const pace = async (bytes: number): Promise<void> => {
-      await this.#context.snapshotPace.take(bytes * BACKUP_COST)
+      await this.#context.snapshotPace.takeForScan(bytes * BACKUP_COST)
       this.#throwIfClosed()
       onProgress()
     }
