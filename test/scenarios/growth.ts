@@ -1,59 +1,120 @@
-/** A cluster grows and shrinks while its clients send all that they can. It runs on the balancers' model, with a fifth of a core for each node. */
-import { CAPPED_CORE } from '../../packages/testing/sim/src/balance/cpu-model.ts'
+/** A cluster grows and shrinks while its clients send all that they can. It runs on the balancers' model. */
+import { CAPPED_CORE, type NodeSize, WHOLE_CORE } from '../../packages/testing/sim/src/balance/cpu-model.ts'
 import type { LoadedCluster } from '../../packages/testing/sim/src/balance/loaded-cluster.ts'
+import { SlowestPeriod } from '../../packages/testing/sim/src/balance/slowest-period.ts'
 import { runWorkload } from '../../packages/testing/sim/src/balance/workload-run.ts'
 import { getsAndPuts, type WorkloadEvent } from '../../packages/testing/sim/src/balance/workloads.ts'
 import type { Row } from './judge.ts'
 import { type Case, times } from './scenario.ts'
 
 const GIB = 2 ** 30
-const STEPS = [1, 3, 4, 6, 9, 3]
+/** Each number of nodes lasts this long, and longer for much data. */
 const STEP_S = 1_800
+const STEP_S_PER_GIB = 450
 /** Of the best earlier rate with at most as many nodes. */
 const RATE_KEPT_MIN = 0.97
 
-const events = STEPS.slice(1).flatMap((nodes, step): WorkloadEvent[] => {
-  const [atS, before] = [(step + 1) * STEP_S, STEPS[step]!]
-  if (nodes < before) return [{ atS, decommission: times(before - nodes, (at) => nodes + 1 + at) }]
-  // Nodes that are started together become visible one after another.
-  return times(nodes - before, (at) => ({ atS: atS + at, start: [before + 1 + at] }))
-})
+interface Growth {
+  readonly name: string
+  readonly nodeCounts: readonly number[]
+  readonly size: NodeSize
+  readonly bytes: number
+  readonly inFlight: number
+  /** What each move must reach: its time, and its mean rate as a share of the rate before. */
+  readonly target?: { readonly seconds: number; readonly rateKept: number }
+}
 
-function grow(name: string, bytes: number, inFlight: number, seed: number): Row[] {
-  const steps = STEPS.map(() => ({ failures: [] as string[], rate: 0, slowestMs: 0 }))
-  const observe = (second: number, cluster: LoadedCluster): void => {
-    const at = Math.floor(second / STEP_S)
-    const nodes = STEPS[at]!
-    const misplaced = cluster.ranges.filter(
-      ({ voters }) => voters.filter((n) => n <= nodes).length < Math.min(nodes, 3),
-    )
-    steps[at] = {
-      failures: misplaced.map(() => 'a range lacks a voter on the remaining nodes'),
-      rate: cluster.settledService().keysPerSecond,
-      slowestMs: Math.max(steps[at]!.slowestMs, cluster.service().latencyMs),
-    }
+/** What happens from one change of the nodes to the next. */
+class Step {
+  failures: string[] = []
+  /** At the end. */
+  rate = 0
+  slowestMs = 0
+  readonly slowest = new SlowestPeriod()
+  /** Until the end of the last copy. */
+  moved = { seconds: 0, calls: 0 }
+  readonly nodes: number
+  #seconds = 0
+  #calls = 0
+
+  constructor(nodes: number) {
+    this.nodes = nodes
   }
-  const cluster = { name, about: '', nodes: 1, ranges: 1, capacity: CAPPED_CORE, inFlight, events }
-  const load = { seconds: STEPS.length * STEP_S, phaseS: Infinity, streams: getsAndPuts, bytes: () => bytes }
+
+  observe(cluster: LoadedCluster, seconds: number): void {
+    const { keysPerSecond, latencyMs } = cluster.service()
+    const isCopying = cluster.copies.count > 0
+    this.failures = cluster.ranges
+      .filter(({ voters }) => voters.filter((n) => n <= this.nodes).length < Math.min(this.nodes, 3))
+      .map(() => 'a range lacks a voter on the remaining nodes')
+    if (isCopying) this.failures.push('the copying has not ended')
+    this.rate = keysPerSecond
+    this.slowestMs = Math.max(this.slowestMs, latencyMs)
+    this.slowest.add(keysPerSecond, seconds)
+    this.#seconds += seconds
+    this.#calls += seconds * keysPerSecond
+    if (isCopying) this.moved = { seconds: this.#seconds, calls: this.#calls }
+  }
+}
+
+function run({ name, nodeCounts, size, bytes, inFlight }: Growth, seed: number): Step[] {
+  const stepS = STEP_S + STEP_S_PER_GIB * Math.floor(bytes / GIB)
+  const events = nodeCounts.slice(1).flatMap((nodes, step): WorkloadEvent[] => {
+    const [atS, before] = [(step + 1) * stepS, nodeCounts[step]!]
+    if (nodes < before) return [{ atS, decommission: times(before - nodes, (at) => nodes + 1 + at) }]
+    // Nodes that are started together become visible one after another.
+    return times(nodes - before, (at) => ({ atS: atS + at, start: [before + 1 + at] }))
+  })
+  const steps = nodeCounts.map((nodes) => new Step(nodes))
+  const observe = (second: number, cluster: LoadedCluster, seconds: number): void =>
+    steps[Math.floor(second / stepS)]!.observe(cluster, seconds)
+  const cluster = { name, about: '', nodes: nodeCounts[0]!, ranges: 1, size, inFlight, events }
+  const load = { seconds: steps.length * stepS, phaseS: Infinity, streams: getsAndPuts, bytes: () => bytes }
   runWorkload({ ...cluster, ...load }, { seed, balances: true, observe })
-  return steps.map((step, at) => {
-    const [before = 0, nodes = 0] = [STEPS[at - 1], STEPS[at]]
+  return steps
+}
+
+function rowsOf({ name, target }: Growth, steps: readonly Step[]): Row[] {
+  return steps.flatMap(({ nodes, failures, rate, slowestMs, slowest, moved }, at): Row[] => {
+    const before = steps[at - 1]
+    const settled = { failures, rate, unit: 'calls/s', slowestMs }
+    if (!before) return [{ ...settled, name: `${name}/${nodes}-node${nodes > 1 ? 's' : ''}` }]
+    const step = `${name}/${before.nodes}-to-${nodes}`
     // The first two nodes that join add no capacity, but two more copies of each write.
-    const earlier = steps.slice(0, at).filter((_, step) => STEPS[step]! >= 3 && STEPS[step]! <= nodes)
-    return {
-      ...step,
-      name: `${name}/${at === 0 ? '1-node' : `${before}-to-${nodes}`}`,
-      unit: 'calls/s',
-      rateMin: RATE_KEPT_MIN * Math.max(0, ...earlier.map(({ rate }) => rate)),
-    }
+    const earlier = steps.slice(0, at).filter((one) => one.nodes >= 3 && one.nodes <= nodes)
+    const move = { failures: [], unit: 'calls/s', slowestMs: 1_000 * moved.seconds }
+    const rows: Row[] = [
+      { ...settled, name: step, rateMin: RATE_KEPT_MIN * Math.max(0, ...earlier.map((one) => one.rate)) },
+      { ...move, name: `${step}/move`, rate: slowest.rate },
+    ]
+    if (!target) return rows
+    const required = { rateMin: target.rateKept * before.rate, slowestMsMax: 1_000 * target.seconds }
+    return [...rows, { ...move, ...required, name: `${step}/mean`, rate: moved.calls / moved.seconds }]
   })
 }
 
 const SIZES = { '13MB': 13e6, '400MB': 400e6, '2GiB': 2 * GIB, '50GiB': 50 * GIB }
+const doubling = { nodeCounts: [3, 6], size: CAPPED_CORE, inFlight: 512 }
 
-export const growth: Case[] = Object.entries(SIZES).flatMap(([size, bytes]) =>
-  [64, 512].map((inFlight): Case => {
-    const name = `growth/${size}/${inFlight}`
-    return { name, run: (seed) => grow(name, bytes, inFlight, seed) }
-  }),
-)
+const growths: Growth[] = [
+  ...Object.entries(SIZES).flatMap(([label, bytes]) =>
+    [64, 512].map((inFlight) => ({
+      name: `growth/${label}/${inFlight}`,
+      nodeCounts: [1, 3, 4, 6, 9, 3],
+      size: CAPPED_CORE,
+      bytes,
+      inFlight,
+    })),
+  ),
+  { ...doubling, name: 'growth/doubling/13MB', bytes: SIZES['13MB'] },
+  { ...doubling, name: 'growth/doubling/400MB', bytes: SIZES['400MB'] },
+  {
+    ...doubling,
+    name: 'growth/doubling/50GiB',
+    bytes: SIZES['50GiB'],
+    size: WHOLE_CORE,
+    target: { seconds: 1_800, rateKept: 0.85 },
+  },
+]
+
+export const growth: Case[] = growths.map((one) => ({ name: one.name, run: (seed) => rowsOf(one, run(one, seed)) }))

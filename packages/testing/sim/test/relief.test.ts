@@ -121,7 +121,7 @@ test.each([
 ])('two nodes at 40%% speed in %s get less load, so that clients get more', (_name, slow) => {
   const speedOf = (n: number) => (slow.includes(n) ? 0.4 : 1)
   const streams = () => [stream(11_000, 0.5, 0, 1)]
-  const { cluster, run } = start(1, { nodes: 6, ranges: 6, capacity: CAPPED_CORE, speedOf, streams })
+  const { cluster, run } = start(1, { nodes: 6, ranges: 6, size: CAPPED_CORE, speedOf, streams })
   const before = cluster.service().share
   run(400)
   expect(cluster.service().share).toBeGreaterThan(1.5 * before)

@@ -5,10 +5,10 @@
  */
 import type { Random, StoreId, Timers } from '@base-kv/base/internal'
 import {
-  type ChangeReplicas,
   type Command,
   type Landscape,
   landscapeOf,
+  type MergeRanges,
   type StoreDescriptor,
 } from '@base-kv/landscape/internal'
 import {
@@ -32,7 +32,7 @@ export interface ModelNodesOptions {
   readonly balancers: readonly Configured[]
   /** The maximum gossip delay. */
   readonly gossipMs: number
-  /** The maximum time for a new member to copy the data. */
+  /** The maximum time for a new member to copy the data, unless `copy` is given. */
   readonly copyMs: number
 }
 
@@ -49,6 +49,8 @@ export interface ModelNodesDeps {
   readonly onLandscape?: (n: number, landscape: Landscape) => void
   /** Called when a membership change can no longer be cancelled, before it takes effect. */
   readonly onMembers?: (range: ModelRange, before: ModelMembers, next: ModelMembers) => void
+  /** Copies a range to its new members, and reports the end of each copy. With it, a merge also waits for its copies. */
+  readonly copy?: (range: ModelRange, newcomers: readonly number[], onCopied: (n: number) => void) => void
 }
 
 /** The minimum interval between a store's updates. A node processes the updates that it receives in batches. */
@@ -232,21 +234,37 @@ export class ModelNodes {
       const range = this.#model.addressed(command)
       if (range === undefined) end('BadVersion')
       else if (range.isStuck) end('TryLater')
-      else if (command.kind === 'changeReplicas') this.#changeReplicas(range, command, end)
-      else {
-        const isDone = this.#model.carryOut(command)
-        this.changed(range)
-        end(isDone ? null : 'TryLater')
-      }
+      else if (command.kind === 'changeReplicas') {
+        const next = { voters: command.voters.map(modelStoreNumber), learners: command.learners.map(modelStoreNumber) }
+        this.#changeReplicas(range, next, end)
+      } else if (command.kind === 'merge' && this.#deps.copy) this.#copyAndMerge(range, command, end)
+      else this.#carryOut(range, command, end)
+    })
+  }
+
+  #carryOut(range: ModelRange, command: Command, end: End): void {
+    const isDone = this.#model.carryOut(command)
+    this.changed(range)
+    end(isDone ? null : 'TryLater')
+  }
+
+  /** The right range first moves to the stores of the left. */
+  #copyAndMerge(left: ModelRange, command: MergeRanges, end: End): void {
+    const right = this.#model.ranges[this.#model.ranges.indexOf(left) + 1]
+    const addressed = right && this.#model.addressed({ ...command, ...command.right, store: modelStore(right.leader) })
+    if (!addressed || left.voters.every((n) => isMember(addressed, n))) return this.#carryOut(left, command, end)
+    this.#changeReplicas(addressed, { voters: left.voters, learners: left.learners }, (why) => {
+      if (why !== null) return end(why)
+      const ver = this.#model.versionOf(command.right.range)
+      this.#carryOut(left, { ...command, right: { ...command.right, ver } }, end)
     })
   }
 
   /** New replicas are learners until they have the data. A leader that is removed hands over at the end. */
-  #changeReplicas(range: ModelRange, command: ChangeReplicas, answer: End): void {
+  #changeReplicas(range: ModelRange, next: ModelMembers, answer: End): void {
     const { leader, term } = range
     const isSameLeader = (): boolean => range.leader === leader && range.term === term
     const before = { voters: range.voters, learners: range.learners }
-    const next = { voters: command.voters.map(modelStoreNumber), learners: command.learners.map(modelStoreNumber) }
     const newcomers = [...next.voters, ...next.learners].filter((n) => !isMember(range, n))
     range.target = { ...next, term }
     const end: End = (...result) => {
@@ -254,9 +272,10 @@ export class ModelNodes {
       this.changed(range)
       answer(...result)
     }
-    if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers], copying: newcomers })
-    this.#deps.time.after(newcomers.length > 0 ? 1 + this.#upTo(this.#options.copyMs) : 0, () => {
-      if (range.copying === newcomers || isSameLeader()) range.copying = undefined
+    const copying = [...newcomers]
+    if (newcomers.length > 0) this.#change(range, { learners: [...range.learners, ...newcomers], copying })
+    this.#afterCopies(range, copying, () => {
+      if (range.copying === copying || isSameLeader()) range.copying = undefined
       if (!isSameLeader()) return end('leadership moved during the change', newcomers.length)
       const promoted = next.voters.filter((n) => !range.voters.includes(n))
       if (![...newcomers, ...promoted].every((n) => this.#model.stores.get(n)?.isDeaf === false)) {
@@ -267,6 +286,19 @@ export class ModelNodes {
         end(isSameLeader() || !next.voters.includes(leader) ? null : 'leadership moved', newcomers.length)
       this.#commit(range, { before, next, onCommitted })
     })
+  }
+
+  /** @param copying loses each member whose copy has ended */
+  #afterCopies(range: ModelRange, copying: number[], proceed: () => void): void {
+    const { time, copy } = this.#deps
+    if (copying.length === 0) time.after(0, proceed)
+    else if (copy === undefined) time.after(1 + this.#upTo(this.#options.copyMs), proceed)
+    else
+      copy(range, [...copying], (n) => {
+        copying.splice(copying.indexOf(n), 1)
+        this.says(n)
+        if (copying.length === 0) proceed()
+      })
   }
 
   #commit(

@@ -1,20 +1,32 @@
 /**
- * What clients get from nodes with limited CPU time. Costs are in units of load, and fitted to `npm run bench -- --suite scale`.
+ * What clients get from nodes with limited CPU time. Costs are in units of load, and fitted to `npm run bench -- --suite scale`
+ * (test/cpu-model.test.ts has the comparison).
  *
  * A node pays for each request, and for each round: a log entry for every range with a write, and messages for every leader and
  * follower that have a request. The time that the requests leave decides how long a round takes, so latency rises towards
  * saturation. Clients keep a limited number of requests in flight, so they are served less once that number is reached.
  */
 
-/** Units per second of a node with a fifth of a core. */
-export const CAPPED_CORE = 5_700
-export const WHOLE_CORE = 50_000
-/** On the sender, and again on the receiver. */
-export const COPY_COST_PER_MIB = 1_250
+export interface NodeSize {
+  /** The CPU limit of the main thread. */
+  readonly cores: number
+  /** Units per second. */
+  readonly capacity: number
+}
+
+export const CAPPED_CORE: NodeSize = { cores: 0.2, capacity: 6_500 }
+export const WHOLE_CORE: NodeSize = { cores: 1, capacity: 50_000 }
 /** A follower's part of the leader's cost of a write or log entry. */
-const FOLLOWER_SHARE = 0.75
-const ENTRY_COST = 8
-const PEER_COST = 19
+export const FOLLOWER_SHARE = 0.75
+const ENTRY_COST = 18
+const PEER_COST = 26
+/** In addition, if the messages carry entries, which the follower must sync. */
+const APPEND_COST = 10
+/**
+ * Several leaders are never equally fast, and the requests in flight gather at the one that is slowest at the moment. This is how
+ * much longer a request takes if each goes to another leader.
+ */
+const SPREAD_DELAY = 0.5
 /** The network and the disk. */
 const FIXED_LATENCY_S = 0.002
 /** Clients send together, as `base-kv load` does. */
@@ -22,7 +34,7 @@ const TICK_S = 0.01
 const IN_FLIGHT = 512
 const STEPS = 20
 
-interface Requests {
+export interface Requests {
   readonly keysPerSecond: number
   readonly work: number
 }
@@ -38,9 +50,9 @@ export interface ServedRange {
 export interface Resources {
   /** The live nodes. */
   readonly nodes: readonly number[]
-  readonly capacity?: number
+  readonly size?: NodeSize
   readonly inFlight?: number
-  /** As a share of `capacity`. */
+  /** As a share of the capacity. */
   readonly speedOf?: (node: number) => number
   /** The share of a node's CPU time that is not available for requests. */
   readonly otherUsage?: (node: number) => number
@@ -66,17 +78,28 @@ interface NodeCost {
   visits: number
 }
 
+/** The keys per second that one leader and one follower have in common. */
+interface Flow {
+  readonly keys: number
+  readonly written: number
+}
+
 export function serviceOf(all: readonly ServedRange[], resources: Resources): Service {
   const { inFlight: inFlightMax = IN_FLIGHT } = resources
   const ranges = all.filter(({ leader }) => leader !== 0)
-  const offered = ranges.reduce((sum, { reads, writes }) => sum + reads.keysPerSecond + writes.keysPerSecond, 0)
+  const offered = keysOf(ranges)
   if (offered === 0) return { share: 1, keysPerSecond: 0, latencyMs: 0, roundsPerSecond: 0, usage: new Map() }
   let costs = costsOf(ranges, resources, offered, inFlightMax)
+  const sameLeader = [...Map.groupBy(ranges, ({ leader }) => leader).values()].reduce(
+    (sum, led) => sum + (keysOf(led) / offered) ** 2,
+    0,
+  )
+  const spread = 1 + SPREAD_DELAY * (1 - sameLeader)
   const latencyAt = (share: number): number => {
     let seconds = FIXED_LATENCY_S
     for (const { available, work, perRound, visits } of costs.values())
       if (visits > 0) seconds += (visits * perRound) / Math.max(1e-9, available - share * work)
-    return seconds
+    return seconds * spread
   }
   // By Little's law, the requests in flight are the rate times the latency.
   let share = 1
@@ -95,17 +118,20 @@ export function serviceOf(all: readonly ServedRange[], resources: Resources): Se
       costs = costsOf(ranges, resources, offered, Math.max(1, offered * latencyAt(1)))
   }
   const latencyS = latencyAt(share)
-  // A request waits for a round on its leader and one on a follower.
-  const roundsPerSecond = Math.min(share * offered, 1 / TICK_S, 2 / (latencyS + FIXED_LATENCY_S))
+  // A request waits for a round on its leader and one on a follower. The other leaders go on while it waits for a slow one.
+  const roundsPerSecond = Math.min(share * offered, 1 / TICK_S, 2 / (latencyS / spread + FIXED_LATENCY_S))
   const usageOf = ({ capacity, available, work, perRound }: NodeCost): number =>
     Math.min(1, (capacity - available + share * work + roundsPerSecond * perRound) / capacity)
   const usage = new Map([...costs].map(([n, cost]) => [n, usageOf(cost)]))
   return { share, keysPerSecond: share * offered, latencyMs: 1_000 * latencyS, roundsPerSecond, usage }
 }
 
+const keysOf = (ranges: readonly ServedRange[]): number =>
+  ranges.reduce((sum, { reads, writes }) => sum + reads.keysPerSecond + writes.keysPerSecond, 0)
+
 function costsOf(
   ranges: readonly ServedRange[],
-  { nodes, capacity = WHOLE_CORE, speedOf = () => 1, otherUsage = () => 0 }: Resources,
+  { nodes, size: { capacity } = WHOLE_CORE, speedOf = () => 1, otherUsage = () => 0 }: Resources,
   offered: number,
   inFlight: number,
 ): Map<number, NodeCost> {
@@ -116,13 +142,13 @@ function costsOf(
     }),
   )
   const inRound = (keysPerSecond: number): number => 1 - Math.exp((-inFlight * keysPerSecond) / offered)
-  const links = new Map<NodeCost, Map<NodeCost, number>>()
+  const links = new Map<NodeCost, Map<NodeCost, Flow>>()
   for (const { leader, followers, reads, writes } of ranges) {
     const own = costs.get(leader) as NodeCost
     const others = followers.flatMap((n) => costs.get(n) ?? [])
     const keys = reads.keysPerSecond + writes.keysPerSecond
     const entry = ENTRY_COST * inRound(writes.keysPerSecond)
-    const flows = links.get(own) ?? new Map<NodeCost, number>()
+    const flows = links.get(own) ?? new Map<NodeCost, Flow>()
     links.set(own, flows)
     own.work += reads.work + writes.work
     own.perRound += entry
@@ -131,11 +157,12 @@ function costsOf(
       other.work += FOLLOWER_SHARE * writes.work
       other.perRound += FOLLOWER_SHARE * entry
       other.visits += keys / offered / others.length
-      flows.set(other, (flows.get(other) ?? 0) + keys)
+      const flow = flows.get(other) ?? { keys: 0, written: 0 }
+      flows.set(other, { keys: flow.keys + keys, written: flow.written + writes.keysPerSecond })
     }
   }
   for (const [leader, flows] of links)
-    for (const [follower, keys] of flows)
-      for (const end of [leader, follower]) end.perRound += PEER_COST * inRound(keys)
+    for (const [follower, { keys, written }] of flows)
+      for (const end of [leader, follower]) end.perRound += PEER_COST * inRound(keys) + APPEND_COST * inRound(written)
   return costs
 }

@@ -4,19 +4,22 @@
  * Nodes have limited CPU time (cpu-model.ts), and measure only the load that they serve.
  */
 import type { Clock, Random, RangeId } from '@base-kv/base/internal'
-import { type Command, type Landscape, type RangeDescriptor, type StoreDescriptor } from '@base-kv/landscape/internal'
+import {
+  type Command,
+  type Landscape,
+  LATEST_LEVEL,
+  type RangeDescriptor,
+  type StoreDescriptor,
+} from '@base-kv/landscape/internal'
 import { isReplicaDue, isStoreDue } from '@base-kv/overlay/internal'
 import { LoadRecorder } from '@base-kv/runtime/internal'
 import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
-import { COPY_COST_PER_MIB, type Service, serviceOf, WHOLE_CORE } from './cpu-model.ts'
+import { type Service, serviceOf, WHOLE_CORE } from './cpu-model.ts'
 import { type Demands, demandsOf, servedRange } from './demand.ts'
 import { costSplit, Meter } from './meter.ts'
+import { PacedCopies } from './paced-copies.ts'
 import { keyAt, positionOf } from './positions.ts'
 import type { Stream, Workload } from './workloads.ts'
-
-/** The share of a node's CPU time that copies may take. */
-const COPY_SHARE = 0.3
-const MIB = 1_048_576
 
 type LoadMetrics = Pick<RangeDescriptor, 'hints' | 'statistics' | 'middleKey'>
 
@@ -37,14 +40,14 @@ interface Reporter {
 export class LoadedCluster extends ModelCluster {
   /** Called with the right range of a merge, and the number of stores that had to copy it first. */
   onMerge: (right: ModelRange, newcomers: number) => void = () => {}
+  readonly copies: PacedCopies
   readonly #workload: Workload
   readonly #clock: Clock
   readonly #random: Random
   readonly #measured = new WeakMap<ModelRange, Measured>()
   readonly #reporters = new Map<number, Reporter>()
-  /** The CPU time that each node has yet to spend on copies. */
-  readonly #copying = new Map<number, number>()
-  #served: { readonly key: string; readonly service: Service } | null = null
+  /** The latest results of the CPU model, by whether they count the copies. */
+  readonly #served = new Map<boolean, { readonly key: string; readonly service: Service }>()
   #phase = 0
   #streams: readonly Stream[]
 
@@ -54,13 +57,22 @@ export class LoadedCluster extends ModelCluster {
     this.#clock = clock
     this.#random = random
     this.#streams = workload.streams(0)
-    const { nodes, ranges } = workload
+    const { nodes, ranges, size = WHOLE_CORE } = workload
+    this.copies = new PacedCopies(size, {
+      isLive: (n) => this.stores.has(n),
+      usageOf: (n) => this.settledService().usage.get(n) ?? 0,
+      writesOf: (range) => {
+        const { share } = this.service()
+        const { keysPerSecond, work } = this.#measuredOf(range).demands.kv_io_mutation
+        return { keysPerSecond: share * keysPerSecond, work: share * work }
+      },
+    })
     for (let n = 1; n <= nodes; n++) this.addStore(n)
     const triple = (i: number): number[] =>
       [0, 1, 2].map((n) => 3 * Math.floor((i * nodes) / 3 / ranges) + ((i + n) % 3) + 1)
     this.addRanges(ranges, (i) => triple(i).filter((n) => n <= nodes))
     for (const [i, range] of this.ranges.entries())
-      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges), level: 2 })
+      Object.assign(range, { start: keyAt(i / ranges), end: keyAt((i + 1) / ranges), level: LATEST_LEVEL })
     for (const range of this.ranges) this.#measuredOf(range)
   }
 
@@ -84,48 +96,32 @@ export class LoadedCluster extends ModelCluster {
     const right = command.kind === 'merge' ? this.rangeOf(command.right.range) : undefined
     const isDone = super.carryOut(command)
     const voters = this.rangeOf(command.range)?.voters ?? []
-    if (isDone && right) {
-      const newcomers = voters.filter((n) => !right.voters.includes(n))
-      this.chargeCopies(right, newcomers)
-      this.onMerge(right, newcomers.length)
-    }
+    if (isDone && right) this.onMerge(right, voters.filter((n) => !right.voters.includes(n)).length)
     return isDone
-  }
-
-  /** Charges the range's leader and each new member for a copy. */
-  chargeCopies({ leader, size }: ModelRange, newcomers: readonly number[]): void {
-    for (const n of newcomers.flatMap((one) => [leader, one]))
-      this.#copying.set(n, (this.#copying.get(n) ?? 0) + (size / MIB) * COPY_COST_PER_MIB)
   }
 
   /** What clients get at the moment. */
   service(): Service {
-    const key = `${this.#phase} ${[...this.stores.keys()]} ${[...this.#copying.keys()]} ${this.ranges.map(({ high, ver, leader }) => [high, ver, leader])}`
-    if (this.#served?.key === key) return this.#served.service
-    const service = this.#serviceWith((n) => (this.#copying.has(n) ? COPY_SHARE : 0))
-    this.#served = { key, service }
-    return service
+    return this.#serviceWith(this.copies.usage)
   }
 
-  /** What clients get from this layout once its copies have ended. */
+  /** What clients would get from this layout if its copies took no CPU time. */
   settledService(): Service {
-    return this.#copying.size === 0 ? this.service() : this.#serviceWith(() => 0)
+    return this.#serviceWith(new Map())
   }
 
-  #serviceWith(otherUsage: (node: number) => number): Service {
-    const ranges = this.ranges.map((range) =>
-      servedRange(this.#measuredOf(range).demands, range.leader, [...range.voters, ...range.learners]),
-    )
-    return serviceOf(ranges, { ...this.#workload, nodes: [...this.stores.keys()], otherUsage })
-  }
-
-  /** Lets the nodes spend their share of this time on copies. */
-  copyFor(seconds: number): void {
-    const spent = seconds * COPY_SHARE * (this.#workload.capacity ?? WHOLE_CORE)
-    for (const [n, left] of this.#copying) {
-      if (left > spent) this.#copying.set(n, left - spent)
-      else this.#copying.delete(n)
-    }
+  #serviceWith(copying: ReadonlyMap<number, number>): Service {
+    const key = `${this.#phase} ${[...this.stores.keys()]} ${[...copying]} ${this.ranges.map((one) => [one.high, one.ver, one.leader, one.copying])}`
+    const known = this.#served.get(copying.size > 0)
+    if (known?.key === key) return known.service
+    const ranges = this.ranges.map((range) => {
+      const members = [...range.voters, ...range.learners].filter((n) => !range.copying?.includes(n))
+      return servedRange(this.#measuredOf(range).demands, range.leader, members)
+    })
+    const otherUsage = (n: number): number => copying.get(n) ?? 0
+    const service = serviceOf(ranges, { ...this.#workload, nodes: [...this.stores.keys()], otherUsage })
+    this.#served.set(copying.size > 0, { key, service })
+    return service
   }
 
   observe(n: number, landscape: Landscape): void {
@@ -143,7 +139,6 @@ export class LoadedCluster extends ModelCluster {
     const { noise = 0 } = this.#workload
     const { share, usage, roundsPerSecond } = this.service()
     for (const [n, store] of this.stores) store.cpu = Math.round(20 * (usage.get(n) ?? 0)) / 20
-    this.copyFor(1)
     const served = { share, roundsPerSecond }
     for (const range of this.ranges) {
       const { demands, reads, writes } = this.#measuredOf(range)
@@ -215,13 +210,11 @@ export class LoadedCluster extends ModelCluster {
     const second = Math.floor(this.#clock.monotonicMs() / 1_000)
     const writes = new Meter('kv_io_mutation', second)
     const measured = { high: range.high, demands: this.#demandsOf(range), writes, reads: new Map<number, Meter>() }
-    if (this.#served && range.high > 1) {
+    const service = this.#served.get(false)?.service
+    if (service && range.high > 1) {
       const { demands, reads } = measured
-      writes.inherit(second, demands.kv_io_mutation, this.#served.service)
-      reads.set(
-        range.leader,
-        new Meter('kv_io_query', second).inherit(second, demands.kv_io_query, this.#served.service),
-      )
+      writes.inherit(second, demands.kv_io_mutation, service)
+      reads.set(range.leader, new Meter('kv_io_query', second).inherit(second, demands.kv_io_query, service))
     }
     this.#measured.set(range, measured)
     return measured

@@ -4,6 +4,7 @@ import { type Command, HINT_WINDOW_MS } from '@base-kv/landscape/internal'
 import { configure, type Controller, FactoryRegistry } from '@base-kv/runtime/internal'
 import { commandText, ModelNodes, seededRandom, VirtualTime } from '@base-kv/test-kit/internal'
 import { LoadedCluster } from './loaded-cluster.ts'
+import { SlowestPeriod } from './slowest-period.ts'
 import type { Workload } from './workloads.ts'
 
 export interface WorkloadMetrics {
@@ -36,8 +37,8 @@ export interface WorkloadRunOptions {
   readonly say?: ((line: string) => void) | undefined
   /** Gets the controller of a live node after each step. */
   readonly inspect?: ((controller: Controller) => void) | undefined
-  /** Gets the cluster whenever it is measured. */
-  readonly observe?: (second: number, cluster: LoadedCluster) => void
+  /** Gets the cluster whenever it is measured, and the length of that step. */
+  readonly observe?: (second: number, cluster: LoadedCluster, seconds: number) => void
 }
 
 /** A hot spot is handled once no node leads more than this multiple of the mean load for `HANDLED_FOR_S`. */
@@ -52,7 +53,6 @@ const QUIET_S = 90
 const QUIET_STEP_SHARE = 0.5
 const QUIET_STEP_MAX_S = 600
 const LONG_S = 3_600
-const PERIOD_S = 35
 
 export const runWorkload = (workload: Workload, options: WorkloadRunOptions): WorkloadMetrics =>
   new WorkloadRun(workload, options).run(options.inspect)
@@ -65,7 +65,8 @@ class WorkloadRun {
   readonly #say: WorkloadRunOptions['say']
   readonly #observe: WorkloadRunOptions['observe']
   readonly #time = new VirtualTime(0)
-  readonly #metrics: WorkloadMetrics = {
+  readonly #slowest = new SlowestPeriod()
+  readonly #metrics: Omit<WorkloadMetrics, 'slowest'> = {
     transfers: 0,
     splits: 0,
     merges: 0,
@@ -77,7 +78,6 @@ class WorkloadRun {
     hotSpotS: null,
     served: 0,
     latencyMs: 0,
-    slowest: Number.POSITIVE_INFINITY,
     ranges: 0,
   }
   /** Each node reports in another second of the load window. */
@@ -85,8 +85,6 @@ class WorkloadRun {
   #second = 0
   #changedS = 0
   #commands = 0
-  /** The keys served in each of the last seconds. */
-  #period: number[] = []
   #hotSpot: { readonly sinceS: number; unevenS: number } | null = null
 
   constructor(workload: Workload, { seed, balances, say, observe }: WorkloadRunOptions) {
@@ -103,20 +101,18 @@ class WorkloadRun {
     const { balancers } = configure(new FactoryRegistry(builtInFactories(CORES)), 'kv.store', { named: null })
     this.#nodes = new ModelNodes(
       this.#cluster,
-      { balancers: balances ? balancers : [], gossipMs: isLong ? 50 : 500, copyMs: 4_000 },
+      { balancers: balances ? balancers : [], gossipMs: isLong ? 50 : 500, copyMs: 0 },
       {
         time,
         random,
-        onEnd: (command, { done }, newcomers) => this.#ended(command, done, newcomers),
-        onMembers: (range, before, { voters }) =>
-          this.#cluster.chargeCopies(
-            range,
-            voters.filter((n) => !before.voters.includes(n)),
-          ),
+        onEnd: (command, { done }) => this.#ended(command, done),
+        copy: (range, newcomers, onCopied) => {
+          this.#copied(newcomers.length, range.size)
+          this.#cluster.copies.start(range, newcomers, onCopied)
+        },
         onLandscape: (n, landscape) => this.#cluster.observe(n, landscape),
       },
     )
-    this.#cluster.onMerge = (right, newcomers) => this.#copied(newcomers, right.size)
   }
 
   run(inspect: WorkloadRunOptions['inspect']): WorkloadMetrics {
@@ -130,6 +126,7 @@ class WorkloadRun {
       busiest: busiest / this.#second,
       served: served / this.#second,
       latencyMs: latencyMs / served,
+      slowest: this.#slowest.rate,
       ranges: this.#cluster.ranges.length,
     }
   }
@@ -160,7 +157,7 @@ class WorkloadRun {
       const stepS = isQuiet ? WINDOW_S : 1
       this.#measure(second + seconds, stepS)
       this.#nodes.pass(stepS * 1_000)
-      if (isQuiet) this.#cluster.copyFor(stepS)
+      this.#cluster.copies.pass(stepS)
       seconds += stepS
     } while (isQuiet && seconds < windows * WINDOW_S && this.#commands === commands)
     this.#second += seconds
@@ -177,14 +174,12 @@ class WorkloadRun {
   }
 
   #measure(second: number, seconds: number): void {
-    this.#observe?.(second, this.#cluster)
+    this.#observe?.(second, this.#cluster, seconds)
     this.#metrics.busiest += Math.max(...this.#cluster.loads()) * seconds
     const { keysPerSecond, latencyMs } = this.#cluster.service()
     this.#metrics.served += keysPerSecond * seconds
     this.#metrics.latencyMs += keysPerSecond * seconds * latencyMs
-    this.#period = [...this.#period, ...Array.from({ length: seconds }, () => keysPerSecond)].slice(-PERIOD_S)
-    if (this.#period.length === PERIOD_S)
-      this.#metrics.slowest = Math.min(this.#metrics.slowest, this.#period.reduce((a, b) => a + b) / PERIOD_S)
+    this.#slowest.add(keysPerSecond, seconds)
     if (this.#workload.hotSpotsAtS?.includes(second)) this.#hotSpot = { sinceS: second, unevenS: second }
     const hotSpot = this.#hotSpot
     if (hotSpot === null) return
@@ -195,11 +190,10 @@ class WorkloadRun {
     this.#metrics.hotSpotS = Math.max(this.#metrics.hotSpotS ?? 0, hotSpot.unevenS - hotSpot.sinceS)
   }
 
-  #ended(command: Command, isDone: boolean, newcomers: number): void {
+  #ended(command: Command, isDone: boolean): void {
     const loads = this.#say && this.#cluster.loads().map(Math.round).join(' ')
     this.#say?.(`${String(this.#second).padStart(8)} s  ${commandText(command)}${isDone ? '' : ' (failed)'}; ${loads}`)
     this.#commands++
-    this.#copied(newcomers, this.#cluster.rangeOf(command.range)?.size ?? 0)
     if (!isDone) return
     if (command.kind === 'split') this.#metrics.splits++
     else if (command.kind === 'merge') this.#metrics.merges++

@@ -1,5 +1,5 @@
 /** The workload library: clusters, and the load on them over time. Positions in the key space run from 0 to 1. */
-import { CAPPED_CORE } from './cpu-model.ts'
+import { CAPPED_CORE, type NodeSize } from './cpu-model.ts'
 
 /** Requests of one kind on a part of the key space. */
 export interface Stream {
@@ -26,9 +26,9 @@ export interface Workload {
   readonly zones?: number
   /** Nodes that run a release without load history. */
   readonly oldNodes?: readonly number[]
-  /** Units of load per second that a node can serve; a whole core by default. */
-  readonly capacity?: number
-  /** The share of that which a node has; by default all. */
+  /** Of each node; a whole core by default. */
+  readonly size?: NodeSize
+  /** The share of that capacity which a node has; by default all. */
   readonly speedOf?: (node: number) => number
   /** The most requests that the clients keep in flight; 512 by default. */
   readonly inFlight?: number
@@ -108,7 +108,7 @@ const saturated = (name: string, about: string, writeShare: number, changes: Par
   name,
   about,
   ranges: 1,
-  capacity: CAPPED_CORE,
+  size: CAPPED_CORE,
   seconds: 20 * MINUTE,
   noise: 0.1,
   bytes: () => 13 * MIB,
