@@ -33,6 +33,17 @@ describe('the admission of copies', () => {
     expect(rulesInWhy()).toContain('copySlots')
   })
 
+  test.each([
+    [4, 1],
+    [5, 3],
+  ])('at level %i, one leader moves %i of its ranges to three new stores at once', (level, moves) => {
+    const { model, bench, nodes, copiesTo } = start(6, 12, SLOW, () => [1, 2, 3])
+    for (const range of model.ranges) range.level = level
+    for (const n of [1, 2, 3]) nodes.says(n)
+    bench.pass(MINUTE_MS)
+    expect(copiesTo(4)).toHaveLength(moves)
+  })
+
   test('a repair does not wait for the copies for balance', () => {
     const { model, bench, nodes, copiesTo } = start(4, 24, SLOW)
     bench.pass(MINUTE_MS)

@@ -7,17 +7,14 @@
  * receiver's slots without asking it.
  */
 import { formatSize, limits, type StoreId } from '@base-kv/base/internal'
-import { storeOf } from '@base-kv/landscape/internal'
+import { featureLevels, levelOf, storeOf } from '@base-kv/landscape/internal'
 import { type Arrivals, observeArrivals, SPACE_REPORTED_MS } from './arrivals.ts'
 import type { Finding, Move, View } from './balancer.ts'
 import { copiesInFlight, type Copy, copyOf, isStuck, largestRangeBytes } from './copies.ts'
 import { Headroom } from './headroom.ts'
 import type { StoreFitness, Urgency } from './store-fitness.ts'
 
-/**
- * A store has this many slots for receiving copies, and as many for sending. A range that moves to another copyset is
- * sent three times.
- */
+/** A store has this many slots for receiving copies, and as many for sending those of the ranges that it leads. */
 const COPY_SLOTS = 3
 /**
  * Until gossip has spread, leaders may admit different copies. If that could overfill a disk, a copy starts only when it has
@@ -145,11 +142,14 @@ class Capacity {
 }
 
 function* slotsOf({
+  range,
   sender,
   receivers,
   bytes,
 }: Copy): Generator<{ store: StoreId; direction: Direction; slots: number }> {
   const slots = Math.min(1, bytes / limits.copySlotBytes)
   for (const store of receivers) yield { store, direction: 'receives', slots }
-  if (sender !== null) yield { store: sender, direction: 'sends', slots: slots * receivers.length }
+  // Where snapshots are delegated, the voters send only the first copy. The leader's slots stand for those of its followers.
+  const sent = levelOf(range) >= featureLevels.delegatedSnapshots ? 1 : receivers.length
+  if (sender !== null) yield { store: sender, direction: 'sends', slots: slots * sent }
 }
