@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { WorkloadResult } from '../src/balance/workload-command.ts'
-import { runWorkload } from '../src/balance/workload-run.ts'
+import { runWorkload, type WorkloadRunOptions } from '../src/balance/workload-run.ts'
 import { workloadResults } from './workload-results.ts'
 
 test('balancers meet the targets under bursts and hot spots', async () => {
@@ -36,6 +36,22 @@ test.each([0, 2, 8])('nodes that join %i s apart get one copy of half the data',
   const load = { seconds: 600, phaseS: Infinity, streams: () => [], bytes: () => bytes }
   expect(runWorkload({ ...cluster, ...load }, { seed: 1, balances: true }).copiedBytes / bytes).toBe(1.5)
 })
+
+test('ranges that were busy merge within two hours after their keys are deleted', () => {
+  // In the second phase, only the last tenth of the keys is left.
+  const dataBefore = (phase: number, at: number): number => (phase === 0 ? at : Math.max(0, 10 * at - 9))
+  const streams = (phase: number) => [
+    { keysPerSecond: 3_000, writeShare: 0.5, costPerKey: 1, shareBefore: (at: number) => dataBefore(phase, at) },
+  ]
+  const bytes = (phase: number): number => (phase === 0 ? 40 : 4) * 2 ** 30
+  const cluster = { name: 'deleted', about: '', nodes: 6, ranges: 18, seconds: 4 * 3_600, phaseS: 2 * 3_600 }
+  let empty = 0
+  const observe: WorkloadRunOptions['observe'] = (_, { ranges }) =>
+    void (empty = ranges.filter(({ size }) => size === 0).length)
+  runWorkload({ ...cluster, streams, bytes, dataBefore }, { seed: 1, balances: true, observe })
+  // The last one stays while its neighbour is busy.
+  expect(empty).toBeLessThanOrEqual(1)
+}, 300_000)
 
 test('six nodes stay at two ranges although the split was uneven', async () => {
   for (const { on } of await workloadResults(['grow-uneven'], 3))

@@ -20,6 +20,9 @@ import { workText } from '../load/load-text.ts'
 import { type MergeLimit, SplitDefaults } from './split-defaults.ts'
 import { type Pair, pairText, tooLarge, WarmMerges } from './warm-merge.ts'
 
+/** A range with less than this holds only the bookkeeping of its service. */
+const EMPTY_BYTES = 4_096
+
 export const rangeMergeRules: readonly RuleSpec[] = [
   {
     key: 'maxSizeToMerge',
@@ -165,7 +168,10 @@ function judgeCold(
 ): Evidence | Finding {
   const size = { ...combinedSize(left, right, view), ...(defaults && raisedLimit({ left, right }, view, defaults)) }
   if (size.measured > size.limit) return tooLarge({ left, right }, size)
-  const active = activity(left, view) ?? activity(right, view) ?? busyEarlier(left, view) ?? busyEarlier(right, view)
+  // The load that a range had says nothing once its keys are gone.
+  const hasEmpty = [left, right].some(({ range }) => (range.statistics.dataSize ?? Infinity) < EMPTY_BYTES)
+  const earlier = hasEmpty ? null : (busyEarlier(left, view) ?? busyEarlier(right, view))
+  const active = activity(left, view) ?? activity(right, view) ?? earlier
   if (active) return active
   const limit = view.rules.coldForMs as number
   const waitMs = Math.max(coolDowns.leftMs(left.range.id, limit), coolDowns.leftMs(right.range.id, limit))

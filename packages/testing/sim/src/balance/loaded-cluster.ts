@@ -18,7 +18,7 @@ import { type Service, serviceOf, WHOLE_CORE } from './cpu-model.ts'
 import { type Demands, demandsOf, servedRange } from './demand.ts'
 import { costSplit, Meter } from './meter.ts'
 import { PacedCopies } from './paced-copies.ts'
-import { keyAt, positionOf } from './positions.ts'
+import { keyAt, positionOf, quantile } from './positions.ts'
 import type { Stream, Workload } from './workloads.ts'
 
 type LoadMetrics = Pick<RangeDescriptor, 'hints' | 'statistics' | 'middleKey'>
@@ -224,8 +224,10 @@ export class LoadedCluster extends ModelCluster {
   #demandsOf(range: ModelRange): Demands {
     const from = positionOf(range.start, 0)
     const to = positionOf(range.end, 1)
-    range.size = Math.round(this.#workload.bytes(this.#phase) * (to - from))
-    range.middleKey = keyAt((from + to) / 2)
+    const before = (position: number): number => this.#workload.dataBefore?.(this.#phase, position) ?? position
+    const middle = this.#workload.dataBefore && quantile(before, (before(from) + before(to)) / 2)
+    range.size = Math.round(this.#workload.bytes(this.#phase) * (before(to) - before(from)))
+    range.middleKey = keyAt(middle && range.size > 0 ? middle : (from + to) / 2)
     return demandsOf(this.#streams, from, to)
   }
 }

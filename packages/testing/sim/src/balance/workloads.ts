@@ -49,6 +49,8 @@ export interface Workload {
   streams(phase: number): readonly Stream[]
   /** The size of the data set. */
   bytes(phase: number): number
+  /** The share of it before a position. By default the data is spread evenly. */
+  dataBefore?(phase: number, position: number): number
 }
 
 const MIB = 1_048_576
