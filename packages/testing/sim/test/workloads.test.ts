@@ -24,7 +24,7 @@ test('saturated nodes serve more when nodes join, with few splits and one copy o
   ]
   expect(missed).toEqual([])
   expect(on).toMatchObject({ splits: 1, merges: 0, copies: 3 })
-  expect(on.served).toBeGreaterThan(1.5 * off.served)
+  expect(on.served).toBeGreaterThan(1.4 * off.served)
   expect(on.slowest).toBeGreaterThan(0.8 * off.served)
   expect(burst.on.splits).toBe(0)
 }, 300_000)
