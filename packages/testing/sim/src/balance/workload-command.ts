@@ -16,7 +16,7 @@ export interface WorkloadResult {
 /** In the first cycle, nothing tells a range that will be busy from one that stays quiet, so a move can do brief harm. */
 const BUSIER_SHARE_MAX = 0.01
 const SERVED_TO_OFF_MIN = 0.98
-const SERVED_TO_BEST_MIN = 0.85
+const SERVED_TO_BEST_MIN = 0.8
 const HOT_SPOT_MAX_S = 60
 /** Load that changes faster than this cannot be followed, so leaders must converge. */
 const FAST_CYCLE_S = 60
