@@ -17,7 +17,7 @@ export const knownFailures: readonly KnownFailure[] = [
     isRare: true,
   },
   {
-    fault: 'busy nodes copy too slowly by default to move half of 50 GiB in half an hour',
+    fault: 'half of 50 GiB takes over half an hour to move, because the first new replica sends two copies within one limit',
     rows: ['growth/doubling/50GiB/3-to-6/mean'],
     excuses: ['slowestMsMax'],
   },

@@ -9,7 +9,7 @@ import { FOLLOWER_SHARE, type NodeSize, type Requests } from './cpu-model.ts'
 
 const MIB = 1_048_576
 /** The defaults of `storage.copyBytesPerSecond` and `storage.repairBytesPerSecond`, and the rate of an idle node. */
-const BYTES_PER_SECOND = { usual: 8 * MIB, urgent: 40 * MIB, idle: 128 * MIB }
+const BYTES_PER_SECOND = { usual: 32 * MIB, urgent: 40 * MIB, idle: 128 * MIB }
 /** Once other work takes `idleCores`, copies get this rate, and lose `slope` times the share of a core that it takes beyond that. */
 const THROTTLE = { bytesPerSecond: 40 * MIB, idleCores: 0.06, slope: 13 }
 /** The sender also verifies the range's tables. */
