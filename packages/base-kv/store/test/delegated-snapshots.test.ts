@@ -1,6 +1,6 @@
 /** Snapshots that a replica other than the leader sends. */
 import { describe, expect } from '@jest/globals'
-import { KvError } from '@base-kv/base/internal'
+import { KvError, rangeIdFromBytes } from '@base-kv/base/internal'
 import { featureLevels } from '@base-kv/landscape/internal'
 import { MessageType } from '@base-kv/raft/internal'
 import {
@@ -10,8 +10,10 @@ import {
   fill,
   ids,
   lead,
+  mergeAt,
   put,
   sleep,
+  splitAt,
   startStores,
   type StoreCluster,
   type StoreClusterOptions,
@@ -189,6 +191,29 @@ describe('while a follower sends', () => {
     }
     await moveTo('abd')
     expect(copies).toEqual(['c>d', 'c>d+'])
+  })
+
+  test.each(['split', 'merge'])('the range can %s', async (change) => {
+    const { c, copies, script, nodes } = await start({ ...setup, options: { compaction: eagerCompaction.compaction } })
+    const [late] = nodes('b')
+    if (change === 'merge') await splitAt(c, 'z')
+    await converged(c, nodes('abc'))
+    const { id } = late!.rangeAt('a')
+    c.filter = ({ to, message }) => to !== late || rangeIdFromBytes(message.range) !== id
+    await until('the log is compacted', async () => {
+      await fill(c, 20, 'missed')
+      return (await c.leaderOf('')).range.describe().snapshotIndex > late!.storage.log.lastIndex(id)
+    })
+    const changed = Promise.withResolvers<unknown>()
+    script.onChunk = async ({ count }) => {
+      if (count === 3 && copies.length === 1)
+        changed.resolve(change === 'merge' ? mergeAt(c, 'z') : splitAt(c, 'large-5'))
+      await sleep(300)
+    }
+    c.filter = () => true
+    await changed.promise
+    expect([copies[0], late!.range.driver.snapshots.isPulling]).toEqual(['c>b', true])
+    await converged(c, nodes('abc'))
   })
 
   test('a follower that dies is replaced by another source', async () => {

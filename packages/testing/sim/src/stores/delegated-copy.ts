@@ -9,9 +9,13 @@ export interface DelegatedCopy {
 }
 
 /** @returns null if the sender is the leader */
-export function watchDelegatedCopy({ coverage }: World, sender: Range | undefined): DelegatedCopy | null {
+export function watchDelegatedCopy(
+  { coverage, delegatedCopyBegan }: World,
+  sender: Range | undefined,
+): DelegatedCopy | null {
   const before = sender?.boundary
   if (!sender || !before || sender.isLeader) return null
+  delegatedCopyBegan?.(sender.id)
   const isVoter = sender.driver.mayBeVoter(sender.self.store)
   return {
     completed() {

@@ -113,8 +113,15 @@ export class Operator {
     }
   }
 
-  #merge(): void {
-    const one = this.#any()
+  /** Splits the range, or lets it absorb its neighbour. */
+  reshape(id: RangeId): void {
+    const one = this.#led().find(({ range }) => range.id === id)
+    if (!one || this.#isStopped) return
+    if (one.range.boundary?.end && this.#prng.chance(0.7)) this.#merge(one)
+    else if (this.#led().length < this.#world.plan.rangesMax) this.#splitAnywhere(one)
+  }
+
+  #merge(one = this.#any()): void {
     const end = one?.range.boundary?.end
     const store = one?.machine.up?.store
     const right = end && store?.rangeOf(end)

@@ -45,7 +45,10 @@ export interface Plan extends LinkOptions {
   readonly missMs?: number
   /** The stores start at the latest feature level, at which any replica can send a snapshot. Default: the first level. */
   readonly isLatestLevel?: boolean
-  /** The mean time for which a snapshot's sender pauses before a chunk, so that other events fall into its transfer. */
+  /**
+   * The mean time for which a snapshot's sender pauses before a chunk, so that other events fall into its transfer. The
+   * operator then also splits or merges the range.
+   */
   readonly chunkGapMs?: number
   /** The faults end with a power failure, after which a bare majority must commit before the other stores return. */
   readonly majorityFirst: boolean
@@ -119,7 +122,7 @@ export function drawPlan(seed: number, prng: Prng): Plan {
     hasCompactionDebt: seed > 90 && seed % 10 === 3,
     missMs: seed > 90 && seed % 10 === 1 ? 4 : 0,
     ...(seed > 122 && seed % 4 === 2 && { isLatestLevel: true }),
-    ...(seed > 122 && seed % 8 === 2 && { chunkGapMs: electionTimeoutMs / 10 }),
+    ...(seed > 122 && seed % 8 === 2 && { chunkGapMs: electionTimeoutMs }),
     replicaCheckMs: seed < CHECKS_FROM_SEED ? null : 5 * electionTimeoutMs,
     majorityFirst: false,
     keepsDisks: false,

@@ -56,6 +56,7 @@ async function live(
   if (plan.isLatestLevel) for (const machine of machines) machine.level = LATEST_LEVEL
   const nemesis = new StoreNemesis(world, prng.fork(), connections, ownership)
   const operator = new Operator(world, prng.fork(), records.book)
+  if (plan.chunkGapMs) world.delegatedCopyBegan = (range) => heap.after(1, () => operator.reshape(range))
   connections.begin()
   for (const machine of machines) machine.start()
   await stage.until(20 * plan.raft.electionTimeoutMs, () => machines.every(({ up }) => up))

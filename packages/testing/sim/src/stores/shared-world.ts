@@ -1,3 +1,4 @@
+import type { RangeId } from '@base-kv/base/internal'
 import type { EventHeap } from '@base-kv/test-kit/internal'
 import type { Network } from '../network.ts'
 import type { Trace } from '../trace.ts'
@@ -25,4 +26,6 @@ export interface SharedWorld<Machine, Process> {
   reshaped: (machine: Machine) => void
   /** The machine has just submitted a configuration entry to its log. */
   reconfigured: (machine: Machine) => void
+  /** A replica that does not lead has begun to send a snapshot of the range. */
+  delegatedCopyBegan?: (range: RangeId) => void
 }
