@@ -4,6 +4,7 @@ import { KvError, rangeIdFromBytes } from '@base-kv/base/internal'
 import { featureLevels } from '@base-kv/landscape/internal'
 import { MessageType } from '@base-kv/raft/internal'
 import {
+  bytes,
   changeReplicas,
   converged,
   eagerCompaction,
@@ -31,16 +32,20 @@ interface Setup {
   /** CPU usage by node name. Default: 0.5. */
   readonly cpu?: Record<string, number>
   readonly zones?: Record<string, string>
+  /** The node whose replica reports that it is behind with applying its log. */
+  readonly applyingLate?: string
   readonly level?: number
   readonly options?: StoreClusterOptions
 }
 
 /** Voters a, b and c, of which a leads, and the empty stores d, e and f. */
-async function start({ cpu = {}, zones = {}, level = featureLevels.delegatedSnapshots, options }: Setup = {}) {
+async function start(setup: Setup = {}) {
+  const { cpu = {}, zones = {}, applyingLate, level = featureLevels.delegatedSnapshots, options } = setup
   let cluster: StoreCluster | undefined
   const gossipedStores = () =>
     (cluster?.nodes ?? []).map(({ id, name }) => ({
       id,
+      ranges: name === applyingLate ? [{ id: cluster!.nodes[0]!.range.id, applyLagMs: 5_000 }] : [],
       attributes: { zone: zones[name] ?? 'one' },
       statistics: { 'cpu.usage': cpu[name] ?? 0.5 },
     }))
@@ -91,6 +96,33 @@ describe('the source', () => {
     expect(copies).toEqual([expected])
   })
 
+  test('is not a follower that applies its log late', async () => {
+    const { copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.1 }, applyingLate: 'c' })
+    await moveTo('abd')
+    expect(copies).toEqual(['b>d'])
+  })
+
+  test('is the leader while the replicas differ', async () => {
+    const { c, copies, moveTo, nodes } = await start({ cpu: { a: 0.9, c: 0.1 }, options: { mayDiverge: true } })
+    const [leader, damaged] = nodes('ac') as [StoreNode, StoreNode]
+    await changeReplicas(c, nodes('ac'))
+    const data = damaged.storage.data.range(damaged.range.id)
+    data.delete('user', bytes('large-1'))
+    data.setApplied(data.record.applied)
+    await leader.run(async () => leader.range.driver.check.begin())
+    await until('the check has found the difference', () => leader.range.replicasDiffer)
+    await moveTo('aef')
+    expect(copies.toSorted()).toEqual(['a>e', 'a>f'])
+  })
+
+  test('knows at once that the receiver was added, although it gets no further entry', async () => {
+    const raft = { heartbeatIntervalMs: 1_000, electionTimeoutMs: 5_000 }
+    const { c, copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.3 }, options: { raft, compaction: {} } })
+    const pulls = c.pulls
+    for (const voters of ['abd', 'abe', 'abf', 'abc']) await moveTo(voters)
+    expect([copies, c.pulls - pulls]).toEqual([['b>d', 'b>e', 'b>f', 'b>c'], 4])
+  })
+
   test('is not a follower that lags', async () => {
     const { c, copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.1 } })
     c.filter = ({ to, message }) => to.name !== 'c' || message.type !== MessageType.append
@@ -117,6 +149,12 @@ describe('a move to three new stores', () => {
     await converged(c, nodes('def'))
     for (const node of nodes('ef'))
       expect(node.storage.data.range(node.range.id).provenance).toEqual(expect.arrayContaining(ids(nodes('cd'))))
+  })
+
+  test('does not wait until the first new replica applies its log promptly', async () => {
+    const { copies, moveTo } = await start({ cpu: { a: 0.9, b: 0.6, c: 0.3 }, applyingLate: 'd' })
+    await moveTo('def')
+    expect(copies.toSorted()).toEqual(['c>d', 'd>e', 'd>f'])
   })
 
   test('is urgent at every sender while a voter is down', async () => {
@@ -222,6 +260,17 @@ describe('while a follower sends', () => {
     await moveTo('abd')
     expect(copies).toEqual(['c>d', expect.stringMatching(/^[ab]>d$/)])
     await converged(c, nodes('abd'))
+  })
+
+  test.each(['breaks', 'hangs'])('the leader sends the copy if the link %s after each header', async (how) => {
+    const { copies, script, moveTo } = await start(setup)
+    script.onChunk = async ({ from, count }) => {
+      if (from.name !== 'c' || count < (copies.length > 1 ? 2 : 6)) return
+      if (how === 'breaks') throw new KvError('Unreachable', 'the connection broke')
+      await sleep(100_000)
+    }
+    await moveTo('abd')
+    expect(copies.at(-1)).toBe('a>d')
   })
 
   test.each([

@@ -45,9 +45,12 @@ export class ReplicaSnapshots {
    * Streams the state applied when the stream is first read, or resumes an earlier stream.
    * @throws KvError
    */
-  send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
+  async *send(request: SnapshotRequest): AsyncGenerator<SnapshotPart> {
     const context = this.#context
-    return this.outgoing.send(request, () => {
+    // The request often overtakes the entry that added its receiver. A refusal would delay the copy until the next offer.
+    if (!context.isLeader && !request.resume && isDelegating(context.state))
+      await new Promise((resolve) => this.#reads.whenApplied(request.indexMin, resolve))
+    yield* this.outgoing.send(request, () => {
       const { data, state, applied, hasUnflushedReshape } = context.machine
       // A new member must start at or after the entry that added it: it has no mergee for an earlier merge, and is no
       // member of the right half of an earlier split. A leader that is still replaying its log may not be that far.

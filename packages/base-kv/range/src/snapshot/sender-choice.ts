@@ -4,14 +4,14 @@
  */
 import { type Member, sameMember } from '@base-kv/raft/internal'
 
-/** How long a source may refuse or be unreachable. It may have yet to apply or flush the entry that the copy must include. */
+/** How long a source may refuse or be unreachable. It may have yet to flush a split or a merge. */
 const FAILING_MS_MAX = 3_000
 /** The same if the receiver would lose a partial copy. */
 const FAILING_TO_RESUME_MS_MAX = 30_000
 
 export class SenderChoice {
   #hasFailedOnce = false
-  /** When the first retry began that a source did not answer. One retry is thus made however rare the offers are. */
+  /** When the first retry began that brought no data. One retry is thus made however rare the offers are. */
   #failingSinceMs: number | null = null
 
   /**
@@ -25,14 +25,14 @@ export class SenderChoice {
     return failingMs < FAILING_MS_MAX ? (sources[0] ?? leader) : leader
   }
 
-  /** A source has sent a valid header, or a snapshot is installed. */
+  /** A source has sent data, or a snapshot is installed. */
   succeeded(): void {
     this.#hasFailedOnce = false
     this.#failingSinceMs = null
   }
 
-  /** A source has sent no header to the pull that began at this time. */
-  unanswered(sinceMs: number): void {
+  /** The pull from a source that began at this time has failed, and can be repeated without loss. */
+  failed(sinceMs: number): void {
     if (this.#hasFailedOnce) this.#failingSinceMs ??= sinceMs
     this.#hasFailedOnce = true
   }

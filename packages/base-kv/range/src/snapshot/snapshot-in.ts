@@ -206,8 +206,8 @@ export class SnapshotIn {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
       const kept = this.#interrupted !== null
-      if (pull.isDelegated && !pull.isAnswered) this.#choice.unanswered(pull.beganMs)
-      else if (pull.isDelegated && !kept) this.#choice.abandoned()
+      if (pull.isDelegated && pull.isAnswered && !kept) this.#choice.abandoned()
+      else if (pull.isDelegated) this.#choice.failed(pull.beganMs)
       log.warn('could not pull a snapshot', { range: this.#range, from: pull.from.store, error: thrown.message, kept })
       this.#host.failed()
     } finally {
@@ -241,7 +241,6 @@ export class SnapshotIn {
       if (isDelegated && resume && !head.resumed) throw new KvError('TryLater', 'the sender cannot resume the snapshot')
       // A snapshot that is resumed met the offer under which it began. The leader's log must still continue it.
       const state = checkHead(head, head.resumed ? index : indexMin)
-      if (isDelegated) this.#choice.succeeded()
       if (!this.#mayInstall(index, state.boundary)) return null
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
       await this.#load(pull, parts, load, { from, view: head.view, freesSpace: this.#host.freesSpace(state) })
@@ -282,6 +281,7 @@ export class SnapshotIn {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
         pull.isPatient = true
         this.#progressed(from)
+        if (pull.isDelegated) this.#choice.succeeded()
         for (const [key, value] of part.pairs) progress.bytes += key.length + value.length
         const { space } = this.#host.storage
         // A snapshot that frees space afterwards may use the disk's reserve, until that is critical.

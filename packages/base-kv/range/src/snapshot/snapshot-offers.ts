@@ -44,19 +44,24 @@ export class SnapshotOffers {
     const { to, snapshot } = offer
     this.#held.delete(to.store)
     const isCurrent = isLeader && offer.term === raft.term
-    if (!isCurrent || !snapshot || !isDelegating(state)) return offer
+    // The operator resolves a divergence by choosing the leader whose data is to be kept.
+    if (!isCurrent || !snapshot || !isDelegating(state) || state?.replicasDiffer) return offer
     const status = this.#context.status()
     const joining = status.progress.flatMap(({ member, voter }) =>
       !voter && target?.voters.includes(member.store) ? member.store : [],
     )
-    const sources = host.rankSources?.(handle, to.store, this.#candidates(status, joining))
+    const candidates = this.#candidates(status, joining)
+    const sources = host.rankSources?.(handle, to.store, candidates)
     if (!sources) return offer
-    const isWaiting = joining.indexOf(to.store) > 0 && !sources.some(({ store }) => joining.includes(store))
-    if (isWaiting) {
+    if (joining.indexOf(to.store) > 0 && !candidates.some(({ isJoining }) => isJoining)) {
       this.#held.set(to.store, offer)
       return null
     }
-    return { ...offer, snapshot: { ...snapshot, delegation: { indexMin: delegatedIndexMin(status), sources } } }
+    const indexMin = delegatedIndexMin(status)
+    // A source waits until it has applied that entry, and would otherwise learn of its commit with the next heartbeat.
+    raft.announceUpTo(indexMin)
+    this.#context.schedule()
+    return { ...offer, snapshot: { ...snapshot, delegation: { indexMin, sources } } }
   }
 
   /** This leader, and the members that keep up with its log. */

@@ -24,7 +24,8 @@ export class SnapshotSources {
     const to = described(receiver)
     const usable = candidates.flatMap(({ member, isJoining }) => {
       const store = described(member.store)
-      const replica = store.ranges?.find((one) => one.id === range.id) ?? { applyLagMs: 0 }
+      // A replica that is joining applies late because it has just caught up.
+      const replica = (isJoining ? null : store.ranges?.find((one) => one.id === range.id)) ?? { applyLagMs: 0 }
       const impairment = voterImpairment(store, replica, {})?.kind
       if (member.store !== id && (impairment === 'stalled' || impairment === 'lagging')) return []
       const hasSlowLink = store.slowLinks?.includes(receiver) || to.slowLinks?.includes(member.store)
