@@ -1,6 +1,6 @@
 /** The options that every command has which talks to a cluster, and the client made from them. */
 import { KvError, limits, parseDurationMs } from '@base-kv/base/internal'
-import type { AnyClientOptions, CurrentClient } from '@base-kv/client/internal'
+import type { AnyClientOptions, ClusterDescription, CurrentClient } from '@base-kv/client/internal'
 import { Command, Option } from 'commander'
 import { addRenamedOption } from './command.ts'
 import { parseEndpoints } from './endpoints.ts'
@@ -19,6 +19,7 @@ export interface ClientFlags extends CredentialFlags {
 }
 
 const DEFAULT_TIMEOUT = '5s'
+const DESCRIBE_TIMEOUT_MS = 2_000
 
 export function addOutputOption(command: Command): Command {
   return command.option(
@@ -112,6 +113,16 @@ export async function withClient<T>(flags: ClientFlags, work: (client: CurrentCl
     client.close()
   }
 }
+
+/** The replicas of these ranges, for a command that waits for them. Null if no node answers, which the command's own calls report. */
+export const describeRanges = (
+  flags: ClientFlags,
+  store: string,
+  rangeIds: readonly string[],
+): Promise<ClusterDescription | null> =>
+  withClient({ ...flags, store }, (client) => client.describe({ rangeIds, timeoutMs: DESCRIBE_TIMEOUT_MS })).catch(
+    () => null,
+  )
 
 /** An invalid flag is a usage error, not a configuration error. */
 function asBadRequest<T>(make: () => T): T {

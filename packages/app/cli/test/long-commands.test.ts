@@ -175,6 +175,17 @@ test('the copy of another range does not extend a stuck decommission', async () 
   expect(performance.now() - startMs).toBeLessThan(25_000)
 })
 
+test('a decommission whose copy keeps starting again times out', async () => {
+  const { c } = await oneRangeOnN1('right')
+  using _slow = slowCopies(300)
+  for (const name of ['n2', 'n3']) reportCopy(c.named(name), (second) => 1 + (second % 12))
+  const startMs = performance.now()
+  await expect(decommission(c)).rejects.toMatchObject({ code: 'DeadlineExceeded' })
+  // The first restarts count as progress.
+  expect(performance.now() - startMs).toBeGreaterThan(50_000)
+  expect(performance.now() - startMs).toBeLessThan(120_000)
+})
+
 /** As `cluster remove n1`, which may make no progress for 100 s instead of 10 minutes. */
 async function removeN1(c: NodeCluster): Promise<void> {
   useCluster(c)

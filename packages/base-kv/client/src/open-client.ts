@@ -330,8 +330,12 @@ class ClusterClient implements SnapshotClient {
   /** @param watchedRange the range that the call may copy or verify, whose progress extends the default timeout */
   #withTimeout<T extends { readonly timeoutMs?: number }>(options: T, watchedRange?: string): Timed<T> {
     const timeoutMs = coerceTimeout(options?.timeoutMs)
-    if (timeoutMs !== undefined) return { ...options, timeoutMs }
-    return { ...options, timeoutMs: this.#settings.timeoutMs, watchedRange }
+    return {
+      ...options,
+      timeoutMs: timeoutMs ?? this.#settings.timeoutMs,
+      isFixed: timeoutMs !== undefined,
+      watchedRange,
+    }
   }
 
   #call<T>(

@@ -3,7 +3,7 @@
  * off a range that needs recovery too, or absorb one. So recovery proceeds in rounds, and plans again after each.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { inParallel, type KvError, toKvError } from '@base-kv/base/internal'
+import { inParallel, type KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
 import type { ClusterDescription, RecoverOptions, RecoveryClient } from '../description.ts'
 
 export const RECOVERY_CONCURRENCY = 16
@@ -29,8 +29,8 @@ export async function runRecovery(
   first: RecoveryRound,
   planner: RecoveryPlanner,
 ): Promise<void> {
-  let progressMs = performance.now()
-  for (let round = first; performance.now() - progressMs < STALL_TIMEOUT_MS;) {
+  const timer = new ProgressTimer({ timeoutMs: STALL_TIMEOUT_MS }, () => performance.now())
+  for (let round = first; !timer.isOver();) {
     /** The last log index of each replica that this round recovered. */
     const logEnds = new Map<string, number>()
     const recover = async (options: RecoverOptions): Promise<void> => {
@@ -41,12 +41,13 @@ export async function runRecovery(
         planner.attempted(options.rangeId, toKvError(thrown))
       }
     }
-    if (typeof round === 'function') progressMs = (await round()) ? performance.now() : progressMs
-    else if (round.length > 0) await inParallel(round, RECOVERY_CONCURRENCY, recover)
+    if (typeof round === 'function') {
+      if (await round()) timer.advanced()
+    } else if (round.length > 0) await inParallel(round, RECOVERY_CONCURRENCY, recover)
     else return
 
     round = planner.plan(await untilApplied(planner, logEnds))
-    if (logEnds.size > 0) progressMs = performance.now()
+    if (logEnds.size > 0) timer.advanced()
   }
 }
 
@@ -54,12 +55,13 @@ async function untilApplied(
   planner: RecoveryPlanner,
   logEnds: ReadonlyMap<string, number>,
 ): Promise<ClusterDescription> {
-  for (let least = Infinity, progressMs = 0; ;) {
+  const timer = new ProgressTimer({ timeoutMs: APPLY_TIMEOUT_MS }, () => performance.now())
+  for (;;) {
     await sleep(POLL_MS)
     const description = await planner.describe()
     const left = stepsLeft(description, logEnds).reduce((sum, steps) => sum + steps, 0)
-    if (left < least) [least, progressMs] = [left, performance.now()]
-    if (left === 0 || performance.now() - progressMs >= APPLY_TIMEOUT_MS) return description
+    timer.reached(-left)
+    if (left === 0 || timer.isOver()) return description
   }
 }
 

@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isRetryable, KvError, toKvError } from '@base-kv/base/internal'
-import { type KvClient, openClient } from '@base-kv/client/internal'
+import { isRetryable, KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
+import { type ClusterDescription, openClient, type KvClient, type WorkListener } from '@base-kv/client/internal'
 import {
   allMembers,
   type ClusterObservation,
@@ -17,13 +17,13 @@ import {
   type ReplicaMove,
   surveyServices,
 } from '@base-kv/health/internal'
+import { dataWork } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { openChannel } from '@base-kv/rpc/internal'
 import { callAdmin } from '../call-admin.ts'
 import { warnOfTooFewNodes } from '../commands/accept-size.ts'
-import { poll } from '../poll.ts'
 import { clientCredentials } from '../security/client-credentials.ts'
-import { showingProgress } from '../show-progress.ts'
+import { showProgress } from '../show-progress.ts'
 import { removeBroker } from './brokers.ts'
 import {
   clusterCommand,
@@ -75,13 +75,11 @@ export async function remove(
   }))
   try {
     // Check every service before moving anything.
-    for (const { client } of clients) requireSafeMoves(await observe(client), folder, name)
+    for (const { client } of clients) requireSafeMoves(observe(await client.describe()), folder, name)
     // Empty stores too, or the others would expect them back. `emptyStore` reports a failure that matters.
     await Promise.allSettled(clients.map(({ storeName }) => markLeaving(node, storeName)))
-    for (const { client, storeName } of clients) {
-      const emptying = emptyStore(client, { folder, name, storeName, movedWithinMs }, say)
-      await showingProgress({ endpoints: endpoints.join(), store: storeName }, {}, emptying)
-    }
+    for (const { client, storeName } of clients)
+      await emptyStore(client, { folder, name, storeName, movedWithinMs }, say)
   } finally {
     for (const { client } of clients) client.close()
   }
@@ -110,8 +108,8 @@ function ownStores(folder: string, name: string): readonly string[] {
   return existsSync(stores) ? readdirSync(stores).filter((name) => !name.startsWith('.')) : []
 }
 
-async function observe(client: KvClient): Promise<ClusterObservation> {
-  const observation = observeCluster([await client.describe()])
+function observe(description: ClusterDescription): ClusterObservation {
+  const observation = observeCluster([description])
   const leaving = observation.stores.filter((store) => store.leaving === 'forGood')
   return {
     ...observation,
@@ -146,25 +144,26 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
   let certainMs = performance.now()
   let why = ''
   let shown = ''
-  let leastHeld = Infinity
-  let hasProgressed = true
-  const moveSome = async (): Promise<boolean> => {
-    const observation = await observe(client)
+  const timer = new ProgressTimer({ timeoutMs: movedWithinMs }, () => performance.now())
+  const progress = showProgress()
+  for (; ; await sleep(RETRY_MS)) {
+    const description = await client.describe()
+    const observation = observe(description)
     const node = findNode(needCluster(folder), name)
     const surveys = surveyServices(observation)
     const own = allMembers(observation).flatMap((member) => (member.node === name ? member.id : []))
     const heldRanges = surveys
       .flatMap(({ ranges }) => ranges)
       .filter(({ members, replicas }) => own.some((store) => members.includes(store) || replicas.has(store)))
+      .map(({ id }) => id)
     const held = heldRanges.length
     // A range without a reachable replica is invisible, so the count is reliable only if every key is served.
-    if (held === 0 && surveys.every(isFullyServed)) return true
-    const replicas = observation.stores.flatMap(({ ranges }) => ranges ?? [])
-    hasProgressed ||= held < leastHeld && leastHeld < Infinity
-    hasProgressed ||= replicas.some(
-      ({ id, statistics }) => statistics?.copyBytesPerSecond && heldRanges.some((one) => one.id === id),
-    )
-    leastHeld = Math.min(leastHeld, held)
+    if (held === 0 && surveys.every(isFullyServed)) return
+    const copies = dataWork(description, heldRanges)
+    timer.reached(-held)
+    timer.observe(copies)
+    progress.onWork(copies)
+    if (timer.isOver()) break
     if (held > 0 || isAlive(node)) certainMs = performance.now()
     else if (performance.now() - certainMs > ELECTION_WAIT_MS) {
       throw new KvError('TryLater', `${name} is not running and may hold the only copy of some ${storeName} data`, {
@@ -177,13 +176,8 @@ async function emptyStore(client: KvClient, leaving: Leaving, say: (text: string
     const moves = planRemoval(observation, name)
     const stuck = moves.flatMap(({ obstacle }) => obstacle ?? [])
     const possible = moves.filter(({ obstacle }) => obstacle === null).slice(0, CONCURRENCY)
-    const failures = await Promise.all(possible.map((move) => execute(client, move)))
+    const failures = await Promise.all(possible.map((move) => execute(client, move, progress)))
     why = [...failures, ...stuck].find((failure) => failure !== '') ?? why
-    return false
-  }
-  while (hasProgressed) {
-    hasProgressed = false
-    if (await poll(moveSome, { intervalMs: RETRY_MS, timeoutMs: movedWithinMs })) return
   }
   throw new KvError('TryLater', `${name} still holds ranges of ${storeName}${why && `: ${why}`}`, {
     hint: 'see `base-kv range list`; repeat the command to continue',
@@ -205,9 +199,13 @@ async function markLeaving(node: ClusterNode, storeName: string): Promise<void> 
 }
 
 /** @returns the error message, or an empty string on success */
-async function execute(client: KvClient, { rangeId, voters, learners }: ReplicaMove): Promise<string> {
+async function execute(
+  client: KvClient,
+  { rangeId, voters, learners }: ReplicaMove,
+  progress: WorkListener,
+): Promise<string> {
   try {
-    await client.changeReplicas({ rangeId, voters, learners, timeoutMs: 60_000 })
+    await client.changeReplicas({ rangeId, voters, learners, timeoutMs: 60_000, ...progress })
     return ''
   } catch (thrown) {
     return toKvError(thrown).message

@@ -1,13 +1,14 @@
 /** cluster recover: restores the quorum of every range that lost it, and re-creates or retires what no replica survives of. */
 import { KvError, shortRangeId } from '@base-kv/base/internal'
 import type { RecoveryReport } from '@base-kv/health/internal'
+import { dataWork } from '@base-kv/landscape/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, withRepeatHint } from '../choose-coordinator.ts'
-import type { ClientFlags } from '../client-options.ts'
+import { type ClientFlags, describeRanges } from '../client-options.ts'
 import { names } from '../endpoints.ts'
 import { type Format, parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
-import { showingProgress } from '../show-progress.ts'
+import { SHOW_EVERY_MS, showProgress } from '../show-progress.ts'
 
 interface RecoverFlags extends ClientFlags {
   readonly lost?: string
@@ -51,8 +52,7 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
     if (length > 0) process.stderr.write(`recovering ${length} ${length === 1 ? 'range' : 'ranges'}\n`)
     // The coordinator itself gives up on a range that makes no progress.
     const at = flags.isTimeoutDefault ? { ...coordinator, timeout: '24h' } : coordinator
-    const services = report.ranges.map(({ service }) => service)
-    report = await showingProgress(coordinator, { services }, call({ acceptDataLoss: true }, at))
+    report = await showingVerification(coordinator, report, call({ acceptDataLoss: true }, at))
   }
   await print(format, { json: report, table: () => showReport(report, format), raw: () => `${report.ranges.length}\n` })
   const failed = [...report.ranges, ...(report.recreated ?? [])].filter(({ outcome }) => outcome === 'failed')
@@ -67,6 +67,23 @@ export async function recoverCluster(flags: RecoverFlags): Promise<void> {
       hint: lostKeysHint(report),
     })
   }
+}
+
+/** The coordinator answers only at the end, so the command asks the survivors how far they are. */
+function showingVerification<T>(flags: ClientFlags, { ranges }: RecoveryReport, recovery: Promise<T>): Promise<T> {
+  const { onWork } = showProgress()
+  let isDone = false
+  const show = async (service: string): Promise<void> => {
+    const ids = ranges.flatMap((one) => (one.service === service ? one.range : []))
+    const description = await describeRanges(flags, service, ids)
+    if (description && !isDone) onWork(dataWork(description, ids))
+  }
+  const services = new Set(ranges.map(({ service }) => service))
+  const timer = setInterval(() => services.forEach((one) => void show(one)), SHOW_EVERY_MS)
+  return recovery.finally(() => {
+    isDone = true
+    clearInterval(timer)
+  })
 }
 
 function lostKeysHint({ unrecoverable }: RecoveryReport): string {

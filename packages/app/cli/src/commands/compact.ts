@@ -4,14 +4,14 @@ import { type ClientFlags, givenTimeout, withClient } from '../client-options.ts
 import { parseFormat, print } from '../output/print.ts'
 import { showBytesCount } from '../output/show-units.ts'
 import { table } from '../output/table.ts'
-import { showingProgress } from '../show-progress.ts'
+import { showProgress } from '../show-progress.ts'
 
 /** @returns the exit code: 1 if any node failed */
 export async function compact(flags: ClientFlags & RangeSelector & { node?: string }): Promise<number> {
   const format = parseFormat(flags.output)
   const nodes = await withClient(flags, async (client) => {
     const rangeId = (flags.range ?? flags.key) === undefined ? undefined : await chosenRange(client, flags)
-    return showingProgress(flags, {}, client.compact({ rangeId, node: flags.node, ...givenTimeout(flags) }))
+    return client.compact({ rangeId, node: flags.node, ...givenTimeout(flags), ...showProgress() })
   })
   const rows = (show: (bytes: number) => string): string[][] =>
     nodes.map(({ node, bytesBefore, bytesAfter, error }) => [

@@ -1,15 +1,16 @@
 /** node drain, undrain, decommission and can-stop. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes, isRetryableIfIdempotent, KvError, toKvError } from '@base-kv/base/internal'
+import { errorCodes, isRetryableIfIdempotent, KvError, ProgressTimer, toKvError } from '@base-kv/base/internal'
 import { clusterView, type NodeLifecycle } from '@base-kv/health/internal'
+import { type DataWork, dataWork } from '@base-kv/landscape/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
-import { type ClientFlags, parseDuration, withClient } from '../client-options.ts'
+import { type ClientFlags, describeRanges, parseDuration } from '../client-options.ts'
 import { localStopHint } from '../cluster/local-hint.ts'
 import { escapeControls } from '../output/escape.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
-import { showingProgress } from '../show-progress.ts'
+import { SHOW_EVERY_MS, showProgress } from '../show-progress.ts'
 import { warnOfTooFewNodes } from './accept-size.ts'
 
 const POLL_MS = 500
@@ -70,36 +71,31 @@ function explainEarlierRelease(thrown: unknown, selection: Selection): unknown {
 
 const showNames = (node: string): string => node.replaceAll(',', ', ')
 
-export function changeLifecycle(
-  action: keyof typeof actions,
-  names: readonly string[],
-  flags: LifecycleFlags,
-): Promise<void> {
-  const changing = changeAndWait(action, names, flags)
-  return action === 'decommission' ? showingProgress(flags, {}, changing) : changing
-}
-
-async function changeAndWait(
+export async function changeLifecycle(
   action: keyof typeof actions,
   names: readonly string[],
   flags: LifecycleFlags,
 ): Promise<void> {
   const format = parseFormat(flags.output)
-  let deadlineMs = performance.now() + parseDuration(flags.timeout)
+  const timeout = { timeoutMs: parseDuration(flags.timeout), isFixed: !flags.isTimeoutDefault }
+  const timer = new ProgressTimer(timeout, () => performance.now())
+  const { onWork } = showProgress()
   let { coordinator, progress } = await request(action, selectionOf(names, flags), flags)
   const { node: selected } = progress
   const node = showNames(selected)
   const areSeveral = selected.includes(',')
-  for (let shown = '', polls = 1, { replicas } = progress; flags.wait && !progress.done; polls++) {
+  for (let shown = '', polls = 1, copiesAskedMs = performance.now(); flags.wait && !progress.done; polls++) {
     if (progress.waitingFor !== shown)
       process.stderr.write(`${node}: waiting for ${escapeControls(progress.waitingFor)}\n`)
     shown = progress.waitingFor
-    if (performance.now() > deadlineMs && flags.isTimeoutDefault) {
-      if (progress.replicas < replicas || (await isCopying(coordinator, selected.split(','))))
-        deadlineMs += parseDuration(flags.timeout)
-      replicas = progress.replicas
+    timer.reached(-progress.replicas)
+    if (action === 'decommission' && performance.now() - copiesAskedMs >= SHOW_EVERY_MS) {
+      const copies = await copiesOf(coordinator, selected.split(','))
+      copiesAskedMs = performance.now()
+      timer.observe(copies)
+      onWork(copies)
     }
-    if (performance.now() > deadlineMs) {
+    if (timer.isOver()) {
       throw new KvError('DeadlineExceeded', `${node} ${areSeveral ? 'are' : 'is'} still waiting for ${shown}`, {
         hint: `the ${action} continues in the background; repeat the command to keep waiting, or see \`base-kv status\``,
       })
@@ -132,17 +128,21 @@ async function changeAndWait(
   if (action === 'undrain') await warnOfStoppedNodes(selected.split(','), coordinator)
 }
 
-/** Whether a range that one of these nodes holds is being copied. */
-async function isCopying(coordinator: ClientFlags, names: readonly string[]): Promise<boolean> {
+/** The copies of the ranges that one of these nodes holds, whichever replica sends them. */
+async function copiesOf(coordinator: ClientFlags, names: readonly string[]): Promise<DataWork[]> {
   const { nodes = [], copies = [] } = (await healthAt(coordinator)) ?? {}
   const own = new Set(nodes.flatMap(({ name, stores }) => (names.includes(name) ? stores.map(({ id }) => id) : [])))
-  for (const { service, range } of copies.filter(({ bytesPerSecond }) => bytesPerSecond > 0)) {
-    const flags = { ...coordinator, store: service, timeout: POLL_TIMEOUT }
-    const description = await withClient(flags, (client) => client.describe({ rangeIds: [range] })).catch(() => null)
-    const copied = description && clusterView(description).ranges.find(({ id }) => id === range)
-    if (copied && [...copied.voters, ...copied.learners].some(({ store }) => own.has(store))) return true
+  const work: DataWork[] = []
+  for (const service of new Set(copies.map((copy) => copy.service))) {
+    const copied = copies.flatMap((copy) => (copy.service === service ? copy.range : []))
+    const description = await describeRanges(coordinator, service, copied)
+    if (!description) continue
+    const held = clusterView(description).ranges.flatMap(({ id, voters, learners }) =>
+      [...voters, ...learners].some(({ store }) => own.has(store)) ? id : [],
+    )
+    work.push(...dataWork(description, held))
   }
-  return false
+  return work
 }
 
 async function warnOfStoppedNodes(names: readonly string[], coordinator: ClientFlags): Promise<void> {

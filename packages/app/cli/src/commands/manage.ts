@@ -1,6 +1,13 @@
 /** range transfer, replicas, split, merge. */
 import { compareKeys, KvError, receivedReason, showBytes, toKvError } from '@base-kv/base/internal'
-import { chosenPair, chosenRange, type KvClient, parseBytes, type RangeSelector } from '@base-kv/client/internal'
+import {
+  chosenPair,
+  chosenRange,
+  type KvClient,
+  parseBytes,
+  type RangeSelector,
+  type WorkListener,
+} from '@base-kv/client/internal'
 import { type ClusterView, clusterView } from '@base-kv/health/internal'
 import { versionNumber } from '@base-kv/landscape/internal'
 import type { v1 } from '@base-kv/protocol/internal'
@@ -12,7 +19,7 @@ import { parseFormat, print } from '../output/print.ts'
 import { boundaryCells, namesFor } from '../output/show-names.ts'
 import { table } from '../output/table.ts'
 import { pinOption } from '../pin-option.ts'
-import { showingProgress } from '../show-progress.ts'
+import { showProgress } from '../show-progress.ts'
 
 type Range = v1.RangeDescriptor.$Properties
 
@@ -50,7 +57,7 @@ export async function replicas(
   await withClient(flags, async (client) => {
     const rangeId = await chosenRange(client, flags)
     const target = { rangeId, voters, learners: names(flags.learners ?? '') }
-    const range = await copying(client, rangeId, flags, (one, timeout) => one.changeReplicas({ ...target, ...timeout }))
+    const range = await copying(client, rangeId, flags, (one, options) => one.changeReplicas({ ...target, ...options }))
     await printRange(client, format, range)
   })
 }
@@ -79,7 +86,7 @@ export async function merge(flags: ClientFlags & { key?: string; left?: string; 
         hint: 'give --key K, or --left ID --right ID',
       })
     }
-    const range = await copying(client, pair.rightId, flags, (one, timeout) => one.merge({ ...pair, ...timeout }))
+    const range = await copying(client, pair.rightId, flags, (one, options) => one.merge({ ...pair, ...options }))
     await printRange(client, format, range)
   })
 }
@@ -92,15 +99,14 @@ async function copying(
   client: KvClient,
   rangeId: string,
   flags: ClientFlags,
-  change: (client: KvClient, timeout: { timeoutMs?: number }) => Promise<Range>,
+  change: (client: KvClient, options: { timeoutMs?: number } & WorkListener) => Promise<Range>,
 ): Promise<Range> {
-  const watched = { rangeIds: [rangeId] }
   const timeoutMs = parseDuration(flags.timeout)
-  if (!flags.isTimeoutDefault) return showingProgress(flags, watched, change(client, { timeoutMs }))
-  const { ranges } = clusterView(await client.describe(watched))
+  if (!flags.isTimeoutDefault) return change(client, { timeoutMs, ...showProgress() })
+  const { ranges } = clusterView(await client.describe({ rangeIds: [rangeId] }))
   const bytes = ranges.find(({ id }) => id === rangeId)?.sizeBytes ?? 0
   const stallMs = Math.min(TIMEOUT_MS_MAX, Math.max(timeoutMs, Math.ceil((1_000 * bytes) / 2 ** 20)))
-  return withClient({ ...flags, timeout: `${stallMs}ms` }, (one) => showingProgress(flags, watched, change(one, {})))
+  return withClient({ ...flags, timeout: `${stallMs}ms` }, (one) => change(one, showProgress()))
 }
 
 /** Prints the changed range, with the version from the reply and the leader that the nodes report now. */

@@ -22,7 +22,7 @@ import { names } from '../endpoints.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { table } from '../output/table.ts'
 import { asTyped } from '../program-name.ts'
-import { showingProgress } from '../show-progress.ts'
+import { showProgress } from '../show-progress.ts'
 import { printRange } from './manage.ts'
 
 export interface RecoverFlags extends ClientFlags {
@@ -55,8 +55,7 @@ export async function recover(given: RecoverFlags): Promise<void> {
     process.stderr.write(warning(recovery, service))
     confirmLost(lost, flags.lost === undefined ? await typed(lost) : names(flags.lost))
     const target = { rangeId: id, store: survivor, lost: lost.map(({ store }) => store) }
-    const recovering = client.recover({ ...target, ...givenTimeout(flags) })
-    await printRange(client, format, await showingProgress(flags, { rangeIds: [id] }, recovering))
+    await printRange(client, format, await client.recover({ ...target, ...givenTimeout(flags), ...showProgress() }))
   })
 }
 
@@ -78,16 +77,18 @@ async function recoverAll(client: KvClient, flags: Omit<RecoverFlags, 'node'>, s
   confirmLost(named, lost === undefined ? await typed(named) : names(lost))
   const recovered = new Set<string>()
   const failed: { id: string; error: string }[] = []
+  const progress = showProgress()
   const round = (ranges: readonly RangeView[]) =>
     ranges.map((range) => ({
       rangeId: range.id,
       store,
       lost: lostMembers(range).map((one) => one.store),
       ...givenTimeout(flags),
+      ...progress,
     }))
   const isConfirmed = (range: RangeView): boolean =>
     recoveryRefusal(range, store) === null && lostMembers(range).every((ref) => missing.has(ref.store))
-  const recovering = runRecovery(client, round(chosen), {
+  await runRecovery(client, round(chosen), {
     // After a failure, an empty description ends the loop, so that the result is printed even if no node answers.
     describe: () => (failed.length > 0 ? Promise.resolve({ nodes: [], ranges: [] }) : client.describe()),
     plan: (now) => round(clusterView(now).ranges.filter(isConfirmed)),
@@ -97,7 +98,6 @@ async function recoverAll(client: KvClient, flags: Omit<RecoverFlags, 'node'>, s
       else if (error.code !== 'NotFound') failed.push({ id, error: error.message })
     },
   })
-  await showingProgress(flags, {}, recovering)
   const count = recovered.size
   process.stderr.write(asTyped('This command covers one service. `base-kv status` shows whether others need it too.\n'))
   await print(format, {

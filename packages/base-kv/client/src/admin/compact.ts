@@ -3,7 +3,7 @@ import { KvError, parseRangeId, shortRangeId, toKvError } from '@base-kv/base/in
 import { findStore } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { describeCluster } from './describe-cluster.ts'
-import { ProgressDeadline } from './progress-deadline.ts'
+import { ProgressDeadline, type WorkListener } from './progress-deadline.ts'
 import type { Router } from '../routing/router.ts'
 
 const TIMEOUT_MS = 600_000
@@ -30,11 +30,16 @@ export interface NodeCompaction {
 /** @throws KvError NotFound if no selected node holds the range; Unreachable if the node, or every node, does not respond */
 export async function compactStores(
   router: Router,
-  { rangeId, node, timeoutMs }: CompactOptions,
+  { rangeId, node, timeoutMs, onWork }: CompactOptions & WorkListener,
 ): Promise<NodeCompaction[]> {
   if (rangeId !== undefined && !parseRangeId(rangeId))
     throw new KvError('BadRequest', `"${rangeId}" is not a valid range ID`)
-  const timeout = { timeoutMs: timeoutMs ?? TIMEOUT_MS, watchesCompaction: timeoutMs === undefined }
+  const timeout = {
+    timeoutMs: timeoutMs ?? TIMEOUT_MS,
+    isFixed: timeoutMs !== undefined,
+    watchesCompaction: true,
+    onWork,
+  }
   const description = await describeCluster(router, Math.min(timeout.timeoutMs, DESCRIBE_MS))
   const only = node === undefined ? undefined : findStore(description, node)
   const selected = description.nodes.filter(({ store }) => only === undefined || store?.id === only)

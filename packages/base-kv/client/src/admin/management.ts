@@ -192,11 +192,11 @@ async function manage(
   router: Router,
   method: string,
   selection: RangeSelection,
-  { timeoutMs, watchedRange, ver }: Timed<{ readonly ver?: ExpectedVersion | undefined }>,
+  options: Timed<{ readonly ver?: ExpectedVersion | undefined }>,
   request: (description: ClusterDescription, route: Route) => Uint8Array,
 ): Promise<v1.ManagementReply> {
-  const isExact = ver !== undefined
-  const deadline = new ProgressDeadline({ timeoutMs, watchedRange }, router)
+  const isExact = options.ver !== undefined
+  const deadline = new ProgressDeadline(options, router)
   let refusal: KvError | null = null
   for (;;) {
     // An unresponsive node must not use up the whole timeout.
@@ -220,7 +220,7 @@ async function manage(
       if (error.applied === 'unknown') throw unanswered(error, refusal)
       if (error.code === 'BadVersion' && isExact) throw error
       refusal = error
-      await router.pauseAfter(error, deadline.sinceMs, timeoutMs, managementBackoff)
+      await router.pauseAfter(error, deadline.sinceMs, options.timeoutMs, managementBackoff)
     }
   }
 }

@@ -22,9 +22,10 @@ export interface RecoverOptions {
 /** @returns the range as the survivor, now its only member, sees it */
 export async function recoverRange(
   router: Router,
-  { rangeId, store, lost, ver, timeoutMs, watchedRange }: Timed<RecoverOptions>,
+  options: Timed<RecoverOptions>,
 ): Promise<v1.RangeDescriptor.$Properties> {
-  const deadline = new ProgressDeadline({ timeoutMs, watchedRange }, router)
+  const { rangeId, store, lost, ver, timeoutMs } = options
+  const deadline = new ProgressDeadline(options, router)
   for (;;) {
     // An unresponsive node must not use up the whole timeout.
     const description = await describeCluster(router, deadline.leftMs / 2, { rangeIds: [rangeId] })
