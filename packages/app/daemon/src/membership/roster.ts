@@ -91,19 +91,20 @@ export class Roster {
 
   /**
    * By service, the most nodes that it has had. A node stays a member until it is decommissioned, and that request then records the
-   * number. For a request of an earlier release, its node counts like a member.
+   * number. Releases up to 0.6.0 record none, so a node that they decommissioned counts like a member. After their recoveries, the
+   * members may be replacements, so only the lost nodes and one survivor are certain.
    */
   formerNodes(members = this.members(), lifecycles = this.lifecycles()): Map<string, number> {
-    const removed = [...lifecycleRequests(this.#overlay.choices())].filter(
-      ([node]) => lifecycles.get(node) === 'decommissioning',
-    )
+    const requests = [...lifecycleRequests(this.#overlay.choices())]
+    const removed = requests.filter(([node]) => lifecycles.get(node) === 'decommissioning')
+    const beforeRecovery = requests.filter(([, { lost, formerNodes }]) => lost && !formerNodes).length + 1
     const countOf = (service: string): number => {
       const names = new Set(members.flatMap((member) => (member.service === service ? member.node : [])))
       let recorded = 0
-      for (const [node, { formerNodes, services = [service] }] of removed) {
-        if (formerNodes) {
+      for (const [node, { formerNodes, lost, services = [service] }] of removed) {
+        if (formerNodes || lost) {
           names.delete(node)
-          recorded = Math.max(recorded, formerNodes[service] ?? 0)
+          recorded = Math.max(recorded, formerNodes ? (formerNodes[service] ?? 0) : beforeRecovery)
         } else if (services.includes(service)) names.add(node)
       }
       return Math.max(names.size, recorded)
