@@ -11,6 +11,7 @@ export {
   type ClusterObservation,
   type HealthProblem,
   healthSeverities,
+  isRemoved,
   isWriteOutage,
   type NodeHealth,
   type NodeLifecycle,

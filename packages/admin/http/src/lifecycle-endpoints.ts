@@ -133,7 +133,15 @@ export const lifecycleEndpoints = [
       'Accept that the cluster has fewer voters than it had, so that it counts as healthy. Adding a node ends this.',
     answers: named(
       'AcceptedSize',
-      record({ accepted: listOf(record({ service: text('A service that lacked nodes'), nodes: listOf(nodeName) })) }),
+      record({
+        accepted: listOf(
+          record({
+            service: text('A service whose size is accepted'),
+            nodes: listOf(nodeName),
+            changed: flag('False if it had been accepted before'),
+          }),
+        ),
+      }),
     ),
     handle: async (admin) => ({ accepted: await admin.lifecycle().acceptSize() }),
   }),

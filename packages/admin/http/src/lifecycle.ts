@@ -17,7 +17,7 @@ export interface Lifecycle {
   undrain(node: string): Promise<LifecycleProgress | void>
   /** Several nodes are judged together. */
   decommission(...nodes: NodeNames): Promise<void>
-  /** Lets the services that lack nodes count as healthy, until they gain or lose another. @returns those services */
+  /** Lets the services that lack nodes count as healthy, until they gain or lose another. @returns every accepted size */
   acceptSize(): Promise<AcceptedSize[]>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */
@@ -45,6 +45,8 @@ export interface AcceptedSize {
   readonly service: string
   /** The names of the nodes that it has. */
   readonly nodes: string[]
+  /** False if this size had been accepted before. */
+  readonly changed: boolean
 }
 
 export interface StopCheck {

@@ -44,7 +44,9 @@ test.each<[string, (c: NodeCluster) => Promise<unknown>]>([
   await status(c, TOLERANT)
   await shrink(c)
   await status(c, SHRUNK)
-  expect(JSON.parse(await ok(c, 'cluster accept-size'))).toEqual({ accepted: [{ service: 'kv.store', nodes: ['n1'] }] })
+  expect(JSON.parse(await ok(c, 'cluster accept-size'))).toEqual({
+    accepted: [{ service: 'kv.store', nodes: ['n1'], changed: true }],
+  })
   await status(c, /^healthy: 1 of 1/)
   for (let count = 0; count < 2; count++) await c.add().start()
   await status(c, TOLERANT)
@@ -63,7 +65,7 @@ test('one command covers all services, outlasts a restart, and does not cover a 
   await ok(c, 'cluster accept-size')
   await restart()
   await status(c, /^healthy: 2 of 2/, both)
-  expect(await ok(c, 'cluster accept-size -o table')).toContain('nothing was changed')
+  expect(await ok(c, 'cluster accept-size -o table')).toContain('kv.store is already accepted on n1, n2')
   await remove(c, 'n2')
   await status(c, SHRUNK)
 })
@@ -88,6 +90,18 @@ test('a loss cannot be accepted in advance, and a partial return does not end it
   await ok(c, 'cluster accept-size')
   await ok(c, 'node undrain n3')
   expect(await status(c, SHRUNK, ['n1', 'n3'])).toContain('has 2 of 3 voters')
+})
+
+test('accept-size names a dead node that keeps the cluster degraded', async () => {
+  const c = await startNodes(3)
+  c.named('n3').crash()
+  await sleep(15_000)
+  const { code, stderr } = await run(c, 'cluster accept-size')
+  expect(code).toBe(0)
+  expect(stderr).toContain('`base-kv node decommission n3`')
+  await ok(c, 'node decommission n3')
+  expect(await run(c, 'cluster accept-size')).toMatchObject({ code: 0, stderr: '' })
+  await status(c, /^healthy: 2 of 2/, ['n1', 'n2'])
 })
 
 test('a cluster that began with two nodes is healthy with any two', async () => {

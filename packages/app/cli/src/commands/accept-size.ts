@@ -1,6 +1,6 @@
 /** cluster accept-size, and the warning of the commands that leave a cluster with fewer voters. */
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { tooFewNodesHint } from '@base-kv/health/internal'
+import { isRemoved, tooFewNodesHint } from '@base-kv/health/internal'
 import type { AdminResponses } from '@base-kv/http/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
@@ -11,23 +11,37 @@ import { printWarning } from '../output/print-warning.ts'
 export async function acceptSize(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
   const call = { method: 'PUT', path: '/cluster/accept-size' } as const
-  const answer = await callAdmin<AdminResponses['PUT /cluster/accept-size']>(
-    await chooseCoordinator(flags),
-    call,
-  ).catch((thrown: unknown) => {
-    if (toKvError(thrown).code !== 'NotFound') throw withRepeatHint(thrown)
-    throw new KvError('Unimplemented', 'the contacted node runs a release without this command', {
-      hint: 'upgrade every node first',
-    })
-  })
-  const lines = answer.accepted.map(
-    ({ service, nodes }) => `${service} counts as healthy on ${nodes.join(', ')}, until a node is added\n`,
+  const coordinator = await chooseCoordinator(flags)
+  const answer = await callAdmin<AdminResponses['PUT /cluster/accept-size']>(coordinator, call).catch(
+    (thrown: unknown) => {
+      if (toKvError(thrown).code !== 'NotFound') throw withRepeatHint(thrown)
+      throw new KvError('Unimplemented', 'the contacted node runs a release without this command', {
+        hint: 'upgrade every node first',
+      })
+    },
+  )
+  const lines = answer.accepted.map(({ service, nodes, changed }) =>
+    changed
+      ? `${service} counts as healthy on ${nodes.join(', ')}, until a node is added\n`
+      : `the size of ${service} is already accepted on ${nodes.join(', ')}: nothing was changed\n`,
   )
   await print(format, {
     json: answer,
-    table: () => lines.join('') || 'no service lacks nodes: nothing was changed\n',
+    table: () => lines.join('') || 'there is no smaller size to accept: nothing was changed\n',
     raw: () => answer.accepted.map(({ service }) => `${service}\n`).join(''),
   })
+  await warnOfDeadNodes(coordinator)
+}
+
+async function warnOfDeadNodes(coordinator: ClientFlags): Promise<void> {
+  const { nodes = [] } = (await healthAt(coordinator)) ?? {}
+  const dead = nodes.flatMap(({ name, state, lifecycle, replicas }) =>
+    state === 'down' && replicas > 0 && !isRemoved(lifecycle) ? name : [],
+  )
+  if (dead.length === 0) return
+  printWarning(
+    `this does not cover unreachable nodes that still have replicas: ${dead.join(', ')}; start them, or run \`base-kv node decommission ${dead.join(' ')}\` and repeat this command`,
+  )
 }
 
 export async function warnOfTooFewNodes(coordinator: Partial<ClientFlags>): Promise<void> {

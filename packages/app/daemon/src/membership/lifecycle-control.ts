@@ -34,6 +34,7 @@ import { impairmentLimits, poorlyLinked } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import {
   acceptanceRegister,
+  acceptances,
   type LifecycleRequest,
   lifecycleRequests,
   lifecycleWrites,
@@ -143,11 +144,18 @@ export class LifecycleControl implements Lifecycle {
 
   async acceptSize(): Promise<AcceptedSize[]> {
     const observation = this.#deps.monitor.observe()
-    const accepted = surveyServices(observation)
-      .filter((survey) => isShortOfNodes(observation, survey))
-      .map((survey) => ({ service: survey.name, nodes: remainingNodes(observation, survey) }))
-    if (accepted.length > 0)
-      await this.#store(new Map(accepted.map(({ service, nodes }) => acceptanceRegister(service, nodes))))
+    const earlier = acceptances(this.#deps.overlay.choices())
+    const accepted = surveyServices(observation).flatMap((survey): AcceptedSize[] => {
+      const service = survey.name
+      if (isShortOfNodes(observation, survey))
+        return [{ service, nodes: remainingNodes(observation, survey), changed: true }]
+      const nodes = earlier.get(service)
+      return nodes ? [{ service, nodes, changed: false }] : []
+    })
+    const writes = accepted
+      .filter(({ changed }) => changed)
+      .map(({ service, nodes }) => acceptanceRegister(service, nodes))
+    if (writes.length > 0) await this.#store(new Map(writes))
     return accepted
   }
 
