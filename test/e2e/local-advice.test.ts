@@ -3,13 +3,26 @@ import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { runs, TestCluster } from '../harness/cluster.ts'
 
-test('cluster kill takes several nodes, and kills none if a name is wrong', async () => {
+test('commands that take several nodes change none if a name is wrong', async () => {
   await using cluster = await TestCluster.up()
   const running = () => cluster.nodes().flatMap(({ name, pid }) => (runs(pid) ? name : []))
-  expect(await cluster.run(['cluster', 'kill', 'n1', 'n9'])).toMatchObject({ code: 2 })
+  for (const verb of ['kill', 'stop'])
+    expect(await cluster.run(['cluster', verb, 'n1', 'n9'])).toMatchObject({ code: 2 })
   expect(running()).toEqual(['n1', 'n2', 'n3'])
   expect(await cluster.ok(['cluster', 'kill', 'n1', 'n2', 'n1'])).toMatch(/^killed n1 .*\nkilled n2 .*\n$/)
+  expect(await cluster.run(['cluster', 'start', 'n1', 'n9'])).toMatchObject({ code: 2 })
   expect(running()).toEqual(['n3'])
+  expect(await cluster.ok(['cluster', 'stop', 'n3', 'n3'])).toBe('stopped n3\n')
+})
+
+test('a cluster that grows from one node does not keep bootstrap.expect 1', async () => {
+  await using cluster = await TestCluster.up({ nodes: 1 })
+  const status = async () => (await cluster.run(['status', '-o', 'table'])).stdout
+  await cluster.ok(['cluster', 'add'])
+  await until('status has the notice', async () => (await status()).includes('n1 has bootstrap.expect 1'))
+  expect(await status()).toMatch(/hint: .*cluster down` and .*cluster up`/)
+  for (const verb of ['stop', 'start']) await cluster.ok(['cluster', verb, 'n1'])
+  await until('the notice ends', async () => /^healthy: 2 of 2(?![^]*bootstrap\.expect)/.test(await status()))
 })
 
 test('cluster down without a cluster does not advise starting one', async () => {

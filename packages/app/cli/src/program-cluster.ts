@@ -87,9 +87,7 @@ export function addClusterCommands(root: Command, slot: ExitSlot): Command {
   const nodeCommand = (name: 'stop' | 'start' | 'pause' | 'resume', about: string, argument: string) => {
     const one = withData(command(name, about))
       .argument('<node...>', argument)
-      .action(async (nodes: string[], flags) => {
-        for (const node of nodes) await (await control())[name](await folder(flags), node, say)
-      })
+      .action(async (nodes: string[], flags) => (await control()).onNodes(name, await folder(flags), nodes, say))
     return withExamples(one, name === 'start' || name === 'resume' ? `cluster ${name} n2` : `cluster ${name} leader`)
   }
   const kill = withData(command('kill', 'Kill nodes or brokers (SIGKILL); they are not restarted'))

@@ -76,6 +76,22 @@ export async function kill(folder: string, targets: readonly string[], say: Say)
     say(`killed ${name} (pid ${pid}); to restart: ${clusterCommand(folder, `start ${name}`)}\n`)
 }
 
+/** Applies a command to each target in order. Like `kill`, it changes nothing if a name is wrong. */
+export async function onNodes(
+  command: 'stop' | 'start' | 'pause' | 'resume',
+  folder: string,
+  targets: readonly string[],
+  say: Say,
+): Promise<void> {
+  const nameOf = async (target: string): Promise<string> => {
+    if (command === 'stop' || command === 'pause') return (await runningNode(folder, target)).name
+    // `resume` has its own meaning of "leader".
+    return target === 'leader' ? target : (await namedNode(needCluster(folder), target)).name
+  }
+  for (const name of new Set(await Promise.all(targets.map(nameOf))))
+    await { stop, start, pause, resume }[command](folder, name, say)
+}
+
 /** SIGTERM: leaderships are handed over first. */
 export async function stop(folder: string, target: string, say: Say): Promise<void> {
   const node = await runningNode(folder, target)
@@ -203,7 +219,11 @@ export async function add(folder: string, target: string | undefined, say: Say):
     const brokers = cluster.brokers?.length ? [portsOfBroker(cluster, numberOf(node))] : []
     await requireFreePorts([node, ...brokers])
     const seeds = cluster.nodes.map(({ rpc }) => rpc)
-    writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
+    if (seeds.length > 1) writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
+    // With bootstrap.expect 1, either node could bootstrap a second cluster after a wipe.
+    else
+      for (const one of [...cluster.nodes, node])
+        writeNodeConfig(folder, { ...one, seeds: [...seeds, node.rpc], expect: 2 })
     writeCluster(folder, { ...cluster, nodes: [...cluster.nodes, { ...node, pid: 0, startTicks: 0 }] })
     return { name: node.name, brokers }
   })

@@ -2,11 +2,13 @@ import { type HealthProblem, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/he
 import { clusterFolder, type ClusterNode, readCluster } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
-/** The problem's hint. For an unreachable node of the local cluster, the exact command replaces the general advice. */
+/** The problem's hint. For a node of the local cluster, the exact command replaces the general advice. */
 export function localHint({ code, node, hint }: HealthProblem, nodes: readonly NodeHealth[]): string {
-  if (code !== 'NodeDown') return hint
   const address = nodes.find(({ name }) => name === node)?.address
-  return withCommand(hint, ({ name, rpc }) => name === node && rpc === address)
+  const isMeant = ({ name, rpc }: ClusterNode): boolean => name === node && rpc === address
+  if (code === 'BootstrapsAlone' && localNodes().some(isMeant))
+    return 'the setting is corrected at the next `base-kv cluster down` and `base-kv cluster up`'
+  return code === 'NodeDown' ? withCommand(hint, isMeant) : hint
 }
 
 /** The same for the hint of `can-stop`, which the contacted node composes and sends only as text. */
