@@ -105,7 +105,7 @@ export const stateMutants: readonly Mutant[] = [
         replace: 'Math.max(snapshotIndex, 0 * configIndex, termStart)',
       },
     ],
-    seed: 126,
+    seed: 132,
   },
   {
     id: 'failed-write-counts',
