@@ -36,6 +36,23 @@ describe('range leader balancer', () => {
     expect(newEvaluator().settle(model)).toBe(1)
   })
 
+  test('a store gets no further leaders while it still serves a range that it is moving away', () => {
+    const model = new ModelCluster(4)
+    model.addRanges(7, (i) => (i === 0 ? [1, 2, 3] : i < 4 ? [2, 1, 3] : [3, 1, 2]))
+    for (const [i, range] of model.ranges.entries()) range.hints = [busy(i === 0 ? 6_000 : 2_000)]
+    const [moving] = model.ranges
+    moving!.target = { voters: [4, 2, 3], learners: [], term: moving!.term }
+    expect(newEvaluator().settle(model)).toBe(0)
+  })
+
+  test('a store that is moving a range away gives up its surplus of other leaders', () => {
+    const model = new ModelCluster(4)
+    model.addRanges(9, everywhere)
+    const [moving] = model.ranges
+    moving!.target = { voters: [4, 2, 3], learners: [], term: moving!.term }
+    expect(newEvaluator().settle(model)).toBeGreaterThanOrEqual(6)
+  })
+
   test('an even distribution is left alone', () => {
     const model = new ModelCluster(3)
     model.addRanges(4, (i) => [(i % 3) + 1, ((i + 1) % 3) + 1, ((i + 2) % 3) + 1])

@@ -77,6 +77,8 @@ export class LeaderPlan {
   readonly candidates: Candidate[] = []
   /** By leader, the ranges that may still move for load or count. */
   readonly #movable = new Map<StoreId, Set<Candidate>>()
+  /** By leader, the number of ranges whose replicas are moving off its store. */
+  readonly #leaving = new Map<StoreId, number>()
 
   constructor(state: PlacementState, view: View) {
     this.view = view
@@ -125,6 +127,8 @@ export class LeaderPlan {
       isReshaped: (store) => [...reshaped].some((id) => usage.get(id)?.range.config.voters.includes(store)),
     })
     for (const { boundary, store, range } of view.route) {
+      if (range.target && !range.target.voters.includes(store.id))
+        this.#leaving.set(store.id, (this.#leaving.get(store.id) ?? 0) + 1)
       const changing = this.findings.changing(range)
       if (changing) this.findings.add(range.id, changing)
       else if (leaders.get(range.id)?.leader !== store.id) {
@@ -181,7 +185,15 @@ export class LeaderPlan {
           reason: `${problem.reason}, but ${this.noTarget(candidate)}`,
         })
     } else if (this.#bestTier(candidate) < this.zones.tierOf(store.id)) this.#moveToZone(candidate, coolDown)
-    else if (coolDown === null) this.#movable.get(store.id)?.add(candidate)
+    else if (coolDown === null && !this.keepsLast(store.id)) this.#movable.get(store.id)?.add(candidate)
+  }
+
+  /**
+   * Whether all but one of a store's ranges are leaving it. A transfer of the last one would be undone after the moves,
+   * and would meanwhile burden a follower that is sending a copy.
+   */
+  keepsLast(store: StoreId): boolean {
+    return this.#leaving.get(store) === this.count(store) - 1
   }
 
   #moveToZone(candidate: Candidate, coolDown: Problem | null): void {
@@ -487,9 +499,6 @@ export class LeaderPlan {
 /**
  * The leader of each range in the highest term that any replica reports. A former leader knows its successor before the
  * successor's own report arrives; without this, the target of a transfer would look empty and be given too much.
- *
- * A range that is moving off its leader's store has no entry. Its followers would otherwise be given that store's other
- * ranges for the time of the move, although one of them is sending the copy.
  */
 function leadersOf({ landscape, route }: View) {
   const leaders = new Map<RangeId, { readonly leader: StoreId; readonly term: Term }>()
@@ -501,7 +510,5 @@ function leadersOf({ landscape, route }: View) {
       if (known === undefined || term > known.term) leaders.set(id, { leader, term })
     }
   }
-  for (const { store, range } of route)
-    if (range.target && !range.target.voters.includes(store.id)) leaders.delete(range.id)
   return leaders
 }

@@ -118,6 +118,7 @@ function obstacleTo(plan: LeaderPlan, candidate: Candidate, isForLoad: boolean):
         : 'no voter that could take over leads at least two fewer'
     return { status: 'blocked', reason }
   }
+  if (plan.keepsLast(from)) return { status: 'waiting', reason: 'its other ranges are moving to other nodes' }
   const coolDown = plan.coolDown(candidate)
   const gates = isForLoad ? useful.map((to) => plan.gate.obstacle(from, to, { load: plan.roomFor(candidate) })) : []
   const gate = gates.includes(null) ? null : leastOf(gates, (one) => [one?.waitMs ?? Number.MAX_VALUE])
