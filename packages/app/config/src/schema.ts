@@ -298,7 +298,7 @@ export const schema: readonly SettingSpec[] = [
     default: 40 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives the replicas of ranges that lack a working voter. ' +
-      'If `storage.copyBytesPerSecond` is higher, that rate applies.',
+      'If you set a higher `storage.copyBytesPerSecond`, that rate applies. Otherwise this one also limits moves, down to 8 MiB/s.',
     tradeOff: 'A higher rate restores fault tolerance sooner, but slows requests meanwhile.',
   },
   {

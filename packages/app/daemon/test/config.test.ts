@@ -78,7 +78,8 @@ describe('a valid file', () => {
         flushBytes: 8 << 20,
         diskFreeBytesMin: 256 << 20,
         ballastBytes: 64 << 20,
-        copyBytesPerSecond: 8 * 2 ** 20,
+        copyBytesPerSecond: 32 * 2 ** 20,
+        scanBytesPerSecond: 8 * 2 ** 20,
         repairBytesPerSecond: 40 * 2 ** 20,
         logEngine: 'leveldb',
         scrubBytesPerSecond: 8 << 20,
@@ -94,6 +95,16 @@ describe('a valid file', () => {
       log: { level: 'info' },
     })
     expect(Object.isFrozen(config.raft)).toBe(true)
+  })
+
+  test.each([
+    ['{ copyBytesPerSecond: 64MiB }', 64, 64],
+    ['{ repairBytesPerSecond: 10MiB }', 10, 8],
+    ['{ repairBytesPerSecond: 4MiB }', 8, 8],
+    ['{ repairBytesPerSecond: 100MiB }', 32, 8],
+  ])('with storage: %s, moves get %i MiB/s and scans %i', (rates, copy, scan) => {
+    const { storage } = loadNodeConfig({ file: write(`${minimal}storage: ${rates}\n`), env: {} })
+    expect(storage).toMatchObject({ copyBytesPerSecond: copy * 2 ** 20, scanBytesPerSecond: scan * 2 ** 20 })
   })
 
   test('the sample in docs', () => {

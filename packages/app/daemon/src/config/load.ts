@@ -59,6 +59,16 @@ function configOf(settings: Settings, share: MachineShare, options: Pick<LoadOpt
   return deepFreeze(config)
 }
 
+function copyRates({ get, origin }: Pick<Settings, 'get' | 'origin'>) {
+  const copy = get<number>('storage.copyBytesPerSecond')
+  const repairBytesPerSecond = get<number>('storage.repairBytesPerSecond')
+  const isSet = origin('storage.copyBytesPerSecond').kind !== 'default'
+  const scanBytesPerSecond = isSet ? copy : DEFAULT_SCAN_BYTES_PER_SECOND
+  // Repairs get the higher of the two rates, so the default for moves would override a lower limit for repairs.
+  const copyBytesPerSecond = Math.max(scanBytesPerSecond, Math.min(copy, repairBytesPerSecond))
+  return { copyBytesPerSecond, scanBytesPerSecond, repairBytesPerSecond }
+}
+
 function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineShare): NodeConfig {
   // Each value was validated against the schema. A test checks that the schema matches NodeConfig.
   const advertise = get<string | null>('rpc.advertise')
@@ -116,12 +126,7 @@ function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineS
       replicaCheckMs: get('storage.replicaCheckMs'),
       flushBytes: get<number | null>('storage.flushBytes') ?? Math.min(shares.flushBytes, limits.flushBytesSoft),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
-      copyBytesPerSecond: get('storage.copyBytesPerSecond'),
-      scanBytesPerSecond:
-        origin('storage.copyBytesPerSecond').kind === 'default'
-          ? DEFAULT_SCAN_BYTES_PER_SECOND
-          : get('storage.copyBytesPerSecond'),
-      repairBytesPerSecond: get('storage.repairBytesPerSecond'),
+      ...copyRates({ get, origin }),
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),
       scrubBytesPerSecond: get('storage.scrubBytesPerSecond'),
