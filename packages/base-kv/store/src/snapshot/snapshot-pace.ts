@@ -48,8 +48,13 @@ export interface SnapshotPaceOptions {
 export interface CopyRates {
   readonly copyBytesPerSecond?: number
   readonly repairBytesPerSecond?: number
-  /** For backups and consistency checks. Default: `copyBytesPerSecond`. */
+  /**
+   * For backups and consistency checks. Default: `copyBytesPerSecond`.
+   * @internal
+   */
   readonly scanBytesPerSecond?: number
+  /** @deprecated Is never called: the rates do not depend on the CPU limit. */
+  readonly limitCores?: () => number
 }
 
 export const defaultSnapshotPace: SnapshotPaceOptions = {
