@@ -50,10 +50,6 @@ export class PendingRequests {
     this.#requests.delete(request)
   }
 
-  has(request: PendingRequest): boolean {
-    return this.#requests.has(request)
-  }
-
   /** Call it when the last open connection is lost. */
   disconnected(): void {
     this.#disconnectedMs = this.#deps.nowMs()

@@ -2,6 +2,7 @@
  * Looks for a new leader while a node leaves requests unanswered. A leader that is frozen or partitioned cannot name its
  * successor, so the client must ask the other nodes. A request moves only when they report one, never because it is slow.
  */
+import { assert } from '@base-kv/base/internal'
 import type { Node } from '../connections/node.ts'
 import { Alarm, type Wheel } from './wheel.ts'
 
@@ -34,15 +35,22 @@ export interface LeaderSearchDeps {
   follow(): void
 }
 
-/** The search on behalf of one node's requests. Its alarm is set only while one of them is late. */
+/**
+ * - `idle`: no request is late. The alarm is set in every other state.
+ * - `late`: a request is late, but the node has served another recently, or its silence is still tolerated.
+ * - `asking`: the node is silent, and the first route query is out. Its own last report may be from just before a
+ *   transfer, after which it forwards the requests itself, so it gets time to answer.
+ * - `following`: the node has stayed silent since that query, so its requests move to any newer leader.
+ */
+type SearchState =
+  { readonly name: 'idle' | 'late' } | { readonly name: 'asking' | 'following'; readonly silentSinceMs: number }
+
+/** The search on behalf of one node's requests. */
 export class LeaderSearch extends Alarm {
   readonly calls = new Set<LeaderCall>()
   readonly #node: Node
   readonly #deps: LeaderSearchDeps
-  /** When the silence began. Set exactly while routes are being queried. */
-  #silentSinceMs: number | undefined
-  /** The node has had time to answer an earlier query of this silence. */
-  #wasAsked = false
+  #state: SearchState = { name: 'idle' }
   #tolerated = { ms: 0, untilMs: -Infinity }
 
   constructor(node: Node, deps: LeaderSearchDeps) {
@@ -53,36 +61,49 @@ export class LeaderSearch extends Alarm {
 
   /** Call it when a request at the node has become late. */
   start(): void {
-    if (this.after === undefined) this.ring()
+    if (this.#state.name !== 'idle') return
+    assert(this.after === undefined, 'an idle search has no alarm')
+    this.#review(this.#deps.nowMs())
   }
 
   /** Call it when any node has reported routes. */
   routesChanged(): void {
-    // After a transfer, the node reports the new leader too, but perhaps not first.
-    if (this.#wasAsked && this.#isStillSilent) this.#deps.follow()
+    const state = this.#state
+    if (state.name === 'following' && this.#node.servedMs <= state.silentSinceMs) this.#deps.follow()
   }
 
   override ring(): void {
+    const state = this.#state
+    assert(state.name !== 'idle', 'an idle search does not ring')
     const { servedMs } = this.#node
     const nowMs = this.#deps.nowMs()
-    if (this.#silentSinceMs !== undefined && servedMs > this.#silentSinceMs)
-      this.#tolerated = { ms: TOLERATED_FACTOR * (servedMs - this.#silentSinceMs), untilMs: nowMs + TOLERATED_FOR_MS }
-    this.#wasAsked = this.#isStillSilent
-    this.#silentSinceMs = undefined
-    const requests = [...this.#node.leaderOperations(), ...this.calls]
-    const oldestMs = requests.reduce((ms, { sinceMs }) => Math.min(ms, sinceMs), Infinity)
-    if (nowMs < oldestMs + LATE_MS) return
-    const sinceMs = Math.max(oldestMs, servedMs)
-    const leftMs = sinceMs + Math.max(LATE_MS, nowMs < this.#tolerated.untilMs ? this.#tolerated.ms : 0) - nowMs
-    this.#deps.wheel.set(this, leftMs > 0 ? Math.min(leftMs, LATE_MS) : PAUSE_SHARE * (nowMs - sinceMs))
-    if (leftMs > 0) return
-    this.#silentSinceMs = sinceMs
-    this.#deps.query(requests)
-    // Its last report may be from just before a transfer, after which it forwards the requests itself.
-    if (this.#wasAsked) this.#deps.follow()
+    if ('silentSinceMs' in state && servedMs > state.silentSinceMs) {
+      this.#tolerated = { ms: TOLERATED_FACTOR * (servedMs - state.silentSinceMs), untilMs: nowMs + TOLERATED_FOR_MS }
+      this.#state = { name: 'late' }
+    }
+    this.#review(nowMs)
   }
 
-  get #isStillSilent(): boolean {
-    return this.#silentSinceMs !== undefined && this.#node.servedMs <= this.#silentSinceMs
+  /** Enters the next state. A search that is asking or following here has had no answer since its last query. */
+  #review(nowMs: number): void {
+    const requests = [...this.#node.leaderOperations(), ...this.calls]
+    const oldestMs = requests.reduce((ms, { sinceMs }) => Math.min(ms, sinceMs), Infinity)
+    if (nowMs < oldestMs + LATE_MS) {
+      this.#state = { name: 'idle' }
+      return
+    }
+    const silentSinceMs = Math.max(oldestMs, this.#node.servedMs)
+    const toleratedMs = Math.max(LATE_MS, nowMs < this.#tolerated.untilMs ? this.#tolerated.ms : 0)
+    const leftMs = silentSinceMs + toleratedMs - nowMs
+    if (leftMs > 0) {
+      this.#state = { name: 'late' }
+      this.#deps.wheel.set(this, Math.min(leftMs, LATE_MS))
+      return
+    }
+    const name = 'silentSinceMs' in this.#state ? 'following' : 'asking'
+    this.#state = { name, silentSinceMs }
+    this.#deps.wheel.set(this, PAUSE_SHARE * (nowMs - silentSinceMs))
+    this.#deps.query(requests)
+    if (name === 'following') this.#deps.follow()
   }
 }

@@ -29,6 +29,15 @@ export interface OperationOptions {
   readonly resumes?: Operation | undefined
 }
 
+/**
+ * Where an operation is until it settles.
+ * - `unconnected`: in `PendingRequests`, because no node is connected.
+ * - `queued`: in the send queue of a node's pipeline.
+ * - `written`: sent to a node, and not answered.
+ * - `backingOff`: waiting for its next attempt, or for its deadline if too little time is left for one.
+ */
+export type OperationState = 'unconnected' | 'queued' | 'written' | 'backingOff'
+
 /** Upper bound on how long a node waits for a leader. Only shorter timeouts need to be sent. */
 const NODE_TIMEOUT_MS = 4_000
 
@@ -44,7 +53,7 @@ export class Operation extends Alarm {
   pipeline: { forget(operation: Operation): void; timedOut(operation: Operation): void } | undefined = undefined
   /** Send queue of the latest pipeline. The operation stays in it until sent or settled. */
   queue: Set<Operation> | undefined = undefined
-  /** The address of the node that has the current attempt. */
+  /** The address of the node that got the latest attempt. Undefined while no node is connected to take it. */
   address: string | undefined = undefined
   /** The address of the follower that has the current attempt, if the read was spread to one. */
   follower: string | undefined = undefined
@@ -106,6 +115,13 @@ export class Operation extends Alarm {
     return this.request.body.length
   }
 
+  /** It is derived, because only timeouts and failovers read it, whereas every request would have to write it. */
+  get state(): OperationState {
+    if (this.pipeline !== undefined) return 'written'
+    if (this.queue?.has(this)) return 'queued'
+    return this.address === undefined ? 'unconnected' : 'backingOff'
+  }
+
   get isTainted(): boolean {
     return this.#isTainted
   }
@@ -155,7 +171,7 @@ export class Operation extends Alarm {
 
   /** Fails the operation, with `OutcomeUnknown` if an earlier attempt may have been applied. */
   fail(error: KvError): void {
-    const mayBeApplied = this.request.isWrite && (this.#isTainted || this.pipeline !== undefined)
+    const mayBeApplied = this.request.isWrite && (this.#isTainted || this.state === 'written')
     if (!this.#settle()) return
     this.isInDoubt =
       mayBeApplied && !this.isOutsideWindow && (isRetryableIfIdempotent(error) || error.code === 'Cancelled')

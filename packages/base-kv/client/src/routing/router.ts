@@ -2,8 +2,7 @@
  * Routes each operation to the presumed leader of its key and handles retries. Routes are only an optimization: any
  * node forwards a request, at the cost of one hop.
  *
- * A pending operation is in a node's pipeline, in `PendingRequests` waiting for a connection, or backing off on the timer
- * wheel. Its deadline applies in all three states.
+ * The deadline of an operation applies in each `OperationState`.
  */
 import {
   formatSize,
@@ -20,6 +19,7 @@ import { AddressBook, type Introduction } from '../connections/address-book.ts'
 import { backOffMs, operationBackoff } from '../back-off.ts'
 import { EpochGuard } from '../connections/epoch-guard.ts'
 import { type UnfinishedOperations, Node, type NodeOwner } from '../connections/node.ts'
+import { DefaultNode } from './default-node.ts'
 import { FirstEndpoint, staleGet } from './first-endpoint.ts'
 import { readBackHint } from '../hints.ts'
 import { LATE_MS, type LeaderCall, type LeaderRequest, LeaderSearch } from './leader-search.ts'
@@ -67,8 +67,7 @@ export class Router implements NodeOwner, OperationOwner {
   readonly #spreader: ReadSpreader
   readonly #firstEndpoint: FirstEndpoint
   readonly #pending: PendingRequests
-  /** The node for stale reads, and for operations without a route. Reusing it lets such operations share frames. */
-  #lastUsed: Node | undefined
+  readonly #defaultNode = new DefaultNode(this.#nodes)
   /** Invariant: the operations not settled, and their bytes. */
   #liveCount = 0
   #liveBytes = 0
@@ -101,7 +100,7 @@ export class Router implements NodeOwner, OperationOwner {
       table: this.#table,
       nowMs: () => this.nowMs,
       nodeAt: (address) => this.nodeAt(address),
-      use: (node) => (this.#lastUsed = node),
+      use: (node) => this.#defaultNode.use(node),
     })
     this.#pending = new PendingRequests({
       wheel: this.#wheel,
@@ -312,7 +311,7 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   lost(node: Node, error: KvError, left: UnfinishedOperations & { readonly wasOpen: boolean }): void {
-    if (this.#lastUsed === node) this.#lastUsed = undefined
+    this.#defaultNode.forget(node)
     if (left.wasOpen && !this.#someNodeIs('open')) this.#pending.disconnected()
     const unknown = unansweredError(node.address, error)
     for (const operation of left.written) this.#failedAttempt(operation, unknown, false)
@@ -371,34 +370,12 @@ export class Router implements NodeOwner, OperationOwner {
   // OperationOwner callbacks.
 
   expired(operation: Operation): void {
-    const { request, timeoutMs, lastError, attempts } = operation
     const { nowMs } = this
-    if (operation.deadlineMs > nowMs) {
-      const leftMs = this.#backlog.waitingSinceMs(operation) + this.#settings.attemptTimeoutMs - nowMs
-      if (operation.follower !== undefined) this.#leaveFollower(operation, operation.follower, nowMs)
-      else if (operation.pipeline === undefined) this.#reroute(operation, nowMs)
-      else if (leftMs > 0) this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
-      else {
-        this.#setAlarm(operation, nowMs)
-        const message = `no response within ${this.#settings.attemptTimeoutMs} ms`
-        this.#giveUpAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
-      }
-      this.#searchIfLate(operation, nowMs)
-      return
-    }
-    const unanswered = `no response within ${timeoutMs} ms`
-    if (request.isWrite && (operation.pipeline !== undefined || operation.isTainted)) {
-      const hint = readBackHint
-      operation.fail(new KvError('OutcomeUnknown', unanswered, { hint, ...(lastError && { cause: lastError }) }))
-    } else if (operation.pipeline !== undefined || lastError?.applied === 'unknown') {
-      operation.fail(
-        new KvError('DeadlineExceeded', unanswered, { hint: 'increase the timeout, or check base-kv status' }),
-      )
-    } else {
-      const cause = lastError ?? this.#notSentError(operation)
-      const message = `timed out after ${timeoutMs} ms and ${attempts} rejected attempts: ${cause.message}`
-      operation.fail(new KvError(cause.code, message, { hint: cause.hint, cause }))
-    }
+    if (operation.deadlineMs <= nowMs) return operation.fail(this.#deadlineError(operation))
+    if (operation.follower !== undefined) this.#leaveFollower(operation, operation.follower, nowMs)
+    else if (operation.state === 'written') this.#checkAttempt(operation, nowMs)
+    else this.#reroute(operation, nowMs)
+    this.#searchIfLate(operation, nowMs)
   }
 
   settled(operation: Operation): void {
@@ -454,9 +431,19 @@ export class Router implements NodeOwner, OperationOwner {
     this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, attemptTimeoutMs, checkMs), nowMs)
   }
 
-  /** Reroutes an operation that backpressure has kept unsent, in case the leader has changed. */
+  /** Retries a written operation once its attempt has timed out. */
+  #checkAttempt(operation: Operation, nowMs: number): void {
+    const { attemptTimeoutMs } = this.#settings
+    const leftMs = this.#backlog.waitingSinceMs(operation) + attemptTimeoutMs - nowMs
+    if (leftMs > 0) return this.#wheel.set(operation, Math.min(operation.deadlineMs - nowMs, leftMs))
+    this.#setAlarm(operation, nowMs)
+    const message = `no response within ${attemptTimeoutMs} ms`
+    this.#giveUpAttempt(operation, new KvError('OutcomeUnknown', message, { hint: readBackHint }), false)
+  }
+
+  /** Reroutes an operation that backpressure has kept queued, in case the leader has changed. In another state it keeps waiting. */
   #reroute(operation: Operation, nowMs: number): void {
-    const node = operation.queue?.has(operation) ? this.#choose(operation) : undefined
+    const node = operation.state === 'queued' ? this.#choose(operation) : undefined
     if (node === undefined || node.queues(operation)) {
       this.#setAlarm(operation, nowMs)
       return
@@ -466,9 +453,9 @@ export class Router implements NodeOwner, OperationOwner {
   }
 
   #searchIfLate(operation: Operation, nowMs: number): void {
-    const { address, isStale, sinceMs, pipeline, queue } = operation
+    const { address, isStale, sinceMs, state } = operation
     if (address === undefined || isStale || nowMs < sinceMs + LATE_MS) return
-    if (pipeline !== undefined || queue?.has(operation)) this.#searchAt(this.nodeAt(address)).start()
+    if (state === 'written' || state === 'queued') this.#searchAt(this.nodeAt(address)).start()
   }
 
   #searchAt(node: Node): LeaderSearch {
@@ -497,12 +484,12 @@ export class Router implements NodeOwner, OperationOwner {
     const calls = [...this.#searchAt(node).calls].filter(isLeftBehind)
     if (operations.length + calls.length === 0) return
     // Until the new leader is connected, another node must forward them.
-    if ((this.#lastUsed ?? node) === node) this.#lastUsed = this.#openNodes().find((other) => other !== node)
+    this.#defaultNode.avoid(node, this.#openNodes())
     for (const call of calls) call.abandon()
     const error = deposedError('OutcomeUnknown', node)
     for (const operation of operations) {
-      if (operation.pipeline === undefined) this.#reroute(operation, this.nowMs)
-      else this.#giveUpAttempt(operation, error, true)
+      if (operation.state === 'written') this.#giveUpAttempt(operation, error, true)
+      else this.#reroute(operation, this.nowMs)
     }
   }
 
@@ -518,11 +505,7 @@ export class Router implements NodeOwner, OperationOwner {
       // Fall back to another node, and refresh the route to avoid the extra hop next time.
       this.refresh()
     }
-    if (this.#lastUsed?.state === 'open') return this.#lastUsed
-    for (const node of this.#nodes.values()) {
-      if (node.state === 'open') return (this.#lastUsed = node)
-    }
-    return undefined
+    return this.#defaultNode.choose()
   }
 
   /**
@@ -546,7 +529,7 @@ export class Router implements NodeOwner, OperationOwner {
     if (!operation.retriesAfter(error)) return
     if (operation.follower !== undefined) this.#spreader.avoid(this.nodeAt(operation.follower), this.nowMs)
     operation.follower = undefined
-    if (!isBetterPlaceKnown && operation.address === this.#lastUsed?.address) this.#useNextNode()
+    if (!isBetterPlaceKnown && operation.address === this.#defaultNode.address) this.#useNextNode()
     if (error.applied === 'no') {
       this.refresh()
       if (operation.attempts > hopsMax) this.#dialFurther()
@@ -567,7 +550,7 @@ export class Router implements NodeOwner, OperationOwner {
   /** A node that fails requests without a route may be the only one that cannot reach their leader. */
   #useNextNode(): void {
     const open = this.#openNodes()
-    this.#lastUsed = open[(open.findIndex((node) => node === this.#lastUsed) + 1) % open.length]
+    this.#defaultNode.rotate(open)
     if (open.length === 1) this.#dialFurther()
   }
 
@@ -607,8 +590,20 @@ export class Router implements NodeOwner, OperationOwner {
     return false
   }
 
+  #deadlineError(operation: Operation): KvError {
+    const { request, timeoutMs, lastError, attempts, state } = operation
+    const unanswered = `no response within ${timeoutMs} ms`
+    if (request.isWrite && (state === 'written' || operation.isTainted))
+      return new KvError('OutcomeUnknown', unanswered, { hint: readBackHint, ...(lastError && { cause: lastError }) })
+    if (state === 'written' || lastError?.applied === 'unknown')
+      return new KvError('DeadlineExceeded', unanswered, { hint: 'increase the timeout, or check base-kv status' })
+    const cause = lastError ?? this.#notSentError(operation)
+    const message = `timed out after ${timeoutMs} ms and ${attempts} rejected attempts: ${cause.message}`
+    return new KvError(cause.code, message, { hint: cause.hint, cause })
+  }
+
   #notSentError(operation: Operation): KvError {
-    if (this.#pending.has(operation)) return this.#pending.reason()
+    if (operation.state === 'unconnected') return this.#pending.reason()
     return new KvError('TryLater', 'the connection is blocked by backpressure', {
       hint: 'reduce concurrency or increase the timeout',
     })
