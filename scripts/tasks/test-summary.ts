@@ -45,8 +45,21 @@ export function phaseTable(phases: readonly Phase[], totalMs: number): string {
   return [row('Phase', 'Time', 'Result'), ...rows].join('\n')
 }
 
+const slowestFirst = (files: readonly TimedFile[]): TimedFile[] =>
+  files.toSorted((one, other) => other.durationMs - one.durationMs)
+
+/** Every file, the slowest first, as tab-separated values. */
+export function durationTable(files: readonly TimedFile[]): string {
+  const rows = slowestFirst(files).map(({ file, durationMs, cpuMs }) => [
+    Math.round(durationMs),
+    Math.round(cpuMs),
+    file,
+  ])
+  return [['durationMs', 'cpuMs', 'file'], ...rows].map((row) => `${row.join('\t')}\n`).join('')
+}
+
 export function slowestFiles(files: readonly TimedFile[]): string {
-  const slowest = files.toSorted((one, other) => other.durationMs - one.durationMs).slice(0, SLOWEST_FILES)
+  const slowest = slowestFirst(files).slice(0, SLOWEST_FILES)
   return ['Slowest files (time, CPU time):', ...slowest.map(fileRow)].join('\n')
 }
 

@@ -1,12 +1,21 @@
 // Runs one tier of tests (docs/internals/testing.md): `test.mjs TIER [PATTERN…]`. Every test runs once. The last line is
 // `N passed, N failed`, in which the compiler and each lint step count as one test.
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
 import { runStep } from './run-step.mjs'
-import { failureList, overBudget, phaseTable, skipList, skipReasons, slowestFiles, statusLine } from './test-summary.ts'
+import {
+  durationTable,
+  failureList,
+  overBudget,
+  phaseTable,
+  skipList,
+  skipReasons,
+  slowestFiles,
+  statusLine,
+} from './test-summary.ts'
 import { EXEMPT_FILE, FILE_CPU_MS_MAX, tiers, tiersWithPatterns } from './test-tiers.ts'
 
 // The limit ends a run that hangs; it is far above the time that a slow machine needs.
@@ -19,6 +28,8 @@ const work = mkdtempSync(join(tmpdir(), 'base-kv-test-'))
 const withLint = ['default', 'release'].includes(tier) && patterns.length === 0
 const buildPhase = { name: 'build', about: 'type-check and compile every package' }
 const planned = (patterns.length > 0 ? tiersWithPatterns : tiers)[tier]
+// A run of selected files must not replace the record of the whole tier.
+const durationsFile = `.cache/test-durations/${patterns.length > 0 ? 'selected' : tier}.tsv`
 const phases = []
 const skippedTests = []
 const failures = []
@@ -38,7 +49,7 @@ async function main() {
     rmSync(work, { recursive: true, force: true })
   }
   if (skippedTests.length > 0) console.log(`${skipList(skippedTests, reasons)}\n`)
-  if (files.length > 1) console.log(`${slowestFiles(files)}\n`)
+  if (files.length > 1) console.log(`${slowestFiles(files)}\nThe times of all files are in ${durationsFile}.\n`)
   const budgeted = files.filter(({ file }) => file !== EXEMPT_FILE)
   const excess = tier === 'default' && withLint ? overBudget(budgeted, FILE_CPU_MS_MAX) : ''
   if (excess) console.log(`${excess}\n`)
@@ -107,8 +118,16 @@ async function jest(one) {
   const cpuMs = new Map(cpuLines.map((line) => JSON.parse(line)))
   if (existsSync(report))
     for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) add(file, cpuMs.get(file.name) ?? 0)
+  saveDurations()
   if (!ok && count.failed === failedBefore) count.failed += 1
   return count.failed === failedBefore
+}
+
+/** After each phase, so that a run which is stopped keeps those of its finished phases. */
+function saveDurations() {
+  const path = join(root, durationsFile)
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(path, durationTable(files))
 }
 
 /** A file that could not be run at all has no tests, and counts as one that failed. */

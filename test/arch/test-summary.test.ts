@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import {
+  durationTable,
   failureList,
   overBudget,
   phaseTable,
@@ -35,6 +36,13 @@ test('the 20 slowest files are listed, the slowest first', () => {
   const lines = slowestFiles(files).split('\n')
   expect(lines.slice(0, 2)).toEqual(['Slowest files (time, CPU time):', '        29 s         2 s  29.test.ts'])
   expect(lines.slice(20)).toEqual(['        10 s         2 s  10.test.ts'])
+})
+
+test('the saved table has every file, the slowest first', () => {
+  const files = Array.from({ length: 30 }, (_, at) => ({ file: `${at}.test.ts`, durationMs: at, cpuMs: 2.4 }))
+  const lines = durationTable(files).split('\n')
+  expect(lines.slice(0, 2)).toEqual(['durationMs\tcpuMs\tfile', '29\t2\t29.test.ts'])
+  expect(lines.slice(30)).toEqual(['0\t2\t0.test.ts', ''])
 })
 
 test('only unit test files are held to the budget of CPU time', () => {
