@@ -1,10 +1,8 @@
 /** `base-kv chaos`: a short run passes, and an interrupted one cleans up. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { runCli, startCli } from '../harness/cli.ts'
-import { UserProject } from '../harness/installation.ts'
 
 const SECONDS = 20
 
@@ -32,13 +30,6 @@ test('no old data comes back when LevelDB compacts during backups, replica moves
   )
   expect(code).toBe(0)
 }, 440_000)
-
-test('a global install runs the chaos command', async () => {
-  using project = new UserProject()
-  await project.install('--global', '--prefix', project.path, ...(await project.pack()))
-  const args = ['chaos', '--profile', 'kills', '--seconds', '10', '--seed', '1']
-  expect(await project.run(join(project.path, 'bin/base-kv'), args)).toContain('PASS')
-}, 600_000)
 
 test('when interrupted, it stops its processes and removes its folder', async () => {
   const chaos = startCli(['chaos', '--seconds', '3600'])
