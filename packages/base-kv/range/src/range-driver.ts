@@ -307,7 +307,7 @@ export class RangeDriver {
       !merge.underWay &&
       !this.check.underWay &&
       !this.snapshots.isPulling &&
-      !this.snapshots.isSending
+      this.snapshots.outgoing.count === 0
     )
   }
 

@@ -38,13 +38,10 @@ export class RemoteSends {
     this.#reports.set(from, { ...report, atMs: nowMs })
   }
 
-  expire(nowMs: number): void {
-    for (const [store, { atMs }] of this.#reports) if (nowMs - atMs >= REPORT_VALID_MS) this.#reports.delete(store)
-  }
-
   /** The lowest of the reported indexes of that kind and of `own`. */
-  oldest(kind: 'oldestIndex' | 'oldestSentIndex', own: LogIndex | null): LogIndex | null {
+  oldest(kind: 'oldestIndex' | 'oldestSentIndex', own: LogIndex | null, nowMs: number): LogIndex | null {
     if (this.#reports.size === 0) return own
+    for (const [store, { atMs }] of this.#reports) if (nowMs - atMs >= REPORT_VALID_MS) this.#reports.delete(store)
     return lowest([own, ...[...this.#reports.values()].map((report) => report[kind])].filter((index) => index !== null))
   }
 }

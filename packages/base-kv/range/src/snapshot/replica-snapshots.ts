@@ -88,19 +88,11 @@ export class ReplicaSnapshots {
   }
 
   /**
-   * Whether this replica needs ticks for its outgoing snapshots.
-   * @internal
-   */
-  get isSending(): boolean {
-    return this.outgoing.count > 0 || this.#reportDueMs !== null
-  }
-
-  /**
    * The lowest index of a snapshot that is being sent, here or as reported to this leader. The log after it must be kept.
    * @internal
    */
   get pulledIndex(): LogIndex | null {
-    return this.#remote.oldest('oldestIndex', this.outgoing.oldestIndex)
+    return this.#remote.oldest('oldestIndex', this.outgoing.oldestIndex, this.#context.nowMs())
   }
 
   /**
@@ -108,7 +100,7 @@ export class ReplicaSnapshots {
    * @internal
    */
   get sentIndex(): LogIndex | null {
-    return this.#remote.oldest('oldestSentIndex', this.outgoing.oldestSentIndex)
+    return this.#remote.oldest('oldestSentIndex', this.outgoing.oldestSentIndex, this.#context.nowMs())
   }
 
   /** @internal */
@@ -129,7 +121,7 @@ export class ReplicaSnapshots {
 
   /** @internal */
   onAdvice(from: StoreId, advice: SendAdvice): void {
-    if (from === this.#context.leader && this.isSending) this.#advice = advice
+    if (from === this.#context.leader && this.#reportDueMs !== null) this.#advice = advice
   }
 
   /** Whether a snapshot is being received or installed. */
@@ -150,7 +142,6 @@ export class ReplicaSnapshots {
     if (this.outgoing.count > 0)
       this.outgoing.expire(this.#mayBeResumed() ? this.#context.options.compaction.patienceMs : 0)
     if (this.#reportDueMs !== null && nowMs >= this.#reportDueMs) this.#report()
-    this.#remote.expire(nowMs)
     this.incoming.giveUpWhenStalled(nowMs, this.#context.leader)
   }
 
