@@ -34,18 +34,20 @@ interface Setup {
   readonly zones?: Record<string, string>
   /** The node whose replica reports that it is behind with applying its log. */
   readonly applyingLate?: string
+  readonly leaving?: Record<string, string>
   readonly level?: number
   readonly options?: StoreClusterOptions
 }
 
 /** Voters a, b and c, of which a leads, and the empty stores d, e and f. */
 async function start(setup: Setup = {}) {
-  const { cpu = {}, zones = {}, applyingLate, level = featureLevels.delegatedSnapshots, options } = setup
+  const { cpu = {}, zones = {}, leaving = {}, applyingLate, level = featureLevels.delegatedSnapshots, options } = setup
   let cluster: StoreCluster | undefined
   const gossipedStores = () =>
     (cluster?.nodes ?? []).map(({ id, name }) => ({
       id,
       ranges: name === applyingLate ? [{ id: cluster!.nodes[0]!.range.id, applyLagMs: 5_000 }] : [],
+      leaving: leaving[name] ?? 'no',
       attributes: { zone: zones[name] ?? 'one' },
       statistics: { 'cpu.usage': cpu[name] ?? 0.5 },
     }))
@@ -89,6 +91,8 @@ describe('the source', () => {
     ['among equals, one in the zone of the receiver', { cpu: { c: 0.55 }, zones: { c: 'two', d: 'two' } }, 'c>d'],
     ['the leader, if only it is in that zone', { zones: { a: 'two', d: 'two' } }, 'a>d'],
     ['not a busy replica in that zone', { cpu: { a: 0.9, c: 0.9 }, zones: { c: 'two', d: 'two' } }, 'b>d'],
+    ['not a drained node', { cpu: { a: 0.9, c: 0.1 }, leaving: { c: 'pauses' } }, 'b>d'],
+    ['a decommissioned node', { cpu: { a: 0.9, c: 0.1 }, leaving: { c: 'forGood' } }, 'c>d'],
     ['the leader below feature level 5', { cpu: { a: 0.9 }, level: 4 }, 'a>d'],
   ])('is %s', async (_what, setup, expected) => {
     const { copies, moveTo } = await start(setup)

@@ -31,14 +31,15 @@ export class SnapshotSources {
       const hasSlowLink = store.slowLinks?.includes(receiver) || to.slowLinks?.includes(member.store)
       return {
         member,
-        isSlow: impairment !== undefined || hasSlowLink === true,
+        // A drained node is about to stop, and the copy would then start again.
+        isUnfit: impairment !== undefined || hasSlowLink === true || store.leaving === 'pauses',
         // No commit waits for a replica that is joining, and its node is busy only because it has just caught up.
         cpu: isJoining ? 0 : (store.statistics?.['cpu.usage'] ?? 0),
         isNear: store.attributes?.zone === to.attributes?.zone,
         isJoining,
       }
     })
-    const cpuMin = Math.min(...usable.flatMap(({ isSlow, cpu }) => (isSlow ? [] : cpu)))
+    const cpuMin = Math.min(...usable.flatMap(({ isUnfit, cpu }) => (isUnfit ? [] : cpu)))
     const excessCpu = (cpu: number): number => (cpu - cpuMin < EQUAL_CPU ? 0 : cpu)
     // Equal followers take turns in a ring that ends with the leader, so the leaders of several ranges choose different ones.
     const ring = usable.map(({ member }) => member.store).sort()
@@ -46,7 +47,7 @@ export class SnapshotSources {
     return usable
       .sort(
         (a, b) =>
-          Number(a.isSlow) - Number(b.isSlow) ||
+          Number(a.isUnfit) - Number(b.isUnfit) ||
           excessCpu(a.cpu) - excessCpu(b.cpu) ||
           Number(b.isNear) - Number(a.isNear) ||
           Number(b.isJoining) - Number(a.isJoining) ||
