@@ -199,7 +199,7 @@ describe('merges', () => {
     const merges = (stores: number, set = {}) => {
       const model = new ModelCluster(stores)
       model.addRanges(2, () => [1, 2, 3])
-      for (const range of model.ranges) range.level = 2
+      for (const range of model.ranges) Object.assign(range, { level: 2, size: 1_048_576 })
       load(model.range(1), 0, [0, 0, 0, 0, 200])
       return secondsUntilMove(balancer('range-merge', set), model, 700) !== null
     }
