@@ -19,12 +19,14 @@ interface Setup {
   readonly reads?: number
   readonly writes?: number
   readonly mib?: number
+  /** The writes in a log entry, which grow with the requests in flight. */
+  readonly ioDensity?: number
   /** Of the first stores; the others are idle. */
   readonly cpu?: readonly number[]
 }
 
 /** The ranges are on the first three stores, led in rotation. Their load has lasted for hours. */
-function cluster({ stores = 3, ranges = 1, reads = 0, writes = 0, mib = 1, cpu = [] }: Setup) {
+function cluster({ stores = 3, ranges = 1, reads = 0, writes = 0, mib = 1, ioDensity = 128, cpu = [] }: Setup) {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1).slice(0, stores))
   for (const range of model.ranges) {
@@ -33,7 +35,7 @@ function cluster({ stores = 3, ranges = 1, reads = 0, writes = 0, mib = 1, cpu =
       type: 'cost_split',
       thirdKey: bytes(`${range.start || '000000'}a-third`),
     }
-    const hints = [modelReads(reads, 'm'), modelLoad(writes, 'm', { ioDensity: 32 })].filter(({ load }) => load.rate)
+    const hints = [modelReads(reads, 'm'), modelLoad(writes, 'm', { ioDensity })].filter(({ load }) => load.rate)
     const statistics = loadStatistics(constantHistory(reads, writes))
     Object.assign(range, { level: 2, size: mib * MIB, hints: [...hints, byCost], statistics })
   }
@@ -58,6 +60,7 @@ describe('a split', () => {
     ['would cost a saturated leader more than it saves', { ...mix, cpu: saturated }, gainsTooLittle],
     ['needs a node with room', { reads: 5_000, cpu: [1, 0.9, 0.9] }, gainsTooLittle],
     ['hands half of a saturated triple to an idle one', { ...mix, stores: 6, cpu: [1, 1, 1] }, HALF],
+    ['does not with few requests in flight', { ...mix, stores: 6, cpu: saturated, ioDensity: 32 }, gainsTooLittle],
     ['hands a third to each of two idle triples', { writes: 5_000, stores: 9, cpu: saturated }, THIRD],
     ['is not made where moving whole ranges does as well', { writes: 5_000, stores: 6, ranges: 6 }, gainsTooLittle],
     ['is not made on a single node', { reads: 5_000, stores: 1 }, { status: 'ok', rule: 'leaderLoad' }],
@@ -94,7 +97,7 @@ describe('a split', () => {
     const [small, large] = [secondsUntilSplit(1), secondsUntilSplit(60)]
     expect(small).toBeGreaterThan(20)
     expect(small).toBeLessThan(35)
-    expect(large).toBeGreaterThan(2 * small)
+    expect(large).toBeGreaterThan(60)
   })
 
   test('is made at the time that its reason announced', () => {

@@ -190,12 +190,15 @@ describe('what-if', () => {
     expect((await whatIf({ addNodes: 3 }, new Map(), model)).throughput!.reason).toContain('changed or moved')
   })
 
-  test('saturated nodes stay busy, so no splits are projected that pay only with idle time', async () => {
-    const writes = modelLoad(1_500, 'k', { ioDensity: 16 })
+  test.each([
+    ['stay busy, so no splits are projected that pay only with idle time', 128, [2, 'rises']],
+    ['with few requests in flight gain nothing from new nodes', 16, [1, 'stays']],
+  ])('saturated nodes %s', async (_name, ioDensity, expected) => {
+    const writes = modelLoad(1_500, 'k', { ioDensity })
     const model = oneRange({ hints: [writes, { ...writes, type: 'kv_io_query' }] })
     for (const store of model.stores.values()) store.cpu = 0.95
     const { after, throughput } = await whatIf({ addNodes: 3 }, new Map(), model)
-    expect([after.ranges.length, throughput!.trend]).toEqual([2, 'rises'])
+    expect([after.ranges.length, throughput!.trend]).toEqual(expected)
   })
 
   test('the load of a hot key stays in one part of a size split', async () => {

@@ -26,9 +26,9 @@ export const RELIEF_SHARE_MIN = 0.1
  * A store with idle time spends it on more and smaller rounds, which costs clients nothing. Its rounds count as if they had the
  * load that they would reach before it saturates.
  */
-const LOAD_PER_ROUND = { min: 16, max: 512 }
+const LOAD_PER_ROUND = { min: 16, max: 1_024 }
 /** One leader collects larger log entries than several would, so its entries count as no larger than this many units. */
-const WRITES_PER_ROUND_MAX = 64
+const WRITES_PER_ROUND_MAX = 128
 /** From this CPU usage on, a store's rounds count as they are. Splits raise the usage, so merges need the higher threshold. */
 export const CPU_SHORT = { split: 0.6, merge: 0.9 }
 /** Bounds the work of one estimate. The other ranges stay where they are. */
@@ -48,11 +48,14 @@ export interface Assumptions {
   readonly copies: boolean
 }
 
+/** The rounds per second that the present requests need in a placement. */
+type Rounds = (loads: NodeLoads) => number
+
 interface Surroundings {
   readonly loads: NodeLoads
   /** Of the ranges that change. */
   readonly leaders: readonly StoreId[]
-  readonly rounds: number
+  readonly rounds: Rounds
   readonly copies: boolean
   /** The mean cost of the requests on the stores that could share them. */
   readonly meanWork: number
@@ -157,7 +160,7 @@ export class BoundaryRelief {
     const bytes = copiedBytes(b, a.voters)
     if (loadOf(merged) < RELIEF_SHARE_MIN * loads.of(a.leader, 0)) {
       // Ranges this small fit anywhere, so only their own cost matters.
-      const rounds = this.#roundsOf(a.leader, assumed.measure, CPU_SHORT.merge)
+      const rounds = this.#rounds([a.leader], assumed.measure, CPU_SHORT.merge)(loads)
       const loadWith = (next: readonly Piece[]): number =>
         replacing(loads, [a, b], next, () => loads.of(a.leader, rounds))
       return { before: loadWith([a, { ...a, reads: b.reads, writes: b.writes }]), after: loadWith([merged]), bytes }
@@ -169,10 +172,11 @@ export class BoundaryRelief {
 
   /** Of replacing the whole placement with that of another view, whose clients send the same requests. */
   ofPlacement(next: ReliefView): Omit<Relief, 'bytes'> {
-    const rounds = Math.max(0, ...[...this.#stores.keys()].map((id) => this.#roundsOf(id, 'current', CPU_SHORT.split)))
+    const rounds = this.#rounds([...this.#stores.keys()], 'current', CPU_SHORT.split)
     const peakOf = (view: ReliefView): number => {
       const loads = new NodeLoads(view, 'current')
-      return Math.max(0, ...view.landscape.stores.map(({ id }) => loads.of(id, rounds)))
+      const needed = rounds(loads)
+      return Math.max(0, ...view.landscape.stores.map(({ id }) => loads.of(id, needed)))
     }
     return { before: peakOf(this.#view), after: peakOf(next) }
   }
@@ -185,7 +189,7 @@ export class BoundaryRelief {
   ): (pieces: readonly Piece[]) => Placed {
     const loads = this.#at(measure)
     const leaders = [...new Set(old.map(({ leader }) => leader))]
-    const rounds = Math.max(...leaders.map((id) => this.#roundsOf(id, measure, CPU_SHORT[kind])))
+    const rounds = this.#rounds(leaders, measure, CPU_SHORT[kind])
     const meanWork = this.meanWork(
       leaders,
       old.flatMap(({ voters }) => voters),
@@ -200,7 +204,10 @@ export class BoundaryRelief {
       replacing(loads, [...old, ...others], [], () => this.#place([...pieces, ...others], surroundings))
   }
 
-  /** Places the busiest piece first, each where it leaves the lowest load. Leaves `loads` unchanged. */
+  /**
+   * Places the busiest piece first, each where its requests leave the lowest load. The balancers that move ranges do not count rounds,
+   * so they would not make a placement that only saves some. Leaves `loads` unchanged.
+   */
   #place(pieces: readonly Piece[], { loads, leaders, rounds, meanWork, copies }: Surroundings): Placed {
     const concerned = new Set(leaders)
     const placed: Piece[] = []
@@ -212,7 +219,7 @@ export class BoundaryRelief {
         ...voters.filter((id) => !piece.voters.includes(id)),
       ]
       const peakWith = (option: Piece): number =>
-        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, rounds))))
+        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, 0))))
       const target = (copies ? this.#otherVoters(piece, loads, placed) : []).find((voters) =>
         narrowsGap(piece, voters, loads, sorted.slice(at)),
       )
@@ -229,8 +236,9 @@ export class BoundaryRelief {
       loads.add(best)
       placed.push(best)
     }
+    const needed = rounds(loads)
     // Room below the mean will be taken by the work of other stores.
-    const peak = Math.max(...[...concerned].map((id) => loads.of(id, rounds) + Math.max(0, meanWork - loads.of(id, 0))))
+    const peak = Math.max(...[...concerned].map((id) => loads.of(id, needed) + Math.max(0, meanWork - loads.of(id, 0))))
     for (const piece of placed) loads.add(piece, -1)
     return { peak, bytes }
   }
@@ -281,15 +289,28 @@ export class BoundaryRelief {
     return stores.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= cpuShort)
   }
 
-  /** Rounds per second at this measure of load. Each round writes one log entry of the store's busiest range. */
-  #roundsOf(id: StoreId, measure: LoadMeasure, cpuShort: number): number {
-    const { ranges } = this.#stores.get(id) as StoreDescriptor
-    const load = sumOf(this.#at(measure).heldBy(id))
+  /** Whether the rounds of a store count as they are measured. */
+  paysForRounds(id: StoreId, measure: LoadMeasure, cpuShort: number): boolean {
     // A new leader's usage is not measured yet, but its predecessor's still is.
     const voters = this.#at(measure)
       .heldBy(id)
       .flatMap((piece) => piece.voters)
-    if (!this.#isShort(voters, cpuShort)) return load / LOAD_PER_ROUND.max
+    return this.#isShort(voters, cpuShort)
+  }
+
+  /** Of the store that has the most. The clients of saturated stores have no more requests to send, so further leaders add rounds. */
+  #rounds(stores: readonly StoreId[], measure: LoadMeasure, cpuShort: number): Rounds {
+    const rounds = Math.max(0, ...stores.map((id) => this.#roundsOf(id, measure, cpuShort)))
+    if (!stores.some((id) => this.paysForRounds(id, measure, cpuShort))) return () => rounds
+    const withOneLeader = rounds / this.#at(measure).spreadFactor()
+    return (loads) => withOneLeader * loads.spreadFactor()
+  }
+
+  /** Rounds per second at this measure of load. Each round writes one log entry of the store's busiest range. */
+  #roundsOf(id: StoreId, measure: LoadMeasure, cpuShort: number): number {
+    const { ranges } = this.#stores.get(id) as StoreDescriptor
+    const load = sumOf(this.#at(measure).heldBy(id))
+    if (!this.paysForRounds(id, measure, cpuShort)) return load / LOAD_PER_ROUND.max
     let entries = 0
     for (const range of ranges) {
       const writes = rangeUsage(this.#view.landscape)

@@ -20,6 +20,7 @@ import {
 import {
   BoundaryRelief,
   CPU_FULL,
+  CPU_SHORT,
   type Relief,
   RELIEF_SHARE_MIN,
   reliefFigures,
@@ -171,7 +172,7 @@ export class LoadSplits {
   }
 
   #weigh(
-    { range }: RouteEntry,
+    { store, range }: RouteEntry,
     usage: RangeUsage,
     { splitKey, thirdKey }: SplitHint,
     reliefMin: number,
@@ -186,8 +187,9 @@ export class LoadSplits {
       reliefOf(this.#relief.ofSplits(usage, [parts], { measure, copies })[0] as Relief)
     const effect = `${servedText(usage)}, and splitting it in ${parts} ${reliefText(plan)}`
     const figures = { parts, ...reliefFigures(plan) }
-    // Where rounds cost more than requests, their estimate is the larger error.
-    const limit = Math.max(reliefMin, Math.round((RELIEF_SHARE_MIN / 2) * plan.before))
+    // The estimate of the rounds has an error too. It matters less while they cost only idle time.
+    const share = RELIEF_SHARE_MIN / (this.#relief.paysForRounds(store.id, 'sustained', CPU_SHORT.split) ? 1 : 2)
+    const limit = Math.max(reliefMin, Math.round(share * plan.before))
     const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit, figures }
     const { transfers, copies: hasNoCopies } = this.#view.disabledMoves ?? {}
     if (transfers && hasNoCopies)

@@ -12,8 +12,13 @@ import { speedWeights } from '../placement/store-weights.ts'
 
 /** A follower's part of the leader's cost of a write. */
 const FOLLOWER_SHARE = 0.75
-const RANGE_COST_PER_ROUND = 8
-const LINK_COST_PER_ROUND = 19
+const RANGE_COST_PER_ROUND = 16
+const LINK_COST_PER_ROUND = 38
+/**
+ * The requests in flight gather at the leader that is slowest at the moment, so the others run smaller rounds. The same rate needs
+ * this share more rounds if each request goes to another leader.
+ */
+const SPREAD_ROUNDS_SHARE = 0.5
 /** A range or link with less than this share of the busiest store's load misses rounds in proportion. */
 const BUSY_SHARE = 1 / 256
 
@@ -33,6 +38,8 @@ interface Load {
   work: number
   /** The load as `replica-count` weighs it, wherever the leaders are. */
   held: number
+  /** The load of the pieces that this store leads. */
+  led: number
   ranges: number
   links: number
   /** The load that this store leads and each other one follows. */
@@ -62,6 +69,7 @@ export class NodeLoads {
       const held = nodeWorkOf(nodes?.get(host), 'replica', measure)
       this.#loads.set(id, {
         held,
+        led: 0,
         speed: (speeds?.get(id) ?? 1) / fastest,
         work,
         ranges: 0,
@@ -105,11 +113,23 @@ export class NodeLoads {
     return (load.work + rounds * (RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links)) / load.speed
   }
 
+  /** The rounds that saturated stores need with the present leaders, as a multiple of those with one leader. */
+  spreadFactor(): number {
+    let sum = 0
+    let squares = 0
+    for (const { led } of this.#loads.values()) {
+      sum += led
+      squares += led ** 2
+    }
+    return sum < 1 ? 1 : 1 + SPREAD_ROUNDS_SHARE * (1 - squares / sum ** 2)
+  }
+
   /** @param sign -1 to remove the piece */
   add(piece: Piece, sign = 1): void {
     const leader = this.#loads.get(piece.leader)
     if (leader === undefined) return
     const total = loadOf(piece)
+    leader.led += sign * total
     for (const members of [piece.voters, piece.learners]) {
       for (const id of members) {
         const load = this.#loads.get(id)
