@@ -16,6 +16,8 @@ import {
 
 /** From the election of the new leader. The connection timers would take about 1,300 ms. */
 const FOLLOWS_WITHIN_MS = 400
+/** After a late election, the client's pause between route queries is a fifth of its wait, and a retry takes up to 250 ms. */
+const followsWithinMs = (waitedMs: number): number => Math.max(FOLLOWS_WITHIN_MS, waitedMs / 5 + 250)
 
 interface Site {
   readonly c: NodeCluster
@@ -89,9 +91,9 @@ test.each(Object.keys(faults).flatMap((fault) => Object.keys(calls).map((call) =
     const [call, value] = calls[name]!
     await http(site, 'GET', '/kv/x')
     faults[fault]!(site)
-    const elected = electedMs(site)
+    const [faultMs, elected] = [performance.now(), electedMs(site)]
     await call(site)
-    expect(performance.now() - (await elected)).toBeLessThan(FOLLOWS_WITHIN_MS)
+    expect(performance.now() - (await elected)).toBeLessThan(followsWithinMs((await elected) - faultMs))
     expect(await site.client.getText('x')).toBe(value)
   },
 )
