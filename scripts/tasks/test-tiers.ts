@@ -68,7 +68,7 @@ export const slowUnitFiles: readonly string[] = [
   ...filesIn('packages/testing/sim/test', ['balance-reasons']),
   ...filesIn('packages/base-kv/client/test', ['failures']),
   ...filesIn('packages/base-kv/storage/test', ['consumed-tables', 'log-renewal', 'power-cut']),
-  ...filesIn('packages/base-kv/store/test', ['log-retention']),
+  ...filesIn('packages/base-kv/store/test', ['delegated-snapshots', 'log-retention']),
   ...filesIn('packages/services/dist-worker/test', ['routes', 'spread']),
   ...filesIn('packages/services/kv-store/test', [
     'coordination',
