@@ -36,7 +36,8 @@ export function showHealth(
       ? 'a recovery has declared it lost, so stop it and empty its data directory'
       : asTyped(`\`base-kv node undrain ${name}\` returns it to service`)
     const undo = isIdle ? `; ${step}` : ''
-    lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${replicas} replicas, ${leaders} leaders)${undo}`))
+    const held = `${replicas} replica${replicas === 1 ? '' : 's'}, ${leaders} leader${leaders === 1 ? '' : 's'}`
+    lines.push(labelled('  info: ', `node ${name} is ${lifecycle} (${held})${undo}`))
   }
   for (const { service, range, node, copiedBytes, totalBytes, bytesPerSecond, leftMs } of copies.slice(0, SHOWN_MAX)) {
     const amount = formatSize(copiedBytes) + (totalBytes === null ? '' : ` of ${formatSize(totalBytes)}`)
