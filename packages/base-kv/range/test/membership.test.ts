@@ -10,7 +10,7 @@ const [A, B, C] = [1, 2, 3].map((n) => storeId(`00000000-0000-4000-8000-00000000
 const parts = {
   merge: { underWay: false },
   waiters: { next: async () => {} },
-  snapshots: { outgoing: { progress: { begun: 0, atMs: 0 } } },
+  snapshots: { sendProgress: { begun: 0, atMs: 0 } },
 } as never
 
 const config = initialConfig([A, B])

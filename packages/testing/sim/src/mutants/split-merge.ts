@@ -38,8 +38,8 @@ export const splitMergeMutants: readonly Mutant[] = [
       {
         package: 'range',
         file: 'apply/state-machine.ts',
-        find: 'prepareAbsorb(this.#mergee(right).records())',
-        replace: 'prepareAbsorb([])',
+        find: 'prepareAbsorb(this.#mergee(right).records(),',
+        replace: 'prepareAbsorb([],',
       },
     ],
     seed: 123,
