@@ -52,6 +52,8 @@ export async function startOurs(children: Children, clone: string, options: Ours
   // The command becomes the node and keeps its PID, as when a user starts it.
   const cli = join(clone, 'bin/base-kv.mjs')
   if (!existsSync(cli)) throw new KvError('BadConfig', `${cli} is not there`, { hint: 'run from a clone of base-kv' })
+  // The first command after a change compiles the sources, which must not happen under a node's memory limit.
+  await children.run('base-kv', process.execPath, [cli, '--version'])
   const version = versionOf(clone)
   const count = running + spare
   const ports = await freePorts(2 * count)
