@@ -42,6 +42,11 @@ export class Tools {
     return check
   }
 
+  async acceptSize(): Promise<void> {
+    const answer = await this.#rig.ask((admin) => admin.lifecycle().acceptSize())
+    this.#rig.world.trace.add('accept-size', answer instanceof KvError ? answer.message : 'accepted')
+  }
+
   /** Does not wait for the result. */
   beginMove(rangeId: string, voters: readonly Machine[]): void {
     const { guest, world } = this.#rig
