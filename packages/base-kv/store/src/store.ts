@@ -2,7 +2,16 @@
  * The replicas of one service on one node. The store routes peers' messages to them and schedules their Ready cycles so
  * that they share log syncs. Its parts (store-parts.ts) share a `StoreContext`; replicas call them through `RangeHost`.
  */
-import { assert, KvError, rangeId, type RangeId, sameBytes, shortRangeId, type StoreId } from '@base-kv/base/internal'
+import {
+  assert,
+  KvError,
+  rangeId,
+  type RangeId,
+  sameBytes,
+  shortRangeId,
+  sleep,
+  type StoreId,
+} from '@base-kv/base/internal'
 import { HybridClock, hlcToBigint } from '@base-kv/hlc/internal'
 import type {
   Leaving,
@@ -42,6 +51,7 @@ import { dispatchPeerMessage, type PeerHandlers } from './transport/peer-message
 import { StoreBackup } from './snapshot/store-backup.ts'
 
 const PROBE_MS_MAX = 10_000
+const HAND_OVER_POLL_MS = 5
 
 export class Store {
   readonly id: StoreId
@@ -445,9 +455,9 @@ export class Store {
     return this.#parts.successors.of(range, false)[0] ?? []
   }
 
-  /** Transfers all leaderships away. Resolves when none is left, or after `timeoutMs`. */
+  /** Transfers all leaderships away. Resolves when each has a successor and its writes are answered, or after `timeoutMs`. */
   async handOver(timeoutMs: number): Promise<void> {
-    const { clock } = this.#context.deps
+    const { clock, timers } = this.#context.deps
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const handOver = async (range: Range): Promise<void> => {
       while (range.isLeader && clock.monotonicMs() < deadlineMs) {
@@ -455,8 +465,11 @@ export class Store {
         // A rejection means that the replica was closed, which also ends the loop.
         await range.admin.nextCycle().catch(() => {})
       }
+      // Until there is a successor, peers forward writes to this store, and it cannot tell whether its own were committed.
+      const isOpen = (): boolean => range.driver.leader === null || range.driver.unanswered.bytes > 0
+      while (!range.isLeader && isOpen() && clock.monotonicMs() < deadlineMs) await sleep(timers, HAND_OVER_POLL_MS)
     }
-    await Promise.all([...this.#context.ranges.values()].map(handOver))
+    await Promise.all([...this.#context.ranges.values()].filter(({ isLeader }) => isLeader).map(handOver))
   }
 
   async close(): Promise<void> {
