@@ -37,7 +37,7 @@ export class SenderChoice {
     this.#hasFailedOnce = true
   }
 
-  /** A source's copy would have to start again. Its fault may be permanent, so the leader sends the next one. */
+  /** A source has sent no data for long, or its copy would have to start again. Its fault may be permanent, so the leader sends the next one. */
   abandoned(): void {
     this.#failingSinceMs = Number.NEGATIVE_INFINITY
   }

@@ -166,6 +166,7 @@ export class SnapshotIn {
         : [sender.progressMs, FORMER_LEADER_STALLED_MS]
     if (nowMs - sinceMs < limitMs) return
     this.#hasStalled = true
+    if (limitMs === FORMER_LEADER_STALLED_MS && this.#pull?.isDelegated) this.#choice.abandoned()
     this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
   }
 
