@@ -90,10 +90,12 @@ test.each([
   const added = await c.add().start()
   using _ = state === 'has a hung disk' ? sick.disk.hold('data') : null
   if (state === 'is down') sick.crash()
-  await c.client.put('key', 'value')
+  for (const key of 'abcdef') await c.client.put(key, Buffer.alloc(1_000_000))
   await sleep(10_000)
+  added.machine.snapshotPartMs = 200
   using take = jest.spyOn(SnapshotPace.prototype, 'take')
   await changeReplicas(c, [leader, other, added])
-  expect(new Set(take.mock.contexts).size).toBe(2)
-  expect(new Set(take.mock.calls.map((call) => call[1]))).toEqual(new Set([isUrgent]))
+  // A follower sends its first chunks before the leader has told it whether they are urgent.
+  const latest = new Map(take.mock.calls.map((call, at) => [take.mock.contexts[at], call[1]]))
+  expect([...latest.values()]).toEqual([isUrgent, isUrgent])
 })

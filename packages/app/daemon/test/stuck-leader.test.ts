@@ -176,8 +176,10 @@ test('a slow snapshot that is arriving continues after its sender has stopped le
   await until(
     'it is installed',
     () => receiver.storage.data.range(id).get('user', Buffer.from('d')) !== undefined,
-    35_000,
+    45_000,
   )
+  // The follower that was asked first has sent no data in time.
+  expect(receiver.store.counters.snapshotsFailed).toBe(1)
 })
 
 test('a hung leader does not wait for a hung voter before it gives way', async () => {
