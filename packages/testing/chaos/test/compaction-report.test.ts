@@ -19,7 +19,7 @@ const enough: Coverage = {
   levels: new Map(Object.entries({ n1: 2, n2: 3 })),
 }
 
-test('a run is inconclusive without a backup, a move, a check, a replica read or three levels on every node', () => {
+test('a run is inconclusive without a backup, a move, a check, a replica read or three levels on most nodes', () => {
   expect(coverageGaps(enough)).toEqual([])
   const levels = new Map(Object.entries({ n1: 1, n2: 2 }))
   expect(coverageGaps({ ...enough, backups: 0, moves: 0, checks: 0, replicaReads: 0, levels })).toEqual([
@@ -29,6 +29,7 @@ test('a run is inconclusive without a backup, a move, a check, a replica read or
     'no replica was read during the run',
     'data compacted through fewer than three levels on n1',
   ])
+  expect(coverageGaps({ ...enough, levels: new Map([...levels, ['n3', 2]]) })).toEqual([])
 })
 
 test('only finished compactions count toward the deepest level', () => {

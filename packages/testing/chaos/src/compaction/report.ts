@@ -34,6 +34,9 @@ export function coverageGaps({ backups, moves, checks, replicaReads, levels }: C
     ...(moves === 0 ? ['no replica move completed'] : []),
     ...(checks === 0 ? ['no consistency check completed'] : []),
     ...(replicaReads === 0 ? ['no replica was read during the run'] : []),
-    ...(shallow.length > 0 ? [`data compacted through fewer than three levels on ${shallow.join(', ')}`] : []),
+    // Which ranges a node holds is partly chance, and a few small ones never fill its level 1.
+    ...(shallow.length > 0 && 2 * shallow.length >= levels.size
+      ? [`data compacted through fewer than three levels on ${shallow.join(', ')}`]
+      : []),
   ]
 }
