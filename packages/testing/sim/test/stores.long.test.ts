@@ -21,10 +21,10 @@ test('store seeds 1 to 20 violate no invariant', async () => {
 }, 300_000)
 
 test('snapshots from followers and learners violate no invariant, whatever happens meanwhile', async () => {
-  // Every eighth seed from 130 on has slow snapshots. A merge falls into few of them.
-  const seeds = [218, 250, 346, 418, 474]
   const met = new Set<string>()
-  for (const seed of seeds) {
+  const missing = () => delegatedCopySituations.filter((name) => !met.has(name))
+  // Every eighth seed from 130 on has slow snapshots. A merge falls into few of them.
+  for (let seed = 130; seed < 1_700 && missing().length > 0; seed += 8) {
     const { out } = await sim('--stores', '--seeds', '1', '--from', String(seed), '--json')
     const sums = JSON.parse(out) as {
       readonly coverage: Record<string, number>
@@ -33,8 +33,8 @@ test('snapshots from followers and learners violate no invariant, whatever happe
     expect(sums.violations).toEqual([])
     for (const [name, count] of Object.entries(sums.coverage)) if (count > 0) met.add(name)
   }
-  expect(delegatedCopySituations.filter((name) => !met.has(name))).toEqual([])
-}, 300_000)
+  expect(missing()).toEqual([])
+}, 900_000)
 
 test('the replica check reports no false divergence under any fault', async () => {
   const { out } = await sim('--stores', '--seeds', '4', '--from', '1000001', '--json')
