@@ -460,11 +460,13 @@ export class Store {
     const { clock, timers } = this.#context.deps
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const handOver = async (range: Range): Promise<void> => {
+      const { term } = range.driver
       while (range.isLeader && clock.monotonicMs() < deadlineMs) {
         if (!range.admin.handOver() && !range.describe().progress.some((peer) => peer.store !== this.id)) break
         // A rejection means that the replica was closed, which also ends the loop.
         await range.admin.nextCycle().catch(() => {})
       }
+      if (range.driver.term === term) return
       // Until there is a successor, peers forward writes to this store, and it cannot tell whether its own were committed.
       const isOpen = (): boolean => range.driver.leader === null || range.driver.unanswered.bytes > 0
       while (!range.isLeader && isOpen() && clock.monotonicMs() < deadlineMs) await sleep(timers, HAND_OVER_POLL_MS)
