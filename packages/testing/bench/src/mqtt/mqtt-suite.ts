@@ -87,12 +87,12 @@ export async function runMqttBench(options: BenchOptions, deps: BenchDeps): Prom
     ...(reconnect && { reconnect }),
   }
   if (cases.length === mqttCases.length || !existsSync(options.output)) return results
-  // The other cases keep their results, and the description of the machine stays that of the first table.
-  const before = JSON.parse(readFileSync(options.output, 'utf8')) as MqttResults
+  // The other cases keep their results, and the version and the machine stay those of the first table.
+  const { version, ...before } = JSON.parse(readFileSync(options.output, 'utf8')) as MqttResults & { version: string }
   return {
     ...before,
     ...results,
-    ...(!traffic && { startedAt: before.startedAt, machine: before.machine, seconds: before.seconds }),
+    ...(!traffic && { version, startedAt: before.startedAt, machine: before.machine, seconds: before.seconds }),
   }
 }
 
