@@ -115,7 +115,7 @@ async function measure(
     }
     case 'soak': {
       const results = await runSoak(options, deps)
-      return [results, soakReport(results), results.verdict.passed]
+      return results && [results, soakReport(results), results.verdict.passed]
     }
     case 'gossip':
       return pair(await runGossipBench(options, deps), gossipReport)

@@ -7,7 +7,6 @@ import {
   defaultSuites,
   defaultWorkloads,
   diskTarget,
-  SHARDED_RANGES,
   type SuiteName,
   suiteNames,
   WARM_UP_SECONDS,
@@ -37,7 +36,7 @@ export interface BenchOptions {
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
-  /** Of the suites `elastic` and `disk`: the size of the data. */
+  /** Of the suites `elastic`, `disk` and `soak`: the size of the data. */
   readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
@@ -45,7 +44,7 @@ export interface BenchOptions {
   readonly oneRange?: true
   /** Of the suite `growth`: measures the fill curve instead. */
   readonly fill?: { readonly gigabytes: number; readonly nodes: number }
-  /** Of the suite `disk`: the nodes of each system, and the memory limit of each node. */
+  /** Of the suite `disk`: the nodes of each system, and the memory limit of each node. The soak reads only the limit. */
   readonly disk?: { readonly nodes: number; readonly limitMib: number }
   /** `--two-ranges` was given. The suites read `rangeCounts`. */
   readonly twoRanges?: true
@@ -62,7 +61,9 @@ export interface BenchOptions {
 }
 
 const SHARDING_RANGE_COUNTS = '1,4,32,256'
-const COMPARED_RANGE_COUNTS = `1,${SHARDED_RANGES}`
+/** A cluster has three to six ranges up to about 50 GB. */
+const COMPARED_RANGES = 4
+const COMPARED_RANGE_COUNTS = `1,${COMPARED_RANGES}`
 const RANGE_COUNT_MAX = 1_024
 const DEFAULT_SECONDS: Partial<Record<SuiteName, string>> = {
   // The period of a node's size scans, so that every round includes one.
@@ -97,7 +98,7 @@ type MqttCase = (typeof mqttCases)[number]
 
 export const help = `npm run bench -- [options]
 
-Runs the same workloads on base-kv with one range, base-kv with ${SHARDED_RANGES} ranges and etcd, alternately. Each has three nodes
+Runs the same workloads on base-kv with one range, base-kv with ${COMPARED_RANGES} ranges and etcd, alternately. Each has three nodes
 on this machine, with fsync on. Prints the results and writes them to bench/latest.json.
 
   --suite NAME     ${suiteNames.join(', ')}; may be given several times
@@ -122,8 +123,9 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
-  --megabytes N    of data in --suite elastic (default 400; at least 13) or --suite disk (default ${diskTarget.dataFactor} times the memory limit)
-  --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min})
+  --megabytes N    of data in --suite elastic (default 400; at least 13) or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
+  --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min});
+                   adds large data, a slow subscriber and replaced nodes to --suite soak (writes bench/soak-large.json)
   --nodes N        of --fill and --suite disk (default 1; 1 to 3; with more, --suite disk writes bench/disk-N.json),
                    or that --suite elastic grows to (default 6; others write bench/elastic-N.json)
   --ranges N       idle ranges of --suite ranges (default 1000)
@@ -166,8 +168,8 @@ const SUITE_FLAGS = [
   ['case', 'mqtt'],
   ['sessions', 'mqtt'],
   ['fill', 'growth'],
-  ['megabytes', 'elastic', 'disk'],
-  ['memory-limit', 'disk'],
+  ['megabytes', 'elastic', 'disk', 'soak'],
+  ['memory-limit', 'disk', 'soak'],
   ['nodes', 'growth', 'elastic', 'disk'],
   ['cap-process', 'scale', 'elastic'],
   ['cpu-cap', 'scale', 'elastic'],
@@ -207,7 +209,10 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     throw usage('in --suite growth, --nodes and --baseline need --fill')
   const growthFile = fill ? `growth-fill-${fill.nodes}` : oneRange && 'growth-one-range'
   const grownNodes = alone === 'elastic' && values.nodes !== undefined && wholeNumber('--nodes', values.nodes, 24, 4)
-  const disk = alone === 'disk' && {
+  const isLargeSoak = alone === 'soak' && values['memory-limit'] !== undefined
+  if (alone === 'soak' && !isLargeSoak && values.megabytes !== undefined)
+    throw usage('in --suite soak, --megabytes needs --memory-limit')
+  const disk = (alone === 'disk' || isLargeSoak) && {
     nodes: wholeNumber('--nodes', values.nodes ?? '1', 3),
     limitMib: wholeNumber(
       '--memory-limit',
@@ -218,7 +223,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   }
   const duration = alone === 'soak' ? SOAK_SECONDS_ALLOWED : { min: 1, max: 3_600 }
   const capsProcess = values['cap-process']
-  const name = growthFile || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
+  const name = growthFile || (isLargeSoak && 'soak-large') || (ownFile(suites) ?? (twoRanges ? 'two-ranges' : 'latest'))
   const file = [name, grownNodes !== 6 && grownNodes, disk && disk.nodes > 1 && disk.nodes, capsProcess && 'process']
     .filter(Boolean)
     .join('-')

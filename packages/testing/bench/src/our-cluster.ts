@@ -23,8 +23,8 @@ export interface OurSystem extends System {
   /** `host:port` of the admin API of the node that leads. */
   leaderAdmin(): Promise<string>
   startAgain(): OurSystem
-  /** Starts the spare nodes, which then join. */
-  startSpare(): readonly Child[]
+  /** Starts that many of the remaining spare nodes, by default all. They then join. */
+  startSpare(count?: number): readonly Child[]
 }
 
 export interface OursOptions {
@@ -80,12 +80,13 @@ export async function startOurs(children: Children, clone: string, options: Ours
       folder,
       environment,
     )
+  const spares = names.slice(running)
   const start = (): OurSystem => ({
     ...connect(names.slice(0, running).map(startNode), addresses, admins.slice(0, running)),
     version,
     clone,
     startAgain: start,
-    startSpare: () => names.slice(running).map(startNode),
+    startSpare: (wanted = spare) => spares.splice(0, wanted).map(startNode),
   })
   const system = start()
   await until('a leader of base-kv', START_WITHIN_MS, async () => {

@@ -58,7 +58,7 @@ test('the serial client waits for each answer, and goes on after a failed put', 
   }
 })
 
-test('the suite measures etcd, one range and 32 ranges', () => {
-  const expected = { sides: ['ours', 'etcd'], rangeCounts: [1, 32], output: 'bench/failover.json' }
+test('the suite measures etcd, one range and four ranges', () => {
+  const expected = { sides: ['ours', 'etcd'], rangeCounts: [1, 4], output: 'bench/failover.json' }
   expect(parseOptions(['--suite', 'failover'])).toMatchObject(expected)
 })

@@ -3,7 +3,17 @@ import type { Sample } from '../src/soak/sample.ts'
 import { judge, type Observations } from '../src/soak/verdict.ts'
 
 type Series = (minute: number) => number
-const STEADY = { live: 2, memory: 300, killedMemory: 300, brokerMemory: 100, files: 110, disk: 200, p50: 10, p99: 50 }
+const STEADY = {
+  live: 2,
+  memory: 300,
+  killedMemory: 300,
+  brokerMemory: 100,
+  files: 110,
+  disk: 200,
+  p50: 10,
+  p99: 50,
+  slowest: 900,
+}
 type Shapes = Partial<Record<keyof typeof STEADY, Series>>
 
 /** A run in which each given series is added to its steady value. Sizes are in MB. */
@@ -19,10 +29,10 @@ function runWith(shapes: Shapes, minutes = 120): Observations {
         n2: { memoryBytes: 1e6 * at('killedMemory'), openFiles: 0, diskBytes: 1e6 * at('disk') },
         broker: { memoryBytes: 1e6 * at('brokerMemory'), openFiles: 0, diskBytes: null },
       },
-      workloads: { keys: { steps: 1, errors: 0, p50Ms: at('p50'), p99Ms: at('p99') } },
+      workloads: { keys: { steps: 1, errors: 0, p50Ms: at('p50'), p99Ms: at('p99'), slowestMs: at('slowest') } },
     }
   })
-  return { seconds: 60 * minutes, samples, kills: [{ second: 180, name: 'n2' }], failures: [] }
+  return { seconds: 60 * minutes, samples, kills: [{ second: 180, name: 'n2' }], replacements: [], failures: [] }
 }
 
 const sawtooth: Series = (minute) => 9 * (minute % 7)
@@ -50,6 +60,7 @@ test.each<[string, Shapes]>([
   ['n2 lowest disk use, MB', { disk: (minute) => sawtooth(minute) + minute }],
   ['keys p50, ms', { p50: (minute) => minute / 3 }],
   ['keys p99, ms', { p99: (minute) => 2 * minute }],
+  ['slowest step, ms', { slowest: (minute) => (minute % 3 === 0 ? 50 * minute : 0) }],
   ['live data, MB', { live: (minute) => minute / 100 }],
 ])('a soak fails if "%s" keeps growing', (name, shapes) => {
   expect(judge(runWith(shapes))).toEqual({
@@ -62,6 +73,16 @@ test('a series that was not measured does not pass', () => {
   const run = runWith({})
   const samples = run.samples.map((sample) => (sample.second < 5_000 ? sample : { ...sample, liveBytes: null }))
   expect(judge({ ...run, samples })).toEqual({ passed: false, line: expect.stringContaining('not measured') })
+})
+
+test('a node that left is not judged', () => {
+  const run = runWith({})
+  const samples = run.samples.map(({ processes: { n1, ...others }, ...sample }) => ({
+    ...sample,
+    processes: sample.second < 300 ? { n1: n1!, ...others } : others,
+  }))
+  expect(judge({ ...run, samples }).passed).toBe(false)
+  expect(judge({ ...run, samples, replacements: [{ second: 200, name: 'n1', tookSeconds: 100 }] }).passed).toBe(true)
 })
 
 test('a short soak does not judge growth, but still fails for a loss', () => {

@@ -21,7 +21,7 @@ test('errors are counted, and a workload finishes only after a successful step',
   await until('the end', () => runner.isFinished)
   expect(runner.failure()).toBeNull()
   expect(runner.takeProgress()).toMatchObject({ steps: 1, errors: 2 })
-  expect(runner.takeProgress()).toEqual({ steps: 0, errors: 0, p50Ms: null, p99Ms: null })
+  expect(runner.takeProgress()).toEqual({ steps: 0, errors: 0, p50Ms: null, p99Ms: null, slowestMs: 0 })
 })
 
 test('a concurrent error does not hide a broken guarantee', async () => {

@@ -6,14 +6,14 @@ import { type IClientOptions, MqttClient } from 'mqtt'
 import type { BrokerPorts } from '../mqtt/mqtt-load.ts'
 import { finishAll, type Workload } from './workload.ts'
 
-const PAYLOAD_BYTES = 4_000
+export const PAYLOAD_BYTES = 4_000
 /** With a new topic for each message, a node's cache of matched topics would still be filling after two hours. */
 const TOPICS = 1_000
 const RETAINED_TOPICS = 20
 const DELIVERY_MS = 45_000
 
 /** The client reconnects, and then repeats its unacknowledged messages. It relies on its session for subscriptions. */
-function open(port: number, options: IClientOptions): MqttClient {
+export function openMqtt(port: number, options: IClientOptions): MqttClient {
   const stream = () => dial({ host: '127.0.0.1', port, noDelay: true })
   return new MqttClient(stream, { reconnectOnConnackError: true, resubscribe: false, ...options }).on('error', () => {})
 }
@@ -39,8 +39,8 @@ async function expectDelivery(subscriber: MqttClient, payload: Buffer, cause: ()
 }
 
 export function mqttWorkloads(ports: BrokerPorts, signal: AbortSignal): Workload[] {
-  const one = open(ports[0], { clientId: 'resident-1', clean: false })
-  const other = open(ports[1], { clientId: 'resident-2', clean: false })
+  const one = openMqtt(ports[0], { clientId: 'resident-1', clean: false })
+  const other = openMqtt(ports[1], { clientId: 'resident-2', clean: false })
   signal.addEventListener('abort', () => [one, other].forEach((client) => client.end(true)))
   const subscribed = new Set<MqttClient>()
   let messages = 0
@@ -61,7 +61,12 @@ export function mqttWorkloads(ports: BrokerPorts, signal: AbortSignal): Workload
     const payload = randomBytes(PAYLOAD_BYTES)
     await one.publishAsync(topic, payload, { qos: 1, retain: true })
     const properties = { sessionExpiryInterval: DELIVERY_MS / 1_000 }
-    const visitor = open(ports[0], { clientId: `visitor-${visitors++}`, clean: false, protocolVersion: 5, properties })
+    const visitor = openMqtt(ports[0], {
+      clientId: `visitor-${visitors++}`,
+      clean: false,
+      protocolVersion: 5,
+      properties,
+    })
     try {
       await expectDelivery(visitor, payload, () => visitor.subscribeAsync(topic, { qos: 1 }))
     } finally {

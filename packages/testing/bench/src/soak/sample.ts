@@ -5,6 +5,7 @@ import type { KvClient } from '@base-kv/client/internal'
 import type { Child } from '../children.ts'
 import { anonymousBytes } from '../process-stat.ts'
 import { sum } from '../statistics.ts'
+import { LETTERS } from './kv-workloads.ts'
 import type { Progress } from './workload.ts'
 
 export interface Usage {
@@ -18,8 +19,10 @@ export interface Usage {
 
 export interface Sample {
   readonly second: number
-  /** The keys and values of kv.store, or null if the scan failed. */
+  /** The keys and values of kv.store without the large data, or null if the scan failed. */
   readonly liveBytes: number | null
+  /** The messages that wait for the slow subscriber, if the run has one. */
+  readonly backlog?: number
   readonly processes: Readonly<Record<string, Usage>>
   readonly workloads: Readonly<Record<string, Progress>>
 }
@@ -49,6 +52,10 @@ function diskBytes(path: string, inodes: Set<number>): number {
 
 export async function scanLiveBytes(client: KvClient): Promise<number> {
   let bytes = 0
-  for await (const { key, value } of client.scan({ prefix: '' })) bytes += key.length + value.length
+  for (const letter of LETTERS)
+    for await (const { key, value } of client.scan({ prefix: `${letter}/` })) bytes += key.length + value.length
   return bytes
 }
+
+export const slowestMs = (workloads: Sample['workloads']): number =>
+  Math.max(...Object.values(workloads).map((progress) => progress.slowestMs))

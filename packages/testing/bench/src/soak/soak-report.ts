@@ -1,15 +1,16 @@
 /** The output of a soak. */
 import { columns, mb } from '../report.ts'
-import type { Sample } from './sample.ts'
+import { type Sample, slowestMs } from './sample.ts'
 import { judge, type Observations, trendsOf } from './verdict.ts'
 
-export function sampleLine({ second, processes, workloads }: Sample): string {
+export function sampleLine({ second, processes, workloads, backlog }: Sample): string {
   const usages = Object.entries(processes).map(
     ([name, { memoryBytes, openFiles, diskBytes }]) =>
       `${name} ${mb(memoryBytes)}, ${openFiles} files${diskBytes === null ? '' : `, disk ${mb(diskBytes)}`}`,
   )
   const latencies = Object.entries(workloads).map(([name, { p50Ms }]) => `${name} ${p50Ms?.toFixed(0) ?? '-'}`)
-  return `${second} s: ${usages.join('; ')}; p50 in ms: ${latencies.join(', ')}`
+  const waiting = backlog === undefined ? '' : `; backlog ${backlog}`
+  return `${second} s: ${usages.join('; ')}; p50 in ms: ${latencies.join(', ')}; slowest step ${slowestMs(workloads)} ms${waiting}`
 }
 
 export function soakReport(observations: Observations): string {

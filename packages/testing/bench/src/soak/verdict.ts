@@ -3,7 +3,7 @@
  * then. A series keeps growing if it rises from the second quarter to the third, and again to the fourth.
  */
 import { percentile } from '../statistics.ts'
-import type { Sample } from './sample.ts'
+import { type Sample, slowestMs } from './sample.ts'
 
 /** Some MQTT records are kept for an hour, so a shorter run would mistake them for a leak. */
 export const SOAK_SECONDS = 7_200
@@ -23,13 +23,24 @@ const TOLERANCES = {
   // A quarter has only a few compactions, at irregular times. What they leave is steadier than the median.
   diskMb: { amount: 20, rank: 0 },
   latencyMs: { amount: 2, share: 0.25 },
+  // The slowest step waits for an election after a kill, whose length varies by about this amount.
+  slowestMs: { amount: 1_000, share: 0.25, rank: 1 },
 } as const satisfies Record<string, Tolerance>
+
+export interface Replacement {
+  /** When the decommission began. */
+  readonly second: number
+  readonly name: string
+  readonly tookSeconds: number
+}
 
 export interface Observations {
   /** How long the load ran. */
   readonly seconds: number
   readonly samples: readonly Sample[]
   readonly kills: readonly { readonly second: number; readonly name: string }[]
+  /** The nodes that left. */
+  readonly replacements: readonly Replacement[]
   /** Broken guarantees, stalls and unexpected exits. */
   readonly failures: readonly string[]
 }
@@ -41,7 +52,7 @@ export interface Trend {
   readonly keepsGrowing: boolean
 }
 
-export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
+export function trendsOf({ seconds, samples, kills, replacements }: Observations): Trend[] {
   const trends: Trend[] = []
   function add(
     name: string,
@@ -61,6 +72,7 @@ export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
   }
   add('live data, MB', TOLERANCES.liveMb, ({ liveBytes }) => liveBytes, 1e6)
   for (const [name, { diskBytes }] of Object.entries(samples[0]?.processes ?? {})) {
+    if (replacements.some((replacement) => replacement.name === name)) continue
     // A kill resets memory and open files, but not the disk.
     if (!kills.some((kill) => kill.name === name)) {
       add(`${name} memory, MB`, TOLERANCES.memoryMb, ({ processes }) => processes[name]?.memoryBytes, 1e6)
@@ -73,6 +85,7 @@ export function trendsOf({ seconds, samples, kills }: Observations): Trend[] {
     add(`${name} p50, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p50Ms)
     add(`${name} p99, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p99Ms)
   }
+  add('slowest step, ms', TOLERANCES.slowestMs, ({ workloads }) => slowestMs(workloads))
   return trends
 }
 
@@ -83,7 +96,7 @@ export interface Verdict {
 
 /** The workloads bound their live data, so its growth excuses no other growth and is a failure itself. */
 export function judge(observations: Observations): Verdict {
-  const { seconds, kills, failures } = observations
+  const { seconds, kills, replacements, failures } = observations
   const judgesGrowth = seconds >= SOAK_SECONDS
   const problems = [...failures]
   for (const { name, quarters, keepsGrowing } of judgesGrowth ? trendsOf(observations) : []) {
@@ -92,8 +105,9 @@ export function judge(observations: Observations): Verdict {
   }
   if (problems.length > 0) return { passed: false, line: `verdict: FAIL after ${seconds} s (${problems.join('; ')})` }
   const growth = judgesGrowth ? 'nothing keeps growing' : `growth is not judged in less than ${SOAK_SECONDS} s`
+  const replaced = replacements.length > 0 ? `, ${replacements.length} replaced nodes` : ''
   return {
     passed: true,
-    line: `verdict: PASS ${seconds} s and ${kills.length} kills without a loss or stall; ${growth}`,
+    line: `verdict: PASS ${seconds} s${replaced} and ${kills.length} kills without a loss or stall; ${growth}`,
   }
 }

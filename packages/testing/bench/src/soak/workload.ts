@@ -19,6 +19,8 @@ export interface Progress {
   readonly errors: number
   readonly p50Ms: number | null
   readonly p99Ms: number | null
+  /** Of the slowest step, even if it failed. */
+  readonly slowestMs: number
 }
 
 export const STALL_MS = 60_000
@@ -32,6 +34,7 @@ export class WorkloadRunner {
   #succeededMs = performance.now()
   #latenciesMs: number[] = []
   #errors = 0
+  #slowestMs = 0
 
   /** Starts at once. `signal` ends the loop without the final check. */
   constructor(workload: Workload, signal: AbortSignal) {
@@ -50,11 +53,13 @@ export class WorkloadRunner {
   takeProgress(): Progress {
     const latenciesMs = this.#latenciesMs
     const errors = this.#errors
+    const slowestMs = Math.round(this.#slowestMs)
     this.#latenciesMs = []
     this.#errors = 0
+    this.#slowestMs = 0
     const at = (share: number): number | null =>
       latenciesMs.length === 0 ? null : Number(percentile(latenciesMs, share).toFixed(2))
-    return { steps: latenciesMs.length, errors, p50Ms: at(0.5), p99Ms: at(0.99) }
+    return { steps: latenciesMs.length, errors, p50Ms: at(0.5), p99Ms: at(0.99), slowestMs }
   }
 
   /** The runner finishes after its next successful step and the final check. */
@@ -78,6 +83,7 @@ export class WorkloadRunner {
         this.#lastError = String(thrown)
         this.#errors++
       }
+      if (!this.#isStopping) this.#slowestMs = Math.max(this.#slowestMs, performance.now() - startMs)
       await sleep(Math.max(1, startMs + workload.intervalMs - performance.now()))
     }
   }
