@@ -154,6 +154,9 @@ const resultSections: Readonly<Record<string, Section>> = {
   'fill-one': section('growth-fill-1', fillTables),
   'fill-three': section('growth-fill-3', fillTables),
   disk: section<DiskResults>('disk', (results) => [diskRateTable(withoutBaseline(results))], diskMethod),
+  'disk-headline': section<DiskResults>('disk', (results) => [
+    diskRateTable(withoutBaseline(results)).filter(([name], at) => at === 0 || name === 'Half gets, half puts'),
+  ]),
   'disk-details': section<DiskResults>('disk', (results) => diskDetailTables(withoutBaseline(results))),
   scale: section<ScaleResults>('scale', (results) => [scaleTable(results)], schedule),
   elastic: section<ElasticResults>('elastic', (results) => [elasticTable(results)]),
