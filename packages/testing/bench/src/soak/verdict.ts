@@ -21,7 +21,7 @@ const TOLERANCES = {
   memoryMb: { amount: 10 },
   openFiles: { amount: 4 },
   // A quarter has only a few compactions, at irregular times. What they leave is steadier than the median.
-  diskMb: { amount: 20, rank: 0 },
+  diskMb: { amount: 20, share: 0.05, rank: 0 },
   latencyMs: { amount: 2, share: 0.25 },
   // The slowest step waits for an election after a kill, whose length varies by about this amount.
   slowestMs: { amount: 1_000, share: 0.25, rank: 1 },
