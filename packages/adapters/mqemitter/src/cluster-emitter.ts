@@ -239,7 +239,8 @@ export class ClusterEmitter {
       opened: () => this.#onOpened(node),
       received: (messages) => messages.forEach((message) => this.#receive(message)),
       nodes: (addresses) => {
-        for (const one of addresses) if (!this.#known.includes(one)) this.#untried.add(one)
+        // A node that has just started lists only some others, so a joined node can be missing from `#known`.
+        for (const one of addresses) if (!this.#known.includes(one) && !this.#nodes.has(one)) this.#untried.add(one)
         this.#known = [...new Set([...this.#options.endpoints, ...addresses])]
         for (const one of addresses) this.#join(one)
       },
