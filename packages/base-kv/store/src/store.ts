@@ -457,7 +457,8 @@ export class Store {
 
   /** Transfers all leaderships away. Resolves when each has a successor and its writes are answered, or after `timeoutMs`. */
   async handOver(timeoutMs: number): Promise<void> {
-    const { clock, timers } = this.#context.deps
+    const { ranges, deps } = this.#context
+    const { clock, timers } = deps
     const deadlineMs = clock.monotonicMs() + timeoutMs
     const handOver = async (range: Range): Promise<void> => {
       const { term } = range.driver
@@ -469,9 +470,11 @@ export class Store {
       if (range.driver.term === term) return
       // Until there is a successor, peers forward writes to this store, and it cannot tell whether its own were committed.
       const isOpen = (): boolean => range.driver.leader === null || range.driver.unanswered.bytes > 0
-      while (!range.isLeader && isOpen() && clock.monotonicMs() < deadlineMs) await sleep(timers, HAND_OVER_POLL_MS)
+      // A replica that was merged or removed meanwhile will never know a leader.
+      const isFollower = (): boolean => ranges.get(range.id) === range && !range.isLeader
+      while (isFollower() && isOpen() && clock.monotonicMs() < deadlineMs) await sleep(timers, HAND_OVER_POLL_MS)
     }
-    await Promise.all([...this.#context.ranges.values()].filter(({ isLeader }) => isLeader).map(handOver))
+    await Promise.all([...ranges.values()].filter(({ isLeader }) => isLeader).map(handOver))
   }
 
   async close(): Promise<void> {

@@ -1,7 +1,9 @@
 import { describe, expect } from '@jest/globals'
 import { KvError, limits } from '@base-kv/base/internal'
 import { KvCommand } from '@base-kv/kv-store/internal'
+import { MessageType } from '@base-kv/raft/internal'
 import {
+  changeReplicas,
   commands,
   converged,
   get,
@@ -176,6 +178,23 @@ describe('a restart', () => {
     const next = await c.leader()
     expect(next.range.describe().term).toBe(term + 1)
     await put(c, 'k', 'w')
+  })
+
+  test('a leader that stops waits for its successor, but not once its replica is gone', async () => {
+    const c = await startStores(3)
+    await put(c, 'k', 'v')
+    const leader = await c.leader()
+    const fromLeader: readonly number[] = [MessageType.append, MessageType.heartbeat]
+    c.filter = ({ to, message }) => to !== leader || !fromLeader.includes(message.type)
+    let hasEnded = false
+    void leader.run(() => leader.store.handOver(Infinity)).then(() => (hasEnded = true))
+    await c.leader(c.others(leader))
+    await sleep(100)
+    expect(hasEnded).toBe(false)
+    await changeReplicas(c, c.others(leader))
+    await until('the replica is removed', () => !leader.hasRange)
+    await sleep(100)
+    expect(hasEnded).toBe(true)
   })
 
   test('a hibernating leader whose followers are all down does not wait for them when it stops', async () => {
