@@ -2,6 +2,7 @@
 import { shortRangeId } from '@base-kv/base/internal'
 import { openClient } from '@base-kv/client/internal'
 import { clusterView } from '@base-kv/health/internal'
+import { VOTERS } from './health.ts'
 import { LETTERS } from './letters.ts'
 import type { RangeChange } from './schedule.ts'
 
@@ -43,12 +44,27 @@ export async function changeRanges(
       return `${to.node} leads ${shortRangeId(range.id)}`
     }
     case 'move': {
-      const out = pick(nodes, Math.floor(dice / ranges.length))
-      const voters = nodes.filter((node) => node !== out && node.store !== '')
+      const voters = votersAfterMove(nodes, Math.floor(dice / ranges.length))
+      if (!voters) return undefined
       await client.changeReplicas({ rangeId: range.id, voters: voters.map(({ store }) => store) })
       return `${shortRangeId(range.id)} is on ${voters.map(({ node }) => node).join(', ')}`
     }
   }
+}
+
+/**
+ * The view can omit a node that does not answer, or lack its store. A move must still leave three voters: a range with two
+ * loses its majority with one node, and the run would blame the cluster for that outage.
+ * @returns undefined if too few stores are known
+ */
+export function votersAfterMove<T extends { readonly store: string }>(
+  nodes: readonly T[],
+  dice: number,
+): T[] | undefined {
+  const known = nodes.filter(({ store }) => store !== '')
+  if (known.length < VOTERS) return undefined
+  const out = known.length > VOTERS ? pick(known, dice) : undefined
+  return known.filter((node) => node !== out)
 }
 
 const pick = <T>(items: readonly T[], dice: number): T | undefined => items[dice % items.length]

@@ -13,7 +13,7 @@ const POLL_MS = 100
 const DESCRIBE_TIMEOUT_MS = 2_000
 const SCAN_WITHIN_MS = 30_000
 /** The balancers' default target. */
-const VOTERS = 3
+export const VOTERS = 3
 
 /** A time on `performance.now()`. A function is asked each time, so that it can postpone the deadline. */
 export type Deadline = number | (() => number)
