@@ -10,6 +10,7 @@ import { changeRanges } from './change-ranges.ts'
 import { corruptStore } from './corrupt-store.ts'
 import { FaultTally } from './fault-tally.ts'
 import { setDrained, startCopy } from './operator-faults.ts'
+import { type Pace, steadyPace } from './pace.ts'
 import { type FaultKind, isRangeChange, losesData, type NodeFault, type PlannedFault } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
 import type { Hindrance } from './silence.ts'
@@ -105,21 +106,19 @@ export class Nemesis {
   }
 
   /** Resolves when all faults have ended and every node runs. */
-  async execute(schedule: readonly PlannedFault[]): Promise<void> {
-    const beganMs = performance.now()
-    const until = (ms: number): Promise<void> => sleep(Math.max(0, beganMs + ms - performance.now()))
+  async execute(schedule: readonly PlannedFault[], pace: Pace = steadyPace()): Promise<void> {
     const toNodes = schedule.filter(({ kind }) => !isRangeChange(kind))
     const toRanges = schedule.filter(({ kind }) => isRangeChange(kind))
     await Promise.all([
       ...toNodes.map(async (fault) => {
-        await until(fault.beginMs)
-        await this.#hit(fault, () => until(fault.beginMs + fault.lastsMs))
+        await pace.until(fault.beginMs)
+        await this.#hit(fault, () => pace.until(fault.beginMs + fault.lastsMs))
       }),
       (async () => {
         // Sequential, as an operator would do it. Changes that fall due during a slow one are skipped.
         for (const { kind, beginMs, dice } of toRanges) {
-          await until(beginMs)
-          if (!isRangeChange(kind) || performance.now() - beganMs > beginMs + LATE_MS) continue
+          const lateMs = await pace.until(beginMs)
+          if (!isRangeChange(kind) || lateMs > LATE_MS) continue
           await this.#change(kind, dice)
         }
       })(),
@@ -137,7 +136,7 @@ export class Nemesis {
     return !this.#isHeld('down', name) && !this.#isHeld('full', name) && !this.#isHeld('low', name)
   }
 
-  async #hit({ kind, dice }: PlannedFault, end: () => Promise<void>): Promise<void> {
+  async #hit({ kind, dice }: PlannedFault, end: () => Promise<unknown>): Promise<void> {
     if (isRangeChange(kind)) return
     const victims = this.#victims(kind, dice, await this.#leader())
     const hold = holds[kind]

@@ -23,7 +23,7 @@ during backups, scans, replica moves and consistency checks. It compares reads, 
 of the acknowledged writes, and needs about 60 seconds to be conclusive. The profile "corruption" runs that workload
 while it flips bits in the nodes' tables. Every bit must be found, and none may reach a backup or another replica.
 
-  --seconds N      duration of fault injection (default 60)
+  --seconds N      duration of fault injection (default 60); longer if the machine starves the nodes
   --seed N         seed of the fault schedule (default 1)
   --profile NAME   fault mix (default mixed; all adds network, clock and, as root, disk faults)
   --list           list profiles and faults

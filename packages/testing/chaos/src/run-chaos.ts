@@ -17,6 +17,7 @@ import { Load } from './load.ts'
 import { DRIFT_MAX, Nemesis } from './nemesis.ts'
 import { problemsInLogs } from './node-logs.ts'
 import type { ChaosOptions } from './options.ts'
+import { Pace } from './pace.ts'
 import { countDuringFaults, type RunFindings, type Work } from './run-context.ts'
 import { hasCompactionWorkload, type Need, needOf, planFaults } from './schedule.ts'
 import { sharedClock } from './shared-clock.ts'
@@ -117,7 +118,15 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
   await waitFor(cluster, starvation.deadlineIn(HEALTHY_WITHIN_MS), () =>
     load.reports.every(({ operations }) => operations > 0) ? null : 'the clients are starting',
   )
-  const duringFaults = await countDuringFaults(schedule, nemesis.execute(schedule), () =>
+  const operationsMin = OPERATIONS_PER_SECOND_MIN * seconds
+  let postponedMs = 0
+  const execute = async (completed: () => number): Promise<void> => {
+    const deadlineMs = starvation.deadlineIn(seconds * 1_000)
+    const pace = new Pace({ schedule, seconds, operationsMin }, { completed, deadlineMs })
+    await nemesis.execute(schedule, pace)
+    postponedMs = pace.postponedMs
+  }
+  const duringFaults = await countDuringFaults(schedule, execute, () =>
     load.reports.reduce((sum, { operations }) => sum + operations, 0),
   )
 
@@ -177,7 +186,8 @@ async function breakAndCheck(cluster: TemporaryCluster, work: Work): Promise<Run
     unavailable,
     availability,
     operations: duringFaults,
-    operationsMin: OPERATIONS_PER_SECOND_MIN * seconds,
+    operationsMin,
+    postponedMs,
     leaderChanges: watch.leaderChanges,
     undecided: undecided.length,
     faults: nemesis.counts,

@@ -20,18 +20,20 @@ export type RunFindings = Omit<Findings, 'leftOut' | 'starvedMs'>
 /**
  * Counts the operations that complete between the start of the first fault and the end of the last. The others do not show
  * that the cluster withstands faults.
- * @param execution of the schedule, which has just begun
+ * @param execute runs the schedule, and may ask for the count so far
  * @param completed the number of operations that have completed so far
  */
 export async function countDuringFaults(
   schedule: readonly PlannedFault[],
-  execution: Promise<void>,
+  execute: (count: () => number) => Promise<void>,
   completed: () => number,
 ): Promise<number> {
   const firstMs = schedule.reduce((first, { beginMs }) => Math.min(first, beginMs), schedule[0]?.beginMs ?? 0)
-  const [before] = await Promise.all([
-    new Promise((resolve) => setTimeout(resolve, firstMs)).then(completed),
-    execution,
+  let before: number | undefined
+  const count = (): number => (before === undefined ? 0 : completed() - before)
+  await Promise.all([
+    new Promise((resolve) => setTimeout(resolve, firstMs)).then(() => (before = completed())),
+    execute(count),
   ])
-  return completed() - before
+  return count()
 }

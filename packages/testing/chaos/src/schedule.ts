@@ -125,7 +125,7 @@ const LASTS_MS = { least: 1_500, most: 5_000 } as const
 /** The interval between fault starts: sometimes shorter than a fault, sometimes long enough for progress in between. */
 const NODE_GAP_MS = { least: 1_000, most: 8_000 } as const
 /** The recovery time after a total outage. Without it, a run would mostly wait. */
-const CALM_MS = 4_000
+export const CALM_MS = 4_000
 const RANGE_GAP_MS = { least: 300, most: 1_500 } as const
 /** Faults are rarer in the compaction profile, because they close the read views that it needs to keep open. */
 const COMPACTION_GAPS_MS = { node: { least: 15_000, most: 35_000 }, range: { least: 1_500, most: 5_000 } } as const

@@ -8,6 +8,8 @@ export interface Findings {
   readonly availability?: string
   /** For how long the machine kept a node from running. */
   readonly starvedMs?: number
+  /** For how long the schedule stopped so that the clients could make up for starvation. */
+  readonly postponedMs?: number
   /** The operations that completed during the faults. Those before and after are checked too. */
   readonly operations: number
   /** A run with fewer operations is inconclusive. */
@@ -64,7 +66,7 @@ export function judge(findings: Findings): Verdict {
 /** The lines before the verdict: safety first, then availability, then what the machine contributed. */
 export function summarize(findings: Findings): string[] {
   const { broken, unavailable = [], availability = 'the cluster recovered', operations, replicas } = findings
-  const { property = 'linearizable' } = findings
+  const { property = 'linearizable', postponedMs = 0 } = findings
   // Only a cluster that has recovered is read back.
   const loss = replicas > 0 ? 'no acknowledged write was lost' : 'the data could not be read back'
   const unchecked = findings.undecided > 0 ? `, except on ${findings.undecided} keys that could not be checked` : ''
@@ -74,6 +76,9 @@ export function summarize(findings: Findings): string[] {
       : `safety: ${loss}; ${operations} operations were ${property}${unchecked}`,
     unavailable.length > 0 ? `availability: VIOLATED: ${unavailable.join('; ')}` : `availability: ${availability}`,
     ...starvationOf(findings).map((text) => `note: ${text}; a starved node does not count toward a healthy majority`),
+    ...(postponedMs > 0
+      ? [`note: faults were postponed by ${(postponedMs / 1_000).toFixed(1)} s in all to make up for starvation`]
+      : []),
   ]
 }
 

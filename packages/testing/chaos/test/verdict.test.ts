@@ -83,7 +83,11 @@ test('operations before the first fault and after the last do not count', async 
   try {
     const execution = new Promise<void>((resolve) => setTimeout(resolve, 2_012))
     // One operation completes in each millisecond.
-    const count = countDuringFaults([{ kind: 'kill one', beginMs: 2_000, lastsMs: 12, dice: 0 }], execution, Date.now)
+    const count = countDuringFaults(
+      [{ kind: 'kill one', beginMs: 2_000, lastsMs: 12, dice: 0 }],
+      () => execution,
+      Date.now,
+    )
     await jest.advanceTimersByTimeAsync(10_000)
     expect(await count).toBe(12)
   } finally {
@@ -93,4 +97,9 @@ test('operations before the first fault and after the last do not count', async 
 
 test('one leader change is in the singular', () => {
   expect(judge({ ...fine, leaderChanges: 1 }).line).toContain(' 1 leader change, ')
+})
+
+test('the summary says by how much faults were postponed', () => {
+  expect(summarize({ ...fine, postponedMs: 12_340 }).at(-1)).toMatch(/^note: faults were postponed by 12\.3 s /)
+  expect(summarize({ ...fine, postponedMs: 0 })).toEqual(summarize(fine))
 })

@@ -71,7 +71,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   const { counts } = workload
   const duringFaults = countDuringFaults(
     schedule,
-    nemesis.execute(schedule),
+    () => nemesis.execute(schedule),
     () => counts.puts + counts.deletes + counts.reads,
   )
   try {
