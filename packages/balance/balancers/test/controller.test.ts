@@ -350,16 +350,13 @@ describe('operators', () => {
       bench.time.advance(1_000)
     }
     const logged = () => bench.controller.decided().map(({ what, command }) => [what, command?.kind])
-    const once = [
-      ['idle', undefined],
-      ['disabled', 'transferLeader'],
-    ]
-    expect(logged()).toEqual(once)
+    const move = ['disabled', 'transferLeader']
+    expect(logged()).toEqual([move])
     bench.controller.overrides(new Map([['fickle', { disable: false, rules: {} }]]))
     bench.time.advance(SOON_MS)
     bench.controller.overrides(new Map())
     bench.time.advance(SOON_MS)
-    expect(logged().filter(([what]) => what === 'disabled')).toEqual([once[1], once[1]])
+    expect(logged().filter(([what]) => what === 'disabled')).toEqual([move, move])
   })
 
   test('see no wait for a move that is done, although the landscape does not show it yet', () => {

@@ -43,19 +43,17 @@ export class DecisionLog {
     for (const { balancer, verdict, command, reason, figures, obstacle } of decisions) {
       if (verdict === 'elsewhere') continue
       const what = command === null ? withoutMeasurements(reason) : `${command.kind} ${command.range}`
-      // A disabled balancer's moves change with every landscape. Log only its first move and its first idle result.
-      const [key, other] =
-        verdict === 'disabled' ? offKeys(balancer, command !== null) : [`${balancer} ${verdict} ${what}`]
+      // A disabled balancer's moves change with every landscape. Log only its first move, and none of its idle results.
+      const key = verdict === 'disabled' ? `${balancer} disabled` : `${balancer} ${verdict} ${what}`
       const isKnown = this.#previous.has(key) || current.has(key)
+      if (verdict === 'disabled' && command === null && !isKnown) continue
       current.add(key)
-      if (other !== undefined && this.#previous.has(other)) current.add(other)
       if (verdict !== 'issue' && isKnown) continue
       if (verdict === 'stale' && command !== null && this.#isDone(command)) continue
       this.add({
         atWallMs,
         balancer,
-        // A disabled balancer that would do nothing anyway is no news to an operator.
-        what: verdict === 'disabled' && command === null ? 'idle' : verdict,
+        what: verdict,
         command,
         ...(figures && { figures }),
         reason: obstacle === '' ? reason : `${reason}; ${obstacle}`,
@@ -75,9 +73,3 @@ export class DecisionLog {
 /** Leaves out the versions, which rise during a move, and the split key, which can differ between evaluations. */
 const moveKey = (command: Command): string =>
   JSON.stringify(command, ['kind', 'range', 'right', 'voters', 'learners', 'target'])
-
-/** The deduplication key of a disabled balancer with or without moves, then the opposite key. */
-const offKeys = (balancer: string, would: boolean): readonly [string, string] => [
-  `${balancer} disabled ${would}`,
-  `${balancer} disabled ${!would}`,
-]
