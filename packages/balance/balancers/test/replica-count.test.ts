@@ -170,6 +170,15 @@ describe('replica count balancer: dead stores', () => {
     expect(evaluator.look(model).moves).toHaveLength(1)
   })
 
+  test('a cluster with fewer nodes than the target is asked for another only while a voter is down', () => {
+    const model = new ModelCluster(4)
+    model.addRanges(1, () => [1, 2, 3, 4])
+    const evaluator = newEvaluator({ votersPerRange: 5 })
+    expect(evaluator.look(model).reason).toMatch(/4 voters and the target is 5, but every node already has a replica$/)
+    model.kill(4)
+    expect(evaluator.look(model).reason).toMatch(/start or add one$/)
+  })
+
   test('without a store to replace it, the dead voter stays a member', () => {
     const model = new ModelCluster(3)
     model.addRanges(1, () => [1, 2, 3])

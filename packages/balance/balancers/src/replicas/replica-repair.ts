@@ -97,7 +97,9 @@ function repairVoters(plan: ReplicaPlan, entry: RouteEntry, spared: readonly Sto
     const fresh = chooseVoters(plan, range, kept, target - kept.length)
     const stay = replaceable.slice(0, Math.max(0, target - kept.length - fresh.length))
     if (fresh.length > 0) return { ids: [...kept, ...stay, ...fresh], why: { ...count, reason } }
-    findings.add(range.id, { ...count, status: 'blocked', ...noStore(plan, range, reason) })
+    // A cluster that has all its voters may be small on purpose, which only `status` knows.
+    const withoutSpare = down.length + replaceable.length === 0 ? 'every node already has a replica' : undefined
+    findings.add(range.id, { ...count, status: 'blocked', ...noStore(plan, range, reason, withoutSpare) })
   } else if (next === undefined && living.length < target) {
     // The end of the wait for these voters would change nothing.
     const need = down.map(causeOf).join(' and ')
@@ -226,6 +228,7 @@ function noStore(
   { view, placement }: ReplicaPlan,
   { id, config }: RangeDescriptor,
   need: string,
+  withoutSpare = 'there is no spare node; start or add one',
 ): { reason: string; waitMs?: number } {
   const problems = view.landscape.stores
     .filter((store) => !config.voters.includes(store.id) && !config.learners.includes(store.id))
@@ -237,7 +240,7 @@ function noStore(
         : (capacityProblem(store, view) ?? { reason: `${store.node} has too little disk space` })
     })
   const waits = problems.flatMap(({ waitMs }) => waitMs ?? [])
-  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || 'there is no spare node; start or add one'}`
+  const reason = `${need}, but ${problems.map((problem) => problem.reason).join(' and ') || withoutSpare}`
   return waits.length > 0 ? { reason, waitMs: Math.min(...waits) } : { reason }
 }
 
