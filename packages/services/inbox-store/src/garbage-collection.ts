@@ -31,8 +31,8 @@ export async function findGarbage(
     const garbage = await garbageOf(found, view, nowMs, backlogs)
     if (garbage) commands.push({ key: entity, kind: garbage.kind, body: garbage.body })
     if (garbage?.routes) routes.push(garbage.routes)
-    if (++examined < STEP_CLIENTS) continue
-    next = prefixEnd(entity)
+    if (!garbage?.hasMore && ++examined < STEP_CLIENTS) continue
+    next = garbage?.hasMore ? entity : prefixEnd(entity)
     break
   }
   return v1.SweepReply.encode({ commands, next, routes }).finish()
@@ -42,6 +42,8 @@ interface Garbage {
   readonly kind: number
   readonly body: Uint8Array
   readonly routes?: v1.ChangeRoutesRequest.$Properties | null
+  /** The next step begins with the same client. With one page for each pass, a backlog would stay on the disk for hours. */
+  readonly hasMore?: boolean
 }
 
 async function garbageOf(
@@ -67,15 +69,15 @@ async function garbageOf(
   }
   if (session && session.endedMs === 0) {
     for (const isQos0 of [true, false]) {
-      const sequences = await expiredMessages(session, isQos0, { keys, view, nowMs })
+      const { sequences, hasMore } = await expiredMessages(session, isQos0, { keys, view, nowMs })
       if (sequences.length === 0) continue
       const request = { tenant, client, qos0: isQos0, sequences, nowMs }
-      return { kind: InboxCommand.expire, body: v1.ExpireMessagesRequest.encode(request).finish() }
+      return { kind: InboxCommand.expire, body: v1.ExpireMessagesRequest.encode(request).finish(), hasMore }
     }
   }
   const obsolete = { start: keys.contents, end: obsoleteEnd(keys, session) }
   const first = pairs.find(([key]) => compareKeys(key, keys.contents) >= 0)
-  const page = first && !contains(obsolete, first[0]) ? [] : await firstPage(view, obsolete)
+  const { page, hasMore } = first && !contains(obsolete, first[0]) ? NO_PAGE : await firstPage(view, obsolete)
   const forget = page.length === 0 && !!session?.endedMs && session.endedMs + stateLimits.rememberedMs < nowMs
   if (page.length === 0 && !forget) return null
   const request = { tenant, client, keys: page.map(([key]) => key), forget }
@@ -90,6 +92,8 @@ async function garbageOf(
     kind: InboxCommand.clear,
     body: v1.ClearInboxRequest.encode(request).finish(),
     routes: routes.length > 0 ? { tenant, routes } : null,
+    // The sweeper skips the command if it cannot remove the routes, and must then go on to the next client.
+    hasMore: hasMore && routes.length === 0,
   }
 }
 
@@ -101,24 +105,34 @@ function routesTo(client: string, { stamp }: Session, filters: readonly string[]
   return ordinary.map((filter) => ({ filter, receiver: client, incarnation: stamp }))
 }
 
-async function firstPage(view: RangeView, boundary: Boundary): Promise<readonly Pair[]> {
-  await using pages = view.scan('user', { ...boundary, pagePairs: CLEAR_KEYS })
-  return await pages.next()
+interface FirstPage {
+  readonly page: readonly Pair[]
+  readonly hasMore: boolean
 }
 
-/** Examines only the oldest page of the queue, which usually expires first. The next sweep continues. */
+const NO_PAGE: FirstPage = { page: [], hasMore: false }
+
+async function firstPage(view: RangeView, boundary: Boundary): Promise<FirstPage> {
+  await using pages = view.scan('user', { ...boundary, pagePairs: CLEAR_KEYS })
+  const page = await pages.next()
+  return { page, hasMore: page.length > 0 && (await pages.next({ pairs: 1 })).length > 0 }
+}
+
+/** Examines only the oldest page of the queue, which usually expires first. If all of it has expired, the next step continues. */
 async function expiredMessages(
   session: Session,
   isQos0: boolean,
   { keys, view, nowMs }: { readonly keys: ClientKeys; readonly view: RangeView; readonly nowMs: number },
-): Promise<number[]> {
+): Promise<{ readonly sequences: number[]; readonly hasMore: boolean }> {
   const { start, expiresMs } = isQos0 ? session.qos0 : session.qos12
-  if (!isPastExpiry(expiresMs, nowMs)) return []
+  if (!isPastExpiry(expiresMs, nowMs)) return { sequences: [], hasMore: false }
   const contents = keys.contentsOf(session.version.incarnation)
-  const page = await firstPage(view, contents.messagesFrom(isQos0, isQos0 ? start : Math.max(start, session.sentEnd)))
-  return page.flatMap(([key, value]) =>
+  const unsent = contents.messagesFrom(isQos0, isQos0 ? start : Math.max(start, session.sentEnd))
+  const { page, hasMore } = await firstPage(view, unsent)
+  const sequences = page.flatMap(([key, value]) =>
     isPastExpiry(v1.MessageHead.decode(value).expiresMs, nowMs) ? [numberAtEnd(key)] : [],
   )
+  return { sequences, hasMore: hasMore && sequences.length === page.length }
 }
 
 /** Keys of earlier incarnations sort before those of the live session. */

@@ -11,7 +11,7 @@ import { lead, sleep, type StoreNode, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { type ServiceCluster, startService } from '../../serving/test/service-cluster.ts'
-import { sweepStep } from '../../serving/test/sweep.ts'
+import { executeSweep, sweepAll, sweepStep } from '../../serving/test/sweep.ts'
 import { clear } from '../src/garbage-collection.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
 import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
@@ -204,10 +204,24 @@ test('a sweep step is bounded in clients and in keys per client, and returns a c
   const others = Array.from({ length: 200 }, (_, i) => ({ client: `1 ${i}`, messages: [0] }))
   await inboxes.insert({ tenant, create: true, expirySeconds: 60, messages: messages.slice(0, 1), targets: others })
   service.time.nowMs += 2 * MINUTE_MS
-  const { commands, next } = await sweepStep(service, new Uint8Array(0))
+  const first = await sweepStep(service, new Uint8Array(0))
+  expect(first.commands.map(({ body }) => v1.ClearInboxRequest.decode(body!).keys.length)).toEqual([1_000])
+  await executeSweep(service, first)
+  const { commands, next } = await sweepStep(service, first.next)
   expect(commands).toHaveLength(200)
-  expect(v1.ClearInboxRequest.decode(commands[0]!.body!).keys).toHaveLength(1_000)
   expect((await sweepStep(service, next)).commands).toHaveLength(1)
+})
+
+test.each(['ended', 'expired'])('one pass removes a long queue that has %s', async (kind) => {
+  const { service, inboxes } = await startInboxes()
+  const expiresMs = kind === 'expired' ? service.time.nowMs + 1 : 0
+  const messages = Array.from({ length: 30 }, () => ({ qos: 1, packet: Buffer.alloc(50_000), expiresMs }))
+  const targets = [{ client: 'c', messages: messages.map((_, i) => i) }]
+  await inboxes.insert({ tenant: 't', create: true, messages, targets })
+  if (kind === 'ended') await inboxes.delete({ tenant: 't', client: 'c' })
+  service.time.nowMs += MINUTE_MS
+  await sweepAll(service)
+  expect(await service.keys()).toHaveLength(1)
 })
 
 test('a clear command deletes only keys that exist', () => {
