@@ -10,9 +10,12 @@ import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
 import { hasBacklogs, type Queue, type Session } from './session.ts'
 
-/** How many of its oldest messages a full queue checks for expiry. */
+/** How many sequence numbers a full queue checks for an expired message. */
 const EXPIRED_STEP = 1_000
-/** The same for a backlog that is longer than that. Its check is incomplete, and so is repeated for every new message. */
+/**
+ * How many unexpired messages end that check in a backlog that is longer than `EXPIRED_STEP`. Its check is incomplete, and so is
+ * repeated for every new message.
+ */
 const BACKLOG_EXPIRED_STEP = 16
 /** How many unused sequence numbers one removal skips to advance the start of the queue. */
 const GAP_STEP = 1_000
@@ -210,13 +213,15 @@ export class MessageQueue {
     const queue = this.#queue
     if (!isPastExpiry(queue.expiresMs, nowMs)) return
     const isLong = this.#session.allowsBacklog && queue.count > Math.max(EXPIRED_STEP, this.#session.queueMax)
-    const end = Math.min(queue.start + (isLong ? BACKLOG_EXPIRED_STEP : EXPIRED_STEP), queue.next)
+    const start = this.#isQos0 ? queue.start : Math.max(queue.start, this.#session.sentEnd)
+    const end = Math.min(start + EXPIRED_STEP, queue.next)
     let expiresMs = 0
-    for (let sequence = queue.start; sequence < end; sequence++) {
+    for (let sequence = start, unexpired = 0; sequence < end; sequence++) {
       const message = this.get(sequence)
-      if (message === null || message.expiresMs === 0) continue
+      if (message === null) continue
       if (isPastExpiry(message.expiresMs, nowMs)) return this.remove(message)
-      if (expiresMs === 0 || message.expiresMs < expiresMs) expiresMs = message.expiresMs
+      if (isLong && ++unexpired === BACKLOG_EXPIRED_STEP) return
+      if (message.expiresMs > 0 && (expiresMs === 0 || message.expiresMs < expiresMs)) expiresMs = message.expiresMs
     }
     // After a partial scan, an unexamined message may expire sooner.
     if (end === queue.next) queue.expiresMs = expiresMs

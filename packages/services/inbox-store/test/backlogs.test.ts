@@ -99,6 +99,22 @@ test('a new message takes the place of an expired one in a backlog that may not 
   ])
 })
 
+test.each(['sent', 'lasting'])('a long backlog finds its expired messages after %s ones', async (kind) => {
+  const { service, inboxes, space, attach, add } = await start()
+  space.totalBytes = space.freeBytes = Infinity
+  await attach('c')
+  const insert = (count: number) => {
+    const messages = Array.from({ length: count }, () => ({ qos: 1, expiresMs: service.time.nowMs + 1_000 }))
+    return inboxes.enqueue({ tenant, messages, targets: [{ client: 'c', messages: messages.map((_, at) => at) }] })
+  }
+  if (kind === 'lasting') await add('c')
+  for (const count of [600, 600]) await insert(count)
+  if (kind === 'sent') await inboxes.deliver({ ...c, limit: 20, knownEnd: 20 })
+  await inboxes.detach(c)
+  service.time.nowMs += backlogLimits.absenceMs
+  expect(await insert(100)).toMatchObject([{ result: INBOX_DONE, accepted: { count: 100 } }])
+})
+
 test('a backlog stops growing ten minutes after its client has left', async () => {
   const { service, inboxes, attach, add } = await start()
   await attach('c')
