@@ -1,9 +1,10 @@
 /** A backlog is a session's queue while it holds more than `queueMax` messages. */
 import type { v1 } from '@base-kv/protocol/internal'
 
-/** `messagesMax` and `absenceMs` are part of the log format. */
+/** They are part of the log format. */
 export const backlogLimits = {
   messagesMax: 200_000,
+  /** Of the messages beyond `queueMax`. */
   bytesMax: 128 * 1024 * 1024,
   /** How long a backlog may still grow after its client has disconnected. */
   absenceMs: 600_000,

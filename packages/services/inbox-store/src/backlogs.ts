@@ -6,7 +6,6 @@
  * from its next sweep.
  */
 import { type Boundary, contains } from '@base-kv/base/internal'
-import { backlogLimits } from '@base-kv/broker-state/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import type { DiskSpace } from '@base-kv/storage/internal'
 import type { Session } from './session.ts'
@@ -32,11 +31,11 @@ export class Backlogs {
     return this.#roomWithin(DISK_SHARE)
   }
 
-  /** The sizes up to which one backlog may grow now. */
+  /** The sizes up to which the disk lets one backlog grow now. They are finite, so that an insert can hold them. */
   get allowances(): Record<'backlogBytesMax' | 'absentBacklogBytesMax', number> {
     return {
-      backlogBytesMax: Math.min(backlogLimits.bytesMax, this.roomBytes),
-      absentBacklogBytesMax: Math.min(backlogLimits.bytesMax, this.#roomWithin(ABSENT_DISK_SHARE)),
+      backlogBytesMax: Math.min(Number.MAX_SAFE_INTEGER, this.roomBytes),
+      absentBacklogBytesMax: Math.min(Number.MAX_SAFE_INTEGER, this.#roomWithin(ABSENT_DISK_SHARE)),
     }
   }
 

@@ -195,8 +195,11 @@ export class MessageQueue {
     const session = this.#session
     const { count } = this.#queue
     if (count < session.queueMax) return false
-    const bytesMax = session.detachedMs ? absentBacklogBytesMax : backlogBytesMax
-    const hasRoom = count < backlogLimits.messagesMax && session.queuedBytes < bytesMax
+    const roomBytes = session.detachedMs ? absentBacklogBytesMax : backlogBytesMax
+    // The size of the messages beyond `queueMax`, estimated from the average.
+    const excessBytes = (session.queuedBytes * (count - session.queueMax)) / count
+    const hasRoom =
+      count < backlogLimits.messagesMax && excessBytes < backlogLimits.bytesMax && session.queuedBytes < roomBytes
     return this.#isQos0 || !hasRoom || !acceptsBacklog(session, nowMs)
   }
 

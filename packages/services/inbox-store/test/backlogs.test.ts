@@ -2,11 +2,15 @@
 import { expect } from '@jest/globals'
 import { backlogLimits, Inboxes } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
+import type { RangeWriter } from '@base-kv/range/internal'
 import { test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits, entityKey, nameText } from '@base-kv/topics/internal'
 import { startService } from '../../serving/test/service-cluster.ts'
+import { ClientKeys } from '../src/inbox-keys.ts'
 import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { MessageQueue } from '../src/message-queue.ts'
+import { newSession } from '../src/session.ts'
 
 const { INBOX_DONE, LIMIT_REACHED } = v1.InboxResult
 const tenant = 't'
@@ -113,6 +117,16 @@ test.each(['sent', 'lasting'])('a long backlog finds its expired messages after 
   await inboxes.detach(c)
   service.time.nowMs += backlogLimits.absenceMs
   expect(await insert(100)).toMatchObject([{ result: INBOX_DONE, accepted: { count: 100 } }])
+})
+
+test('the limit in bytes does not count the first queueMax messages', () => {
+  const session = { ...newSession(null, { nowMs: 1, queueMax: 4, expirySeconds: 0 }), allowsBacklog: true }
+  const state = { level: 5, put() {} } as unknown as RangeWriter
+  const queue = new MessageQueue(session, false, ClientKeys.of(tenant, 'c').contentsOf(1), state)
+  const encoded = { length: backlogLimits.bytesMax / 2 } as Uint8Array
+  const admission = { nowMs: 1, ...new Backlogs().allowances }
+  while (queue.add({ isQos0: false, origin: '', expiresMs: 0, encoded }, admission, false));
+  expect(session.qos12.count).toBe(4 + 2)
 })
 
 test('a backlog stops growing ten minutes after its client has left', async () => {
