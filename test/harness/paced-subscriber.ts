@@ -24,6 +24,7 @@ export class PacedSubscriber {
     client.send({ cmd: 'connect', clientId: this.#id, clean: false })
     await client.expect('connack')
     client.socket.on('data', () => client === this.#client && this.#handle())
+    this.#handle()
   }
 
   async subscribe(filter: string, qos: number): Promise<void> {
@@ -32,9 +33,14 @@ export class PacedSubscriber {
     await client.expect('suback')
   }
 
-  async take(count: number): Promise<void> {
-    this.#allowed += count
+  /** Takes messages as they arrive, until it has `total` of them. */
+  allow(total: number): void {
+    this.#allowed = Math.max(total, this.taken.length)
     this.#handle()
+  }
+
+  async take(count: number): Promise<void> {
+    this.allow(this.#allowed + count)
     await until(`${this.#allowed} messages arrive`, () => this.taken.length === this.#allowed, 120_000)
   }
 
