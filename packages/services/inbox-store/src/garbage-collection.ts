@@ -118,7 +118,7 @@ async function firstPage(view: RangeView, boundary: Boundary): Promise<FirstPage
   return { page, hasMore: page.length > 0 && (await pages.next({ pairs: 1 })).length > 0 }
 }
 
-/** Examines only the oldest page of the queue, which usually expires first. If all of it has expired, the next step continues. */
+/** Examines only the oldest page of the queue, which usually expires first. If half of it has expired, the next step continues. */
 async function expiredMessages(
   session: Session,
   isQos0: boolean,
@@ -132,7 +132,7 @@ async function expiredMessages(
   const sequences = page.flatMap(([key, value]) =>
     isPastExpiry(v1.MessageHead.decode(value).expiresMs, nowMs) ? [numberAtEnd(key)] : [],
   )
-  return { sequences, hasMore: hasMore && sequences.length === page.length }
+  return { sequences, hasMore: hasMore && 2 * sequences.length >= page.length }
 }
 
 /** Keys of earlier incarnations sort before those of the live session. */

@@ -224,6 +224,20 @@ test.each(['ended', 'expired'])('one pass removes a long queue that has %s', asy
   expect(await service.keys()).toHaveLength(1)
 })
 
+test('one pass removes the expired messages behind one that does not expire', async () => {
+  const { service, inboxes } = await startInboxes()
+  const messages = Array.from({ length: 30 }, (_, at) => ({
+    qos: 1,
+    packet: Buffer.alloc(50_000),
+    expiresMs: at === 0 ? 0 : service.time.nowMs + 1,
+  }))
+  const targets = [{ client: 'c', messages: messages.map((_, i) => i) }]
+  await inboxes.insert({ tenant: 't', create: true, messages, targets })
+  service.time.nowMs += MINUTE_MS
+  await sweepAll(service)
+  expect((await inboxes.getSession({ tenant: 't', client: 'c' })).session?.qos12?.count).toBe(1)
+})
+
 test('a clear command deletes only keys that exist', () => {
   const keys = ClientKeys.of('t', 'phone')
   const [existing, long] = [
