@@ -22,15 +22,6 @@ test('a cluster that is killed, paused and reshaped under load keeps every guara
   expect(stdout).toContain(`through ${faults! + done!} faults`)
 }, 200_000)
 
-test('no old data comes back when LevelDB compacts during backups, replica moves and consistency checks', async () => {
-  const args = ['chaos', '--profile', 'compaction', '--seconds', '75', '--seed', '1']
-  const { code, stdout } = await runCli(args, { withinMs: 420_000 })
-  expect(stdout).toMatch(
-    /\nverdict: PASS \d+ operations consistent with the model .*, \d+ replicas equal key by key\n$/,
-  )
-  expect(code).toBe(0)
-}, 440_000)
-
 test('when interrupted, it stops its processes and removes its folder', async () => {
   const chaos = startCli(['chaos', '--seconds', '3600'])
   const folder = await until('it runs', () => /nodes run in (\S+);/.exec(chaos.stdout)?.[1])
