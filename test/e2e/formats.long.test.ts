@@ -1,4 +1,5 @@
 /** The remaining fixtures of formats.test.ts. */
+import { basename } from 'node:path'
 import { test } from '@jest/globals'
 import { checkBackup, checkDataDirectory, checkFormat1, checkPartialBackup } from '../harness/format-checks.ts'
 import { PREVIOUS_RELEASE, releasesSince } from '../harness/released.ts'
@@ -8,9 +9,13 @@ const releases = releasesSince('0.2.0')
 /** formats.test.ts opens the journal archive and the backup of the previous release. */
 const olderReleases = releases.filter((release) => release !== PREVIOUS_RELEASE)
 
-test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', checkFormat1)
+/** CI opens only the last archive of each kind, which is that of the latest release. Other runs open all. */
+function ofThisTier<T>(archives: T[], kindOf: (archive: T) => unknown): T[] {
+  if (process.env.TEST_TIER !== 'ci') return archives
+  return [...new Map(archives.map((archive) => [kindOf(archive), archive])).values()]
+}
 
-test.each([
+const directories = [
   { fixture: 'format-2', format: 2, level: 2 },
   { fixture: 'format-3', format: 3, level: 2 },
   { fixture: 'format-4', format: 4, level: 3 },
@@ -23,20 +28,34 @@ test.each([
     format,
     level,
   })),
-])(
-  'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
-  checkDataDirectory,
-)
+]
 
-test.each([
+const backups = [
   { fixture: 'backup', level: 2 },
   { fixture: 'backup-level-3', level: 3 },
   { fixture: 'backup-level-4', level: 4 },
   { fixture: 'backup-level-5', level: 5 },
   ...olderReleases.map(({ version, level }) => ({ fixture: `${version}/backup`, level })),
-])('$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded', checkBackup)
+]
 
-test.each([
+const partialBackups = [
   { fixture: 'partial-backup', level: 2 },
   ...releases.map(({ version, level }) => ({ fixture: `${version}/partial-backup`, level })),
-])('$fixture says what it lacks, and restores with those keys and services empty', checkPartialBackup)
+]
+
+test('a format 1 data directory, killed with unflushed entries, opens intact and survives the upgrade', checkFormat1)
+
+test.each(ofThisTier(directories, ({ fixture }) => basename(fixture)))(
+  'the data directory $fixture, killed with unflushed entries and intents, opens intact and survives the upgrade',
+  checkDataDirectory,
+)
+
+test.each(ofThisTier(backups, ({ level }) => level))(
+  '$fixture, a level $level backup with intents, verifies, restores at its level and can be upgraded',
+  checkBackup,
+)
+
+test.each(ofThisTier(partialBackups, ({ level }) => level))(
+  '$fixture says what it lacks, and restores with those keys and services empty',
+  checkPartialBackup,
+)
