@@ -37,6 +37,7 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
 const [long, serial] = ['\\.long\\.test', '\\.serial\\.test']
 // These long end-to-end files neither need both cores nor rebuild the clone, so they can run beside other files.
 const concurrent = [
+  'applications',
   'dashboard',
   'formats',
   'grpc-clients',
