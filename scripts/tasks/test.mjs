@@ -101,6 +101,8 @@ async function jest(one) {
   args.unshift('--min-semi-space-size=64', '--max-semi-space-size=64')
   // V8 otherwise starts a full collection for about every 64 MiB of new buffers, which simulated nodes allocate quickly.
   args.unshift('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
+  // V8's cache of compiled scripts would keep the modules of finished test files alive, until jest replaces the worker.
+  args.unshift('--no-compilation-cache')
   args.push('--selectProjects', ...projects, '--json', `--outputFile=${report}`, '--passWithNoTests')
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
   if (patterns.length === 0) args.push('--filter=./scripts/jest-filter.ts')
