@@ -71,12 +71,14 @@ export async function addKeyRoutes(root: FastifyInstance, deps: KeyRoutesDeps): 
     watches: { open: 0 },
     compile: validatorCompiler({ allErrors: false }),
   }
-  await root.register(async (app) => {
+  const plugin = async (app: FastifyInstance): Promise<void> => {
     app.removeAllContentTypeParsers()
     // The handler reads the body.
     app.addContentTypeParser('application/json', (_request, _body, done) => done(null))
     for (const route of keyRoutes) addKeyRoute(app, route, shared)
-  })
+  }
+  // Without a display name, Fastify searches all loaded modules for the plugin.
+  await root.register(Object.assign(plugin, { [Symbol.for('fastify.display-name')]: 'keys' }))
 }
 
 interface Shared extends KeyRoutesDeps {
