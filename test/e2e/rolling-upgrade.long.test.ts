@@ -109,11 +109,9 @@ for (const old of RELEASES.filter(({ level }) => level === 3)) {
         await checkVersions(nodes, versions)
         await checkLevel4IsRefused(nodes)
         // Each command accepts the answers of both releases.
-        for (const command of [root, release]) {
-          if ([...versions.values()].includes(released))
-            expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 3, done: true })
+        if ([...versions.values()].includes(released)) await checkStaysAtLevel(nodes, 3, [root, release])
+        for (const command of [root, release])
           await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
-        }
       }
     }
 
@@ -151,11 +149,9 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
         await checkLevel4Works(client, `${sample}/new`)
         await checkLevel4Works(oldClient, `${sample}/old`)
         // Each command accepts the answers of both releases.
-        for (const command of [root, release]) {
-          if ([...versions.values()].includes(old.version))
-            expect(await upgradeCluster(nodes, [], command)).toMatchObject({ currentLevel: 4, done: true })
+        if ([...versions.values()].includes(old.version)) await checkStaysAtLevel(nodes, 4, [root, release])
+        for (const command of [root, release])
           await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
-        }
       }
     }
 
@@ -352,6 +348,12 @@ async function checkLevel2Samples(
 
 const upgradeCluster = async (nodes: TestCluster, flags: string[], checkout = root): Promise<unknown> =>
   JSON.parse(await nodes.ok(['cluster', 'upgrade', ...flags], { checkout }))
+
+/** The commands run at once, because each waits five seconds for news that the old nodes have been upgraded. */
+async function checkStaysAtLevel(nodes: TestCluster, level: number, checkouts: readonly string[]): Promise<void> {
+  for (const status of await Promise.all(checkouts.map((checkout) => upgradeCluster(nodes, [], checkout))))
+    expect(status).toMatchObject({ currentLevel: level, done: true })
+}
 
 /** Stops the node, and checks that the release exits without changing its stores. */
 async function checkRefusesStores(nodes: TestCluster, name: string, release: string): Promise<void> {
