@@ -35,6 +35,8 @@ export class Workers implements Disposable {
   constructor() {
     // A large young generation saves garbage collections.
     const execArgv = [...process.execArgv, '--min-semi-space-size=64', '--max-semi-space-size=64']
+    // V8 otherwise starts a full collection for about every 64 MiB of new buffers.
+    execArgv.push('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
     const env = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'), ...withoutSettings(process.env) }
     this.#all = Array.from({ length: Math.min(availableParallelism(), WORKERS_MAX) }, () =>
       fork(new URL('worker.ts', import.meta.url), { execArgv, env, serialization: 'advanced' }),
