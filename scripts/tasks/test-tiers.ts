@@ -45,6 +45,7 @@ export const slowUnitFiles: readonly string[] = [
     'links',
     'load-splits',
     'lost-leader',
+    'requests-in-flight',
     'slow-disks',
     'slow-reads',
     'stuck-leader',
