@@ -105,7 +105,7 @@ export const longFilesInCi: readonly string[] = [
   ...filesIn('test/e2e', ['formats', 'released-api', 'released-cli', 'rolling-upgrade', 'peer-encodings'], '.long'),
   ...filesIn('test/e2e', ['mixed-brokers', 'mixed-snapshots', 'mqtt-released-broker', 'helm-chart'], '.long'),
   // Faults.
-  ...filesIn('test/e2e', ['kill-points', 'chaos', 'machines'], '.long'),
+  ...filesIn('test/e2e', ['kill-points', 'chaos'], '.long'),
   ...filesIn('packages/testing/sim/test', ['nodes', 'planned'], '.long'),
   // Ordinary use.
   ...filesIn('packages/app/mqtt-broker/test', ['bursts'], '.long'),
