@@ -133,13 +133,13 @@ const SERIAL = 'test real nodes under load and faults, one file at a time'
 
 const quick: TestPhase = {
   name: 'quick',
-  about: 'test single packages, simulated clusters and the main paths of real nodes, one file per core',
+  about: 'test single packages, simulated clusters and the main paths of real nodes, several files at a time',
   projects: ['unit', 'e2e'],
   includes: isQuick,
 }
 
 const after = (includes: TestPhase['includes']): TestPhase[] => [
-  { name: 'slow', about: 'run the slower tests, one file per core', projects: ['unit', 'e2e', 'long'], includes },
+  { name: 'slow', about: 'run the slower tests, several files at a time', projects: ['unit', 'e2e', 'long'], includes },
   { name: 'serial', about: SERIAL, projects: ['e2e-serial', 'long-serial'], includes },
 ]
 
@@ -153,7 +153,7 @@ const allOf = (name: string, about: string, ...projects: string[]): TestPhase =>
 const unit = allOf('unit', 'test single packages and simulated clusters, one file per core', 'unit')
 const rest = after((file) => !isQuick(file))
 const concurrent = (...projects: string[]): TestPhase =>
-  allOf('files', 'run the chosen files, one per core', ...projects)
+  allOf('files', 'run the chosen files, several at a time', ...projects)
 
 /** `ci` is what .ci/run adds to `default`. `long` is what `release` adds to it. */
 export const tiers: Readonly<Record<string, readonly TestPhase[]>> = {

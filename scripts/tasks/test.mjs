@@ -1,7 +1,7 @@
 // Runs one tier of tests (docs/internals/testing.md): `test.mjs TIER [PATTERN…]`. Every test runs once. The last line is
 // `N passed, N failed`, in which the compiler and each lint step count as one test.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { availableParallelism, tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { root } from '../launch/root.mjs'
 import { runLint } from './lint-steps.mjs'
@@ -107,6 +107,8 @@ async function jest(one) {
   args.push(...patterns.map((pattern) => `--testPathPatterns=${pattern}`))
   if (patterns.length === 0) args.push('--filter=./scripts/jest-filter.ts')
   if (name === 'serial') args.push('--runInBand')
+  // Many of these files wait for timers or the disk, and would leave a core idle. The longer tiers mostly compute.
+  else if (['default', 'ci'].includes(tier)) args.push(`--maxWorkers=${availableParallelism() + 1}`)
   let stderr = ''
   const onStderr = (text) => {
     stderr += text
