@@ -1,10 +1,9 @@
-// ESM only. Sources run through Node's own type stripping; packages are mapped to their sources, so tests need no build.
+// ESM only. Sources run through Node's own type stripping; packages resolve to their sources, so tests need no build.
 import { availableParallelism } from 'node:os'
 import { basename } from 'node:path'
 import vm from 'node:vm'
 import { become } from './scripts/launch/become.mjs'
 import { pinnedNode } from './scripts/launch/pinned-node.mjs'
-import { entriesOf, workspaces } from './scripts/package/workspaces.mjs'
 
 // Jest needs a Node.js flag for ES modules, which `npx jest` and editors do not pass. Other tools also load this file.
 if (!vm.SourceTextModule && ['jest', 'jest.js'].includes(basename(process.argv[1] ?? ''))) {
@@ -13,13 +12,6 @@ if (!vm.SourceTextModule && ['jest', 'jest.js'].includes(basename(process.argv[1
   // A Node.js that cannot replace its process waits here, and exits with the child.
   await new Promise(() => {})
 }
-
-const sources = Object.keys(workspaces).flatMap((folder) =>
-  [['', 'index'], ...Object.entries(entriesOf(folder))].map(([entry, file]) => [
-    `^@base-kv/${folder.split('/')[1]}${entry && `/${entry}`}$`,
-    `<rootDir>/packages/${folder}/src/${file}.ts`,
-  ]),
-)
 
 // A file's name decides its project, and scripts/tasks/test-tiers.ts its tier.
 const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
@@ -30,7 +22,8 @@ const project = (displayName, testMatch, testPathIgnorePatterns = []) => ({
   testEnvironment: '<rootDir>/scripts/jest-environment.ts',
   setupFilesAfterEnv: ['<rootDir>/test/harness/release-ports.ts'],
   extensionsToTreatAsEsm: ['.ts'],
-  moduleNameMapper: Object.fromEntries(sources),
+  // A mapping by name would also give the packages of an earlier release today's dependencies.
+  testEnvironmentOptions: { customExportConditions: ['node', 'node-addons', 'source'] },
   transform: { '\\.ts$': '<rootDir>/scripts/jest-strip-types.mjs' },
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist/', '<rootDir>/dist/', '<rootDir>/.cache/'],
 })
