@@ -24,6 +24,7 @@ export async function findGarbage(
   const commands: v1.SweepCommand.$Properties[] = []
   const routes: v1.ChangeRoutesRequest.$Properties[] = []
   let next: Uint8Array | null = null
+  let unfinished: Uint8Array | undefined
   let examined = 0
   await using view = state.readView()
   for await (const found of clientsFrom(view, from, null)) {
@@ -31,10 +32,13 @@ export async function findGarbage(
     const garbage = await garbageOf(found, view, nowMs, backlogs)
     if (garbage) commands.push({ key: entity, kind: garbage.kind, body: garbage.body })
     if (garbage?.routes) routes.push(garbage.routes)
-    if (!garbage?.hasMore && ++examined < STEP_CLIENTS) continue
-    next = garbage?.hasMore ? entity : prefixEnd(entity)
+    if (garbage?.hasMore) unfinished ??= entity
+    if (++examined < STEP_CLIENTS) continue
+    next = prefixEnd(entity)
     break
   }
+  // The sweeper skips a step's commands if it cannot remove its routes, so such a step must not be repeated.
+  if (unfinished && routes.length === 0) next = unfinished
   return v1.SweepReply.encode({ commands, next, routes }).finish()
 }
 
@@ -42,7 +46,7 @@ interface Garbage {
   readonly kind: number
   readonly body: Uint8Array
   readonly routes?: v1.ChangeRoutesRequest.$Properties | null
-  /** The next step begins with the same client. With one page for each pass, a backlog would stay on the disk for hours. */
+  /** The next step begins with the first such client. With one page for each pass, a backlog would stay on the disk for hours. */
   readonly hasMore?: boolean
 }
 
@@ -92,8 +96,7 @@ async function garbageOf(
     kind: InboxCommand.clear,
     body: v1.ClearInboxRequest.encode(request).finish(),
     routes: routes.length > 0 ? { tenant, routes } : null,
-    // The sweeper skips the command if it cannot remove the routes, and must then go on to the next client.
-    hasMore: hasMore && routes.length === 0,
+    hasMore,
   }
 }
 

@@ -205,11 +205,14 @@ test('a sweep step is bounded in clients and in keys per client, and returns a c
   await inboxes.insert({ tenant, create: true, expirySeconds: 60, messages: messages.slice(0, 1), targets: others })
   service.time.nowMs += 2 * MINUTE_MS
   const first = await sweepStep(service, new Uint8Array(0))
-  expect(first.commands.map(({ body }) => v1.ClearInboxRequest.decode(body!).keys.length)).toEqual([1_000])
+  // The long queue does not hold back the others.
+  expect(first.commands).toHaveLength(200)
+  expect(v1.ClearInboxRequest.decode(first.commands[0]!.body!).keys).toHaveLength(1_000)
   await executeSweep(service, first)
-  const { commands, next } = await sweepStep(service, first.next)
-  expect(commands).toHaveLength(200)
-  expect((await sweepStep(service, next)).commands).toHaveLength(1)
+  const second = await sweepStep(service, first.next)
+  expect(second.commands[0]!.key).toEqual(first.commands[0]!.key)
+  await executeSweep(service, second)
+  expect((await sweepStep(service, second.next)).commands).toHaveLength(1)
 })
 
 test.each(['ended', 'expired'])('one pass removes a long queue that has %s', async (kind) => {
