@@ -53,7 +53,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'logTerm > lastTerm || index >= last',
       },
     ],
-    seed: 830,
+    seed: 1195,
   },
   {
     id: 'up-to-date-by-term',
@@ -105,7 +105,7 @@ export const electionsMutants: readonly Mutant[] = [
     edits: [
       { file: 'roles.ts', find: '  core.leader = leader\n  core.votes = null', replace: '  core.leader = leader' },
     ],
-    seed: 176,
+    seed: 516,
   },
   {
     id: 'pre-vote-old-term',
@@ -124,7 +124,7 @@ export const electionsMutants: readonly Mutant[] = [
       },
     ],
     among: 'liveness',
-    seed: 1142,
+    seed: 1362,
   },
   {
     id: 'hung-disk-leads',
@@ -142,7 +142,7 @@ export const electionsMutants: readonly Mutant[] = [
         replace: 'if (nowMs < 0) {',
       },
     ],
-    seed: 22,
+    seed: 102,
   },
   {
     id: 'never-wakes',

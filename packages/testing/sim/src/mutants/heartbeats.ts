@@ -9,7 +9,7 @@ export const heartbeatsMutants: readonly Mutant[] = [
       { file: 'shared-heartbeats.ts', find: " || !peer.isFollowing || peer.state !== 'replicate'", replace: '' },
       { file: 'shared-heartbeats.ts', find: 'announceCommit(core, peer) as', replace: 'core.commit as' },
     ],
-    seed: 120,
+    seed: 140,
   },
   {
     id: 'shared-heartbeat-confirms-reads',
@@ -21,7 +21,7 @@ export const heartbeatsMutants: readonly Mutant[] = [
         replace: '  peer.round = leading.round\n  leading.dirty = true\n  if (syncMs !== null) return',
       },
     ],
-    seed: 119,
+    seed: 137,
   },
   {
     id: 'shared-heartbeat-hides-loss',

@@ -112,7 +112,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '    const commit = core.commit',
       },
     ],
-    seed: 76,
+    seed: 96,
   },
   {
     id: 'stale-write-counts',
@@ -124,7 +124,7 @@ export const logMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 171,
+    seed: 173,
   },
   {
     id: 'apply-unwritten',

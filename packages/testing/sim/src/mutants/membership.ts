@@ -13,7 +13,7 @@ export const membershipMutants: readonly Mutant[] = [
           '    const all = (this.log as unknown as { configs: { index: number; config: Config }[] }).configs\n    return (all.findLast(({ index }) => index <= this.commit) ?? (all[0] as { config: Config })).config\n',
       },
     ],
-    seed: 5,
+    seed: 8,
   },
   {
     id: 'change-before-own-commit',
@@ -25,7 +25,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 10,
+    seed: 20,
   },
   {
     id: 'two-changes',
@@ -56,7 +56,7 @@ export const membershipMutants: readonly Mutant[] = [
           'quorumValue(leading.nextVoters.length > 0 ? { voters: leading.nextVoters, nextVoters: [] } : leading, matchOf)',
       },
     ],
-    seed: 10,
+    seed: 11,
   },
   {
     id: 'joint-election-one-half',
@@ -112,7 +112,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: 'const rejected = term < core.term || !isVoter(core.config, core.self) ||',
       },
     ],
-    seed: 37,
+    seed: 45,
   },
   {
     id: 'demoted-refuses-snapshot',
@@ -125,7 +125,7 @@ export const membershipMutants: readonly Mutant[] = [
           '  if (!snapshot.config.voters.some(({ store }) => store === core.self.store)) return\n  if (snapshot.config.voters.length === 0',
       },
     ],
-    seed: 9,
+    seed: 10,
   },
   {
     id: 'removed-never-stands',
@@ -137,7 +137,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 902,
+    seed: 1027,
   },
   {
     id: 'replica-id-unchecked',
@@ -146,7 +146,7 @@ export const membershipMutants: readonly Mutant[] = [
       { file: 'step.ts', find: 'if (known && known.replica > from.replica) return', replace: '' },
       { file: 'step.ts', find: '!peer || !sameMember(peer.member, from)', replace: '!peer' },
     ],
-    seed: 219,
+    seed: 500,
   },
   {
     id: 'stale-config-kept',
@@ -158,7 +158,7 @@ export const membershipMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 119,
+    seed: 122,
   },
   {
     id: 'newest-config-in-snapshot',

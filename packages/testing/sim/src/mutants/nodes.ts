@@ -14,7 +14,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'this.wire.sequence = (this.wire.sequence ?? 0) + 2 ** 40',
       },
     ],
-    seed: 22,
+    seed: 32,
   },
   {
     id: 'degraded-voters-count',
@@ -64,7 +64,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: '&& boundary.start && isInside(own.boundary, boundary.start)',
       },
     ],
-    seed: 47,
+    seed: 88,
   },
   {
     id: 'recovery-refuses-left-half',
@@ -72,7 +72,7 @@ export const nodesMutants: readonly Mutant[] = [
     among: 'nodes',
     episode: 'lostMajority',
     edits: [{ package: 'server', file: 'replica-calls.ts', find: '!listed.has(one.id) &&', replace: '' }],
-    seed: 175,
+    seed: 181,
   },
   {
     id: 'recovery-ignores-other-stores',
@@ -82,7 +82,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'store', file: 'change/recover-replica.ts', find: '[...local, ...elsewhere]', replace: 'local' },
     ],
-    seed: 38,
+    seed: 98,
   },
   {
     id: 'silent-nodes-are-down',
@@ -112,7 +112,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const nodes = asked',
       },
     ],
-    seed: 18,
+    seed: 58,
   },
   {
     id: 'leader-in-debt-stays',
@@ -167,7 +167,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       { package: 'raft', file: 'stuck-leader.ts', find: '!peer.self && !isHeldUp(core, peer)', replace: '!peer.self' },
     ],
-    seed: 43,
+    seed: 51,
   },
   {
     id: 'hung-flush-withholds-vote',
@@ -212,7 +212,7 @@ export const nodesMutants: readonly Mutant[] = [
         replace: 'const moved = null',
       },
     ],
-    seed: 126,
+    seed: 198,
   },
   {
     id: 'dead-leader-awaits-timeout',

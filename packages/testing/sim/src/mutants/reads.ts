@@ -37,7 +37,7 @@ export const readsMutants: readonly Mutant[] = [
           'return leading.voters.map((peer) => (peer.self ? leading.round : peer.round)).sort((a, b) => b - a)[Math.max(0, (leading.voters.length >> 1) - 1)] as number',
       },
     ],
-    seed: 390,
+    seed: 414,
   },
   {
     id: 'read-without-round',
@@ -82,19 +82,19 @@ export const readsMutants: readonly Mutant[] = [
         replace: 'this.noVoteUntilMs = nowMs',
       },
     ],
-    seed: 5195,
+    seed: 1736,
   },
   {
     id: 'lease-during-transfer',
     bug: 'a lease stays valid during a leadership transfer',
     edits: [{ file: 'reads.ts', find: ' || leading.transfer !== null || leading.leaseRevoked', replace: '' }],
-    seed: 252,
+    seed: 312,
   },
   {
     id: 'leader-unheard',
     bug: 'a follower with a live leader still votes for others',
     edits: [{ file: 'step.ts', find: '  core.leaderContactMs = core.nowMs\n', replace: '' }],
-    seed: 1602,
+    seed: 1610,
   },
   {
     id: 'round-before-read',
@@ -140,7 +140,7 @@ export const readsMutants: readonly Mutant[] = [
     bug: 'a leadership check serves reads before the new leader has committed an entry of its term',
     among: 'stores',
     edits: [{ file: 'reads.ts', find: 'isQuorum && termCommitted(core, leading)', replace: 'isQuorum' }],
-    seed: 122,
+    seed: 152,
   },
   {
     id: 'follower-read-unapplied',

@@ -106,7 +106,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    seed: 977,
+    seed: 1363,
   },
   {
     id: 'half-without-log',
@@ -149,7 +149,7 @@ export const splitMergeMutants: readonly Mutant[] = [
         replace: '{ ...state, merge: null }',
       },
     ],
-    seed: 373,
+    seed: 556,
   },
   {
     id: 'missed-split-drops-keys',

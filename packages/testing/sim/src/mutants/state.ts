@@ -121,7 +121,7 @@ export const stateMutants: readonly Mutant[] = [
 `,
       },
     ],
-    seed: 273,
+    seed: 274,
   },
   {
     id: 'endless-round',
@@ -136,6 +136,6 @@ export const stateMutants: readonly Mutant[] = [
       if (waiting > ready) {`,
       },
     ],
-    seed: 560,
+    seed: 717,
   },
 ]
