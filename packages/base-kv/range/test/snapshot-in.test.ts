@@ -68,7 +68,7 @@ class Receiver {
   readonly space = { freeBytes: 0, totalBytes: 0, low: false }
   readonly snapshotIn: SnapshotIn
 
-  constructor(stream: (pull: number) => AsyncIterable<SnapshotPart>, holdInstall = false) {
+  constructor(stream: (pull: number) => AsyncIterable<SnapshotPart>, holdInstall = false, addedAt = 1) {
     const storage = {
       space: this.space,
       data: {
@@ -92,6 +92,7 @@ class Receiver {
       storage,
       log: silentLog,
       nowMs: () => this.nowMs,
+      addedAt: () => addedAt,
       pull: (_from, request) => {
         this.requests.push(request)
         return stream(this.requests.length)
@@ -152,6 +153,14 @@ describe('an incoming snapshot', () => {
     })
     expect(receiver.installed?.snapshot.index).toBe(12)
     expect([receiver.failed, receiver.ended, receiver.loadStates]).toEqual([0, 1, ['open']])
+  })
+
+  test('is refused if it is older than the entry that added the replica, whatever was offered', async () => {
+    const receiver = new Receiver((pull) => of(head(11 + pull), pairs('a')), false, 13)
+    await receiver.over()
+    expect([receiver.requests[0]?.indexMin, receiver.installs, receiver.failed]).toEqual([13, [], 1])
+    await receiver.again()
+    expect(receiver.installed?.snapshot.index).toBe(13)
   })
 
   test('is let go part by part, however large it is', async () => {

@@ -1,6 +1,6 @@
 /** Connects snapshot transfers in both directions to the replica's state machine and Raft core. */
 import { type Boundary, KvError, type Log, type LogIndex, shortRangeId, type StoreId } from '@base-kv/base/internal'
-import type { Member, RaftStatus, SnapshotMeta } from '@base-kv/raft/internal'
+import { addedAt, type Member, type RaftStatus, type SnapshotMeta } from '@base-kv/raft/internal'
 import type { Storage } from '@base-kv/storage/internal'
 import type { Applier } from '../apply/applier.ts'
 import { commitReshapes } from '../change/logged-reshapes.ts'
@@ -200,6 +200,10 @@ class SnapshotInstaller implements SnapshotInHost {
 
   nowMs(): number {
     return this.#context.nowMs()
+  }
+
+  addedAt(): number {
+    return addedAt(this.#context.self.replica)
   }
 
   pull(from: Member, request: SnapshotRequest): SnapshotStream {

@@ -13,6 +13,7 @@ import {
   KvError,
   type Log,
   type LogIndex,
+  logIndex,
   type RangeId,
   sameBytes,
   type StoreId,
@@ -50,6 +51,8 @@ export interface SnapshotInHost {
   readonly storage: Storage
   readonly log: Log
   nowMs(): number
+  /** The index of the entry that added this replica. */
+  addedAt(): number
   pull(from: Member, request: SnapshotRequest): SnapshotStream
   /** Whether a snapshot with this boundary may replace the replica's log and keys now. */
   mayInstall(arriving: Boundary): boolean
@@ -230,7 +233,9 @@ export class SnapshotIn {
     const { log } = this.#host
     const { from, isDelegated } = pull
     const resume = this.#resumeFor(from)
-    const indexMin = isDelegated && delegation && delegation.indexMin > index ? delegation.indexMin : index
+    // A delayed offer can reach a sender that has restarted, and no longer knows that this replica's entry is committed.
+    const offeredMin = logIndex(Math.max(index, this.#host.addedAt()))
+    const indexMin = isDelegated && delegation && delegation.indexMin > offeredMin ? delegation.indexMin : offeredMin
     log.info('pulling a snapshot', { range: this.#range, from: from.store, index: indexMin, resumes: resume !== null })
     killPoint('snapshot.pull')
     const parts = this.#host.pull(from, { indexMin, resume })[Symbol.asyncIterator]()
@@ -241,7 +246,7 @@ export class SnapshotIn {
       pull.isAnswered = true
       if (isDelegated && resume && !head.resumed) throw new KvError('TryLater', 'the sender cannot resume the snapshot')
       // A snapshot that is resumed met the offer under which it began. The leader's log must still continue it.
-      const state = checkHead(head, head.resumed ? index : indexMin)
+      const state = checkHead(head, head.resumed ? offeredMin : indexMin)
       if (!this.#mayInstall(index, state.boundary)) return null
       const load = await this.#beginLoad(head, head.resumed ? resume : null)
       await this.#load(pull, parts, load, { from, view: head.view, freesSpace: this.#host.freesSpace(state) })

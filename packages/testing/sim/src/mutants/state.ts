@@ -1,5 +1,12 @@
 import type { Mutant } from './mutant.ts'
 
+const RECEIVER_TRUSTS_OFFER = {
+  package: 'range',
+  file: 'snapshot/snapshot-in.ts',
+  find: 'Math.max(index, this.#host.addedAt())',
+  replace: 'index',
+} as const
+
 /** Known bugs in applied state, deduplication and membership, run on stores. */
 export const stateMutants: readonly Mutant[] = [
   {
@@ -104,8 +111,16 @@ export const stateMutants: readonly Mutant[] = [
         find: 'Math.max(snapshotIndex, configIndex, termStart)',
         replace: 'Math.max(snapshotIndex, 0 * configIndex, termStart)',
       },
+      RECEIVER_TRUSTS_OFFER,
     ],
     seed: 132,
+  },
+  {
+    id: 'delayed-offer-copy-too-old',
+    bug: 'a new member takes a snapshot from before its entry, from a sender that has restarted since its offer',
+    among: 'stores-liveness',
+    edits: [RECEIVER_TRUSTS_OFFER],
+    seed: 97,
   },
   {
     id: 'failed-write-counts',
