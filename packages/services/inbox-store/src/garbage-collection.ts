@@ -37,9 +37,7 @@ export async function findGarbage(
     next = prefixEnd(entity)
     break
   }
-  // The sweeper skips a step's commands if it cannot remove its routes, so such a step must not be repeated.
-  if (unfinished && routes.length === 0) next = unfinished
-  return v1.SweepReply.encode({ commands, next, routes }).finish()
+  return v1.SweepReply.encode({ commands, next: unfinished ?? next, routes }).finish()
 }
 
 interface Garbage {

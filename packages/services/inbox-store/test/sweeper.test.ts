@@ -241,6 +241,18 @@ test('one pass removes the expired messages behind one that does not expire', as
   expect((await inboxes.getSession({ tenant: 't', client: 'c' })).session?.qos12?.count).toBe(1)
 })
 
+test('a step returns to a long queue although another session has routes to remove', async () => {
+  const { service, inboxes } = await startInboxes()
+  const messages = Array.from({ length: 30 }, () => ({ qos: 1, packet: Buffer.alloc(50_000) }))
+  const targets = [{ client: 'long', messages: messages.map((_, i) => i) }]
+  await inboxes.insert({ tenant: 't', create: true, messages, targets })
+  await inboxes.subscribe({ tenant: 't', client: 'routed', create: true, subscriptions: [{ filter: 'a' }] })
+  for (const client of ['long', 'routed']) await inboxes.delete({ tenant: 't', client })
+  service.time.nowMs += MINUTE_MS
+  const { commands, routes, next } = await sweepStep(service, new Uint8Array(0))
+  expect([routes.length, next]).toEqual([1, commands[0]!.key])
+})
+
 test('a clear command deletes only keys that exist', () => {
   const keys = ClientKeys.of('t', 'phone')
   const [existing, long] = [

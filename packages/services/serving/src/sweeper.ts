@@ -9,7 +9,9 @@
 import {
   type Boundary,
   type Clock,
+  compareKeys,
   type Log,
+  prefixEnd,
   type RangeId,
   sleep,
   type Timers,
@@ -153,7 +155,9 @@ export class Sweeper {
         this.swept += due.length
         if (next.length === 0) this.passes++
         if (next.length === 0 || this.#isStopped) return { found, isComplete: next.length === 0 }
-        from = next
+        // A step can return to an entity with more garbage, which would never end if its commands are skipped.
+        const skippedEnd = isUnrouted ? null : prefixEnd(commands.at(-1)?.key ?? FROM_START)
+        from = skippedEnd && compareKeys(skippedEnd, next) > 0 ? skippedEnd : next
       }
     } catch (thrown) {
       // The range has moved or has no leader. The next pass finds the rest.

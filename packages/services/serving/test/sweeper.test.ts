@@ -5,29 +5,32 @@ import type { Gateway, GatewayReply, GatewayRequest } from '@base-kv/server/inte
 import { sleep, test } from '@base-kv/sim/stores'
 import { Sweeper } from '../src/internal.ts'
 
-test('a lost range of routes holds back only the step that needs it', async () => {
-  const [first, second] = [Buffer.from('first'), Buffer.from('second')]
-  const steps = [
-    { routes: [{ routes: [{ filter: 'a' }] }], commands: [{ key: first }], next: second },
-    { commands: [{ key: second }] },
-  ]
-  const removed: string[] = []
-  function execute({ store, write, key }: GatewayRequest, reply: GatewayReply): void {
-    if (store === 'dist.worker') return reply(new KvError('TryLater', 'no quorum'))
-    if (write) removed.push(Buffer.from(key).toString())
-    reply(null, v1.SweepReply.encode(steps[key.length === 0 ? 0 : 1]!).finish())
-  }
-  const range = { id: '1_0' as never, isLeader: true, boundary: { start: null, end: null } }
-  const sweeper = new Sweeper(
-    { store: 'inbox.store', isAwaited: false, ranges: () => [range] },
-    {
-      gateway: { execute, boundaryOf: () => null } as unknown as Gateway,
-      clock: { monotonicMs: () => performance.now(), wallMs: () => Date.now() },
-      timers: { after: (delayMs, run) => clearTimeout.bind(null, setTimeout(run, delayMs)) },
-      log: silentLog,
-    },
-  )
-  await sleep(45_000)
-  sweeper.stop()
-  expect(removed).toEqual(['second'])
-})
+test.each(['second', 'first'])(
+  'a lost range of routes holds back only its own step, whose cursor is %s',
+  async (next) => {
+    const [first, second] = [Buffer.from('first'), Buffer.from('second')]
+    const steps = [
+      { routes: [{ routes: [{ filter: 'a' }] }], commands: [{ key: first }], next: Buffer.from(next) },
+      { commands: [{ key: second }] },
+    ]
+    const removed: string[] = []
+    function execute({ store, write, key }: GatewayRequest, reply: GatewayReply): void {
+      if (store === 'dist.worker') return reply(new KvError('TryLater', 'no quorum'))
+      if (write) removed.push(Buffer.from(key).toString())
+      reply(null, v1.SweepReply.encode(steps[first.compare(key) >= 0 ? 0 : 1]!).finish())
+    }
+    const range = { id: '1_0' as never, isLeader: true, boundary: { start: null, end: null } }
+    const sweeper = new Sweeper(
+      { store: 'inbox.store', isAwaited: false, ranges: () => [range] },
+      {
+        gateway: { execute, boundaryOf: () => null } as unknown as Gateway,
+        clock: { monotonicMs: () => performance.now(), wallMs: () => Date.now() },
+        timers: { after: (delayMs, run) => clearTimeout.bind(null, setTimeout(run, delayMs)) },
+        log: silentLog,
+      },
+    )
+    await sleep(45_000)
+    sweeper.stop()
+    expect(removed).toEqual(['second'])
+  },
+)
