@@ -85,6 +85,15 @@ test('a node that left is not judged', () => {
   expect(judge({ ...run, samples, replacements: [{ second: 200, name: 'n1', tookSeconds: 100 }] }).passed).toBe(true)
 })
 
+test('with replacements, the disk use during a move neither feigns growth nor hides it', () => {
+  const replacements = [{ second: 200, name: 'n3', tookSeconds: 100 }]
+  const verdictFor = (atRest: Series, duringMove: Series) =>
+    judge({ ...runWith({ disk: (minute) => (minute % 15 === 5 ? duringMove : atRest)(minute) }), replacements })
+  const [level, rising]: Series[] = [() => 1_000, (minute) => 1_000 + 5 * minute]
+  expect(verdictFor(level, (minute) => 5 * minute).passed).toBe(true)
+  expect(verdictFor(rising, () => 0).line).toContain('"n2 disk use, MB" keeps growing')
+})
+
 test('a short soak does not judge growth, but still fails for a loss', () => {
   const run = runWith({ memory: (minute) => 20 * minute }, 10)
   expect(judge(run)).toEqual({ passed: true, line: expect.stringContaining('growth is not judged') })

@@ -21,7 +21,9 @@ const TOLERANCES = {
   memoryMb: { amount: 10 },
   openFiles: { amount: 4 },
   // A quarter has only a few compactions, at irregular times. What they leave is steadier than the median.
-  diskMb: { amount: 20, share: 0.05, rank: 0 },
+  lowestDiskMb: { amount: 20, share: 0.05, rank: 0 },
+  // While nodes are replaced, the lowest value is from a moment in which a replica has moved away.
+  medianDiskMb: { amount: 20, share: 0.05 },
   latencyMs: { amount: 2, share: 0.25 },
   // The slowest step waits for an election after a kill, whose length varies by about this amount.
   slowestMs: { amount: 1_000, share: 0.25, rank: 1 },
@@ -78,8 +80,10 @@ export function trendsOf({ seconds, samples, kills, replacements }: Observations
       add(`${name} memory, MB`, TOLERANCES.memoryMb, ({ processes }) => processes[name]?.memoryBytes, 1e6)
       add(`${name} open files`, TOLERANCES.openFiles, ({ processes }) => processes[name]?.openFiles)
     }
-    if (diskBytes !== null)
-      add(`${name} lowest disk use, MB`, TOLERANCES.diskMb, ({ processes }) => processes[name]?.diskBytes, 1e6)
+    if (diskBytes === null) continue
+    const diskOf = ({ processes }: Sample): number | null | undefined => processes[name]?.diskBytes
+    if (replacements.length > 0) add(`${name} disk use, MB`, TOLERANCES.medianDiskMb, diskOf, 1e6)
+    else add(`${name} lowest disk use, MB`, TOLERANCES.lowestDiskMb, diskOf, 1e6)
   }
   for (const name of Object.keys(samples[0]?.workloads ?? {})) {
     add(`${name} p50, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p50Ms)
