@@ -89,8 +89,9 @@ test('with replacements, the disk use during a move neither feigns growth nor hi
   const replacements = [{ second: 200, name: 'n3', tookSeconds: 100 }]
   const verdictFor = (atRest: Series, duringMove: Series) =>
     judge({ ...runWith({ disk: (minute) => (minute % 15 === 5 ? duringMove : atRest)(minute) }), replacements })
-  const [level, rising]: Series[] = [() => 1_000, (minute) => 1_000 + 5 * minute]
+  const [level, rising]: Series[] = [() => 1_000, (minute) => 1_000 + 3 * minute]
   expect(verdictFor(level, (minute) => 5 * minute).passed).toBe(true)
+  expect(verdictFor(level, rising).passed).toBe(true)
   expect(verdictFor(rising, () => 0).line).toContain('"n2 disk use, MB" keeps growing')
 })
 
