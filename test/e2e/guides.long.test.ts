@@ -28,8 +28,9 @@ function blocksOf(guide: string) {
 const commandsOf = (guide: string) => blocksOf(guide).filter(({ language }) => language === 'sh')
 
 const ADMIN_TLS = '--cacert certs/ca.crt --cert certs/admin.crt --key certs/admin.key'
-const healthy = (nodes: number) =>
-  `until [[ $(for i in 1 2 3 4; do curl -s ${ADMIN_TLS} https://n$i.example.com:8091/cluster/health && break; done) == *'"healthy: ${nodes} of ${nodes} '* ]]; do sleep 0.2; done`
+const reaches = (state: string, nodes: number) =>
+  `until [[ $(for i in 1 2 3 4; do curl -s ${ADMIN_TLS} https://n$i.example.com:8091/cluster/health && break; done) == *'"${state}: ${nodes} of ${nodes} '* ]]; do sleep 0.2; done`
+const healthy = (nodes: number) => reaches('healthy', nodes)
 const INTACT = 'test "$(base-kv get greeting)" = hello'
 
 /** What to check after a block, or to bring about for the next one. */
@@ -41,7 +42,7 @@ const after: Record<string, string> = {
   'operations.md: Replace a node or its disk 1': `${healthy(3)}; ${INTACT}`,
   'backup.md: Create and verify 1': 'base-kv put greeting overwritten',
   'backup.md: Restore 1': `${healthy(3)}; ${INTACT}; ssh n2 systemctl kill; ssh n3 systemctl kill`,
-  'backup.md: Lost quorum 1': `${healthy(1)}; ${INTACT}`,
+  'backup.md: Lost quorum 1': `${reaches('degraded', 1)}; ${INTACT}`,
   'backup.md: Lost quorum 2': `${healthy(3)}; ${INTACT}`,
 }
 
