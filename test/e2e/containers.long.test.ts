@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { stripVTControlCharacters } from 'node:util'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import { root, runCli } from '../harness/cli.ts'
@@ -52,12 +52,15 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
   beforeAll(() => {
     compose('build')
   }, BUILD_MS)
+  // A walk that fails halfway leaves its fourth node running.
+  beforeEach(() => {
+    compose('--profile', 'mqtt', '--profile', 'grow', 'down', '-v')
+  }, 60_000)
   afterAll(() => {
     compose('--profile', 'mqtt', '--profile', 'grow', 'down', '-v', '--rmi', 'local')
   }, 60_000)
 
   test('docs/break-it.md prints what it shows', async () => {
-    compose('--profile', 'mqtt', 'down', '-v')
     // Compose's cursor movements would hide the end of a command from the harness.
     await using terminal = new Terminal({ COMPOSE_PROJECT_NAME: PROJECT, DOCKER_SOCKET })
     await terminal.type('docker-compose() { command docker-compose --ansi never "$@"; }')
