@@ -339,4 +339,48 @@ describe('shared history', () => {
     nodes.pass(2_000)
     expect([2, 3].map((observer) => healthAt(nodes, observer, 1).restarts)).toEqual([0, 0])
   })
+
+  test('after random restarts and a partition, no node is charged with a restart that did not happen', () => {
+    for (let seed = 1; seed <= 30; seed++) {
+      const random = seededRandom(seed)
+      const all = [1, 2, 3, 4, 5].slice(0, 3 + random.below(3))
+      const model = cluster(all.length, 1)
+      const nodes = running(model)
+      const killed: number[] = []
+      for (let steps = 1 + random.below(4); steps > 0; steps--) {
+        const down = all.filter(() => random.below(2) === 0)
+        killed.push(...down)
+        nodes.pass(5_000)
+        for (const n of down) nodes.kill(n)
+        nodes.pass(5_000)
+        for (const n of down) nodes.start(n)
+      }
+      nodes.pass(5_000)
+      const isolated = 1 + random.below(all.length)
+      for (const landscape of [{ stores: [model.describe(isolated)] }, model.landscape()]) {
+        nodes.controller(isolated).landscape(landscape)
+        nodes.pass(5_000)
+      }
+      const overcounted = all.filter((n) =>
+        all.some((observer) => healthAt(nodes, observer, n).restarts! > killed.filter((one) => one === n).length),
+      )
+      expect({ seed, overcounted }).toEqual({ seed, overcounted: [] })
+    }
+  })
+
+  test('a restart still counts once after the only node that saw it was partitioned', () => {
+    const model = cluster(3, 1)
+    const nodes = running(model)
+    nodes.pass(5_000)
+    for (const n of [1, 2]) nodes.kill(n)
+    nodes.pass(5_000)
+    for (const n of [1, 2]) nodes.start(n)
+    for (const landscape of [{ stores: [model.describe(3)] }, model.landscape()]) {
+      nodes.pass(5_000)
+      nodes.controller(3).landscape(landscape)
+    }
+    nodes.pass(2_000)
+    for (const observer of [1, 2, 3])
+      expect([1, 2, 3].map((n) => healthAt(nodes, observer, n).restarts)).toEqual([1, 1, 0])
+  })
 })

@@ -200,12 +200,15 @@ function agreedDeaths(observations: readonly Observation[], nowMs: number): read
   let agreed: readonly number[] = []
   for (const { record } of observations) {
     const seen = deathsOf(record, nowMs)
-    for (let count = agreed.length + 1; count <= seen.length; count++) {
-      const deaths = seen.slice(-count)
-      const running = observations.filter(({ startedMs }) => startedMs <= (deaths[0] as number))
-      const confirming = running.filter((other) => deathsOf(other.record, nowMs).length >= count)
-      if (2 * confirming.length > running.length) agreed = deaths
+    if (seen.length <= agreed.length) continue
+    // Observers see a death at different times, so they confirm it by their count. The newest has the most observers.
+    const deaths: number[] = []
+    for (const atMs of seen.toReversed()) {
+      const running = observations.filter(({ startedMs }) => startedMs <= atMs)
+      const confirming = running.filter((other) => deathsOf(other.record, nowMs).length > deaths.length)
+      if (2 * confirming.length > running.length) deaths.unshift(atMs)
     }
+    if (deaths.length > agreed.length) agreed = deaths
   }
   return agreed
 }
