@@ -401,21 +401,17 @@ describe('failures and their outcomes', () => {
     setFlagsFromString('--expose-gc')
     const collectGarbage = runInNewContext('gc') as () => void
     const heldBytes = (): number => {
+      // The buffers that one collection finds are freed in the background, at the latest when the next one starts.
+      collectGarbage()
       collectGarbage()
       return process.memoryUsage().arrayBuffers
     }
-    // Memory from earlier tests is released shortly after it is collected.
-    let before = Infinity
-    await until(() => {
-      const [last, now] = [before, heldBytes()]
-      before = now
-      return now >= last
-    })
     const value = Buffer.alloc(limits.valueBytesMax)
     const writes = Array.from({ length: 16 }, (_, i) => errorFrom(client.put(`k${i}`, value, { timeoutMs: 50 })))
-    expect(heldBytes()).toBeGreaterThan(before + 16 * limits.valueBytesMax)
+    // Earlier tests can release buffers at any time, so only a fall in memory is certain, and a rise is not.
+    const whileWaiting = heldBytes()
     await Promise.all(writes)
-    await until(() => heldBytes() < before + 4 * limits.valueBytesMax)
+    await until(() => heldBytes() < whileWaiting - 12 * limits.valueBytesMax)
   })
 
   test('a rejection after an unknown attempt leaves the outcome unknown', async () => {
