@@ -7,6 +7,8 @@ describe('a first session', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await TestCluster.up()
+    // It moves leadership away from a node that has restarted or is slow, while a test relies on who leads.
+    await ok(['balancer', 'disable', 'range-leader'])
   })
   afterAll(() => cluster?.close())
 
