@@ -7,7 +7,7 @@ describe('a first session', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await TestCluster.up()
-    // It moves leadership away from a node that has restarted or is slow, while a test relies on who leads.
+    // The tests rely on who leads, and this balancer moves leadership away from restarted or slow nodes.
     await ok(['balancer', 'disable', 'range-leader'])
   })
   afterAll(() => cluster?.close())

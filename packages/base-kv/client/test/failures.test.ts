@@ -406,12 +406,14 @@ describe('failures and their outcomes', () => {
       collectGarbage()
       return process.memoryUsage().arrayBuffers
     }
+    const before = heldBytes()
     const value = Buffer.alloc(limits.valueBytesMax)
     const writes = Array.from({ length: 16 }, (_, i) => errorFrom(client.put(`k${i}`, value, { timeoutMs: 50 })))
-    // Earlier tests can release buffers at any time, so only a fall in memory is certain, and a rise is not.
+    // Earlier tests may free buffers at any time, so the writes need not raise the total by their full size.
     const whileWaiting = heldBytes()
     await Promise.all(writes)
     await until(() => heldBytes() < whileWaiting - 12 * limits.valueBytesMax)
+    await until(() => heldBytes() < before + 4 * limits.valueBytesMax)
   })
 
   test('a rejection after an unknown attempt leaves the outcome unknown', async () => {
