@@ -182,6 +182,43 @@ for (const old of RELEASES.filter(({ level }) => level === 4)) {
     )
 }
 
+for (const old of RELEASES.filter(({ level }) => level === 5)) {
+  describeRelease(old, async (nodes, release, restart) => {
+    const client = nodes.kv
+    const library = await loadClientLibrary(release)
+    using oldClient = library.openClient({ endpoints: nodes.endpoints, timeoutMs: 60_000 })
+    await nodes.ok(['range', 'split', '--key', 'h'], { checkout: release })
+    const cursor = await readCursor(client)
+    const samples: string[] = []
+    const versions = new Map(nodes.names.map((name) => [name, old.version]))
+    await using lock = await client.lock('locks/upgrade', { ttlMs: 120_000 })
+
+    // Both releases have the same level and format, so the whole cluster can go back.
+    for (const checkout of [root, release]) {
+      for (const name of nodes.names) {
+        const sample = await restart(name, checkout)
+        samples.push(sample)
+        await writeLevel2Sample(client, sample)
+        await writeBacklog(nodes.endpoints, sample)
+        versions.set(name, checkout === root ? version : old.version)
+        await checkVersions(nodes, versions)
+        await checkLevel4Works(client, `${sample}/new`)
+        await checkLevel4Works(oldClient, `${sample}/old`)
+        // Each command accepts the answers of both releases.
+        await checkStaysAtLevel(nodes, 5, [root, release])
+        for (const command of [root, release])
+          await nodes.ok(['node', 'can-stop', name, '--wait'], { checkout: command })
+      }
+    }
+
+    for (const name of nodes.names) await restart(name, root)
+    for (const sample of samples) await assertBacklog(nodes.endpoints, sample)
+    expect(await nodes.ok(['get', 'a/level-4/total'], { checkout: release })).toBe(`${samples.length * 2 * 2}\n`)
+    expect(await client.txn({ checks: [lock.guard] })).toMatchObject({ succeeded: true })
+    await checkLevel2Samples(nodes, release, { samples, cursor })
+  })
+}
+
 if (isMixedWith(releaseOf('0.1.1')))
   (hasRelease(releaseOf('0.1.1').commit) ? describe : describe.skip)('new clusters and 0.1.1', testNewClusters)
 
