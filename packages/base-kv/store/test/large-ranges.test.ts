@@ -55,7 +55,7 @@ test('the log that was written during the snapshot of a large range is kept, if 
     new LogRetention(context as unknown as StoreContext, () => dataBytes).tick(0)
     return driver.dropRetained.mock.calls.length > 0
   }
-  expect([isDropped(8 * GIB, 100 * GIB), isDropped(8 * GIB, 5 * GIB), isDropped(GIB / 2, 100 * GIB)]).toEqual([
+  expect([isDropped(8 * GIB, 100 * GIB), isDropped(8 * GIB, 0.9 * GIB), isDropped(GIB / 2, 100 * GIB)]).toEqual([
     false,
     true,
     true,
