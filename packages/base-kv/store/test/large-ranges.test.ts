@@ -48,16 +48,33 @@ test('the consistency check of 8 GiB ends although it takes a quarter of an hour
   }
 })
 
+/** @returns what a store drops of a range's retained log. `freeBytes` is what that log leaves. */
+function dropped(sizes: { dataBytes: number; retainedBytes: number; freeBytes: number }): unknown[] {
+  const { dataBytes, retainedBytes, freeBytes } = sizes
+  const driver = { retainedBytes, dropRetained: jest.fn() }
+  const context = { ranges: new Map([['r', { id: 'r', driver }]]), storage: { space: { freeBytes, low: false } } }
+  new LogRetention(context as unknown as StoreContext, () => dataBytes).tick(0)
+  return driver.dropRetained.mock.calls.flat()
+}
+
 test('the log that was written during the snapshot of a large range is kept, if the disk has room', async () => {
-  const isDropped = (dataBytes: number, freeBytes: number): boolean => {
-    const driver = { retainedBytes: GIB, dropRetained: jest.fn() }
-    const context = { ranges: new Map([['r', { id: 'r', driver }]]), storage: { space: { freeBytes, low: false } } }
-    new LogRetention(context as unknown as StoreContext, () => dataBytes).tick(0)
-    return driver.dropRetained.mock.calls.length > 0
-  }
+  const isDropped = (dataBytes: number, freeBytes: number): boolean =>
+    dropped({ dataBytes, retainedBytes: GIB, freeBytes }).length > 0
   expect([isDropped(8 * GIB, 100 * GIB), isDropped(8 * GIB, 0.9 * GIB), isDropped(GIB / 2, 100 * GIB)]).toEqual([
     false,
     true,
     true,
   ])
+})
+
+test('the largest range that a disk allows keeps the writes that are no faster than its copy', async () => {
+  for (const dataBytes of [GIB, 5 * GIB, 16 * GIB])
+    for (const share of [0.25, 0.5, 0.99]) {
+      const retainedBytes = share * dataBytes
+      expect(dropped({ dataBytes, retainedBytes, freeBytes: 2 * dataBytes - retainedBytes })).toEqual([])
+    }
+})
+
+test('a log never takes more space than it leaves, even for a snapshot in transit', async () => {
+  expect(dropped({ dataBytes: 16 * GIB, retainedBytes: 5 * GIB, freeBytes: 4.9 * GIB })).toEqual(['all'])
 })

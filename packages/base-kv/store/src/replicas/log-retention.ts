@@ -47,7 +47,10 @@ export class LogRetention {
     const { freeBytes, lowBelowBytes = 0, low } = storage.space
     const spareBytes = low ? 0 : freeBytes - lowBelowBytes
     const largestBytes = Math.max(0, ...retaining.map(({ id }) => this.#dataBytes(id) ?? 0))
-    const budget = Math.max(0, Math.min(logBytesMaxOf(largestBytes), FREE_SHARE * spareBytes))
+    // The writes during a copy can be as large as its range, and the size limit of ranges leaves that much room. A smaller
+    // bound would make a large range's copy start again for ever. The log still leaves as much space as it takes.
+    const forCopyBytes = Math.min(largestBytes, spareBytes)
+    const budget = Math.max(0, forCopyBytes, Math.min(logBytesMaxOf(largestBytes), FREE_SHARE * spareBytes))
     this.#nearLimit.clear()
     // The largest first, so that the fewest ranges need a snapshot.
     for (const { id, driver, bytes } of retaining.sort((a, b) => b.bytes - a.bytes)) {
@@ -55,7 +58,7 @@ export class LogRetention {
       if (share > URGENT_SHARE) this.#nearLimit.add(id)
       if (share <= 1) continue
       // A snapshot in transit is useless without the entries after it, so those go only to save the disk.
-      driver.dropRetained(total > 2 * FREE_SHARE * spareBytes ? 'all' : 'forFollowers')
+      driver.dropRetained(total > Math.max(forCopyBytes, 2 * FREE_SHARE * spareBytes) ? 'all' : 'forFollowers')
       total -= bytes - driver.retainedBytes
     }
   }
