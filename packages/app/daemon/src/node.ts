@@ -60,7 +60,10 @@ export async function startNode(config: NodeConfig, deps: NodeDeps, io: NodeIoDe
       node,
       {
         services: createServices(node, local, cluster, { admin, balancing: () => balancing }),
-        admit: (call) => gate.refusal(call.path) ?? security.access.admitCall(call),
+        admit(call) {
+          node.calls.grpc(call.path)
+          return gate.refusal(call.path) ?? security.access.admitCall(call)
+        },
       },
       () => membership.reviewFindings(),
     )

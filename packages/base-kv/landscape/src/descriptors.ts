@@ -128,6 +128,9 @@ export interface RangeStatistics {
   readonly [mean: `${'reads' | 'writes'}.${number}s`]: number
 }
 
+/** What one call adds to `calls.load`, in units of load. docs/internals/performance.md has the measurements. */
+export const CALL_LOAD = { grpc: 6, http: 10 } as const
+
 export interface StoreStatistics {
   /** Utilization of the main thread or of the CPU limit, whichever is higher, from 0 to 1. At 1 the node is saturated. */
   readonly 'cpu.usage': number
@@ -153,6 +156,17 @@ export interface StoreStatistics {
   readonly 'cpu.speed'?: number
   /** How long work on the node typically waits for the CPU or for a disk sync. */
   readonly 'node.delayMs'?: number
+  /**
+   * The units of load per second that this node spends on receiving the service's gRPC calls and HTTP requests, whichever node
+   * leads their ranges. Absent if there are none.
+   * @internal
+   */
+  readonly 'calls.load'?: number
+  /**
+   * The messages per second with which this store confirms its leadership for reads. Absent if there are none.
+   * @internal
+   */
+  readonly 'reads.checks'?: number
   /** Which placement rules the node's balancers know; absent means 1. */
   readonly 'placement.version'?: number
 }

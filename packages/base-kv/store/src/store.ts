@@ -111,6 +111,14 @@ export class Store {
     return this.#context.scheduler.proposalRounds
   }
 
+  /**
+   * Number of requests with which this store has confirmed its leadership for linearizable reads.
+   * @internal
+   */
+  get leaderChecksSent(): number {
+    return this.#parts.leaderChecks.sent
+  }
+
   /** Number of Ready cycles that the replicas have run. */
   get readyCycles(): number {
     return this.#context.scheduler.cycles

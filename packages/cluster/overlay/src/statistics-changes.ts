@@ -22,6 +22,10 @@ const WINDOW_SHARE = { perMember: 0.01, max: 0.4 }
  */
 const NOISE_FACTOR = 4
 
+const STORE_RATES = ['calls.load', 'reads.checks']
+/** The statistics of a store that have thresholds of their own. */
+const FLUCTUATING = ['cpu.usage', 'node.delayMs', ...STORE_RATES]
+
 type Numbers = Readonly<Record<string, number | undefined>>
 
 interface Hint {
@@ -77,7 +81,9 @@ export function isStoreDue(before: Numbers, now: Numbers, last: Publication): bo
   const distance = (name: string): number => Math.abs((before[name] ?? 0) - (now[name] ?? 0))
   if (distance('disk.free') > 0.02 * (now['disk.total'] ?? 0)) return true
   if (isOld(last)) return differs(before, now)
-  const steady = ({ 'cpu.usage': _usage, 'node.delayMs': _delay, ...rest }: Numbers): Numbers => rest
+  const steady = (numbers: Numbers): Numbers =>
+    Object.fromEntries(Object.entries(numbers).filter(([name]) => !FLUCTUATING.includes(name)))
+  if (STORE_RATES.some((name) => rateDiffers(before[name], now[name], windowShare(last)))) return true
   const isDelayed = distance('node.delayMs') > 25 && differsBy(0.25, before['node.delayMs'], now['node.delayMs'])
   return isDelayed || distance('cpu.usage') > 0.12 || differs(steady(before), steady(now))
 }

@@ -28,3 +28,12 @@ test('free disk space is published at each fiftieth of the disk, and CPU usage a
   expect([{ 'disk.free': 47 }, { 'cpu.usage': 0.5 }, { 'disk.stalledMs': 9 }].map(isDue)).toEqual([true, true, true])
   expect([{ 'disk.free': 49 }, { 'cpu.usage': 0.35 }, { 'node.delayMs': 5 }].map(isDue)).toEqual([false, false, false])
 })
+
+test.each(['calls.load', 'reads.checks'])(
+  '%s is published when it appears or doubles, but not for its noise',
+  (name) => {
+    const isDue = (before: number | undefined, now: number) => isStoreDue({ [name]: before }, { [name]: now }, large)
+    expect([isDue(undefined, 1_000), isDue(1_000, 2_000)]).toEqual([true, true])
+    expect([isDue(undefined, 2), isDue(1_000, 1_200)]).toEqual([false, false])
+  },
+)

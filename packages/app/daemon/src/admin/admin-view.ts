@@ -17,6 +17,7 @@ import type { NodePeers } from '@base-kv/server/internal'
 import type { BalancerControl } from '@base-kv/steering/internal'
 import type { ClusterLevel } from '../cluster-level.ts'
 import { ClusterCursorBases } from '../cursor-bases.ts'
+import type { ReceivedCalls } from '../balancing/received-calls.ts'
 import { KeyClients } from '../key-clients.ts'
 import { nodeMetrics, type MetricSources } from '../metrics/node-metrics.ts'
 import { landscapesOf } from '../landscapes.ts'
@@ -45,6 +46,7 @@ export interface AdminViewOptions {
   readonly host: HostId
   /** This node's gRPC address. */
   readonly address: string
+  readonly calls: ReceivedCalls
   readonly tls?: TlsOptions
   readonly token?: string | null
 }
@@ -153,7 +155,9 @@ export class AdminView implements AdminNode {
     return client
   }
 
+  /** Each HTTP request for keys calls this once. */
   keys(traffic: KeyTraffic = 'small'): CurrentClient {
+    this.#options.calls.http()
     return this.#keys.client(traffic)
   }
 

@@ -13,6 +13,8 @@ import { type Registers, NodeBalancers, type PinTarget, type BalancerControl } f
 import type { Storage } from '@base-kv/storage/internal'
 import type { Store } from '@base-kv/store/internal'
 import type { ChosenBalancers } from './choose-balancers.ts'
+import type { ReceivedCalls } from './received-calls.ts'
+import { StoreRates } from './store-rates.ts'
 import type { NodeConfig } from '../config/index.ts'
 import { coresOf } from '../cpu/cpu-limit.ts'
 import { CpuSpeed } from '../cpu/cpu-speed.ts'
@@ -27,7 +29,7 @@ import { NodeDelay } from '../node-delay.ts'
 const EVALUATION_DELAY_MS = 100
 /** The pause after an evaluation is this multiple of its duration, which bounds its CPU share. */
 const PAUSE_FACTOR = 50
-/** How often stores check whether the size of a range must be measured again. */
+/** How often the stores' rates are sampled, and stores check whether the size of a range must be measured again. */
 const MEASURE_MS = 5_000
 /** Gossip can announce a new store before its node has completed the handshake with this one. */
 const HANDSHAKE_WAIT = { intervalMs: 50, timeoutMs: 10_000 }
@@ -46,6 +48,7 @@ export interface BalancingDeps {
   readonly peers: NodePeers
   readonly clusterClock: Clock
   readonly cpu: Pick<CpuUsage, 'limitCores'>
+  readonly calls: ReceivedCalls
   readonly log: Log
 }
 
@@ -56,6 +59,8 @@ export class Balancing {
   #cancelEvaluation: (() => void) | null = null
   readonly #delay: NodeDelay
   readonly #loadHistories: LoadHistories
+  /** By service. */
+  readonly #rates: ReadonlyMap<string, StoreRates>
   readonly #cores: number
   readonly #speed = new CpuSpeed({ clock: realClock, timers: realTimers })
   /** The CPU limits of the other nodes. */
@@ -74,6 +79,7 @@ export class Balancing {
     this.#cores = coresOf(deps.config)
     this.moves = new BalancerMetrics(deps.stores.keys())
     this.#loadHistories = new LoadHistories(deps.stores.keys(), realClock)
+    this.#rates = new Map(Array.from(deps.stores.keys(), (name) => [name, new StoreRates()]))
     const stores = [...deps.stores].flatMap(([name, { id }]) => {
       const chosen = of.get(name)
       return chosen ? [{ name, id, ...chosen }] : []
@@ -127,7 +133,7 @@ export class Balancing {
     }
     return stores.map((store) => ({
       ...this.#loadHistories.addTo(store),
-      statistics: { ...store.statistics, ...node },
+      statistics: { ...store.statistics, ...node, ...this.#rates.get(store.name ?? '')?.rates },
     }))
   }
 
@@ -187,7 +193,11 @@ export class Balancing {
 
   #measureLater(): () => void {
     return realTimers.after(MEASURE_MS, () => {
-      for (const store of this.#deps.stores.values()) void store.measure(0)
+      for (const [name, store] of this.#deps.stores) {
+        void store.measure(0)
+        const totals = { 'calls.load': this.#deps.calls.costOf(name), 'reads.checks': store.leaderChecksSent }
+        this.#rates.get(name)?.sample(totals, realClock.monotonicMs())
+      }
       this.#cancelMeasure = this.#measureLater()
     })
   }

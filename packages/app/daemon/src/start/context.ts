@@ -4,6 +4,7 @@ import { type HostId, hostId, type KvError, type Log } from '@base-kv/base/inter
 import { realClock, realRandom, realTimers } from '@base-kv/config/internal'
 import type { ChannelOpener, TlsOptions } from '@base-kv/rpc/internal'
 import { AdminView } from '../admin/admin-view.ts'
+import { ReceivedCalls } from '../balancing/received-calls.ts'
 import { chooseBalancers, type ChosenBalancers } from '../balancing/choose-balancers.ts'
 import type { NodeConfig } from '../config/index.ts'
 import { type MemoryPlan, memoryPlan } from '../config/memory-plan.ts'
@@ -38,6 +39,7 @@ export interface NodeContext extends NodeDeps {
   /** Null without a memory limit. */
   readonly plan: MemoryPlan | null
   readonly view: AdminView
+  readonly calls: ReceivedCalls
   readonly stopSteps: StopSteps
 }
 
@@ -58,6 +60,7 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
   for (const warning of await security.warnings()) log.warn('configuration warning', { warning })
   const tlsOption = security.tls ? { tls: security.tls } : {}
   const token = config.auth?.nodeToken ?? null
+  const calls = new ReceivedCalls()
   return {
     config,
     io,
@@ -73,9 +76,10 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
     balancers,
     plan: config.limits.memoryBytes ? memoryPlan(config.limits.memoryBytes) : null,
     view: new AdminView(
-      { cluster: config.cluster.name, host, address, token, ...tlsOption },
+      { cluster: config.cluster.name, host, address, calls, token, ...tlsOption },
       { clock: realClock, timers: realTimers, random: realRandom, openChannel: io.openChannel },
     ),
+    calls,
     stopSteps,
   }
 }

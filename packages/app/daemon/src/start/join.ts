@@ -52,7 +52,7 @@ export async function joinCluster(
 }
 
 export function startBackgroundWork(
-  { config, host, log, balancers, stopSteps }: NodeContext,
+  { config, host, log, balancers, calls, stopSteps }: NodeContext,
   { stores, storages, peers, clusterClock, cpu, startedEmpty }: Local,
   { gateway, overlay, membership, brokers, describe }: Cluster,
 ): Pick<Serving, 'sweepers' | 'balancing' | 'monitor' | 'history'> {
@@ -63,7 +63,17 @@ export function startBackgroundWork(
     if (sweeping) sweepers.set(name, new Sweeper({ ...sweeping, store: name, ranges: () => store.ranges }, deps))
   }
   stopSteps.add('garbage collection', () => sweepers.forEach((sweeper) => sweeper.stop()))
-  const balancing = new Balancing(balancers, { config, overlay, stores, storages, peers, clusterClock, cpu, log })
+  const balancing = new Balancing(balancers, {
+    config,
+    overlay,
+    stores,
+    storages,
+    peers,
+    clusterClock,
+    cpu,
+    calls,
+    log,
+  })
   stopSteps.add('balancers', () => balancing.stop())
   const history = nodeHistory(host, { overlay, gateway, stores, peers, membership })
   const monitor = new HealthMonitor(

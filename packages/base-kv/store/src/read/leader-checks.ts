@@ -65,7 +65,8 @@ export class LeaderChecks {
   #waitingReads = 0
   #loneFlushes = 0
   #isFlushQueued = false
-  #lastId = 0
+  /** The number of requests so far, which is also the ID of the last one. */
+  sent = 0
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -178,7 +179,7 @@ export class LeaderChecks {
       Math.max(this.#lateMsMin, LATE_ROUND_TRIPS * peer.status.roundTripMs),
       this.#context.electionTimeoutMs,
     )
-    const id = ++this.#lastId
+    const id = ++this.sent
     peer.inFlight?.cancelTimeout()
     peer.inFlight = {
       id,
