@@ -30,7 +30,7 @@ const SLOW_FACTOR = 4
 const WARM_UP_MS = 10_000
 const PROBATION_MS = 60_000
 /** Nodes that are started together appear over a few seconds, and are busy with their start. */
-const JOINING_MS = 10_000
+export const JOINING_MS = 10_000
 
 export type Problem = Omit<Finding, 'status'>
 type StoreView = Pick<View, 'landscape' | 'health' | 'nodes'>

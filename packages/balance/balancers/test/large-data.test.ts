@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals'
+import type { View } from '@base-kv/runtime/internal'
 import { ModelCluster, type ModelRange } from '@base-kv/test-kit/internal'
 import { balancer } from './default-balancers.ts'
 
 const [MIB, GIB, GB] = [2 ** 20, 2 ** 30, 1e9]
-const VIEW = { hasDefaultSplits: true, splitSizeBytes: 64 * MIB }
+const VIEW = { hasDefaultSplits: true, splitSizeBytes: 64 * MIB, replicasPerRange: 3 }
 
 /** Keys are fractions from 0 to 1, written as their digits. */
 function middleOf({ start, end }: ModelRange): string {
@@ -12,18 +13,18 @@ function middleOf({ start, end }: ModelRange): string {
   return String((valueOf(start) + (end === '' ? 10n ** BigInt(digits) : valueOf(end))) / 2n).padStart(digits, '0')
 }
 
-function start(ranges = 1, rules: Record<string, number> = {}) {
+function start(ranges = 1, rules: Record<string, number> = {}, view: Partial<View> = {}) {
   const model = new ModelCluster(3)
   model.addRanges(ranges, () => [1, 2, 3])
   for (const store of model.stores.values()) store.diskBytes = 1_000 * GB
   const evaluators = [
-    balancer('range-split', rules, VIEW),
-    balancer('range-merge', {}, { ...VIEW, hasDefaultSplits: !rules.maxSizePerRange }),
+    balancer('range-split', rules, { ...VIEW, ...view }),
+    balancer('range-merge', {}, { ...VIEW, ...view, hasDefaultSplits: !rules.maxSizePerRange }),
   ]
   const counts = { split: 0, merge: 0 }
   /** Eleven minutes pass, so that unchanged ranges are cold. */
-  const balance = (): void => {
-    model.nowMs += 11 * 60_000
+  const balance = (afterMs = 11 * 60_000): void => {
+    model.nowMs += afterMs
     for (const evaluator of evaluators) {
       for (const range of model.ranges) Object.assign(range, { level: 3, middleKey: middleOf(range) })
       for (const { command } of evaluator.look(model).moves) {
@@ -92,14 +93,79 @@ test('ranges whose size is not known yet do not get the others split', () => {
 })
 
 test.each([
-  [1.9, 1],
-  [3, 2],
-  [30, 4],
+  [5, 1],
+  [15.9, 1],
+  [17, 2],
+  [50, 4],
 ])('three nodes with %d GiB have %i ranges', (gib, ranges) => {
   const { model, balance } = start()
   model.ranges[0]!.size = gib * GIB
   for (let i = 0; i < 6; i++) balance()
   expect(model.ranges).toHaveLength(ranges)
+})
+
+test.each<[string, Partial<View>, number[], number]>([
+  ['a fourth node can take a part', {}, [1, 2, 3], 4],
+  ['the fourth node is about to become one of five voters', { replicasPerRange: 5 }, [1, 2, 3], 1],
+  ['every node is about to get a learner', { replicasPerRange: Infinity }, [1, 2, 3], 1],
+  ['each range has a single voter', { replicasPerRange: 1 }, [1], 4],
+  ['an operator has put it on all four nodes', { replicasPerRange: undefined }, [1, 2, 3, 4], 1],
+])('the parts of 12 GiB if %s', (_name, view, voters, ranges) => {
+  const { model, balance } = start(1, {}, view)
+  Object.assign(model.ranges[0]!, { size: 12 * GIB, voters })
+  join(model, 4)
+  for (let i = 0; i < 4; i++) balance()
+  expect(model.ranges).toHaveLength(ranges)
+})
+
+test('a range whose size becomes known after a fourth node has joined is split then', () => {
+  const { model, balance } = start()
+  Object.assign(model.ranges[0]!, { size: 12 * GIB, statistics: { dataSize: undefined } })
+  join(model, 4)
+  balance()
+  expect(model.ranges).toHaveLength(1)
+  model.ranges[0]!.statistics = {}
+  for (let i = 0; i < 3; i++) balance()
+  expect(model.ranges).toHaveLength(4)
+})
+
+test('a node that replaces another before that one is known to be dead causes no split', () => {
+  const { model, balance, counts } = start()
+  model.ranges[0]!.size = 12 * GIB
+  balance()
+  join(model, 4)
+  balance(1_000)
+  balance(4_000)
+  model.kill(3)
+  balance(1_000)
+  model.ranges[0]!.voters = [1, 2]
+  balance()
+  model.ranges[0]!.voters = [1, 2, 4]
+  for (let i = 0; i < 3; i++) balance()
+  expect(counts).toEqual({ split: 0, merge: 0 })
+})
+
+test('the ranges that were split for a fourth node do not merge while it is down', () => {
+  const { model, balance, counts } = start(4)
+  for (const range of model.ranges) range.size = 3 * GIB
+  for (let outage = 0; outage < 3; outage++) {
+    join(model, 4)
+    for (let i = 0; i < 3; i++) balance()
+    model.kill(4)
+    for (let i = 0; i < 3; i++) balance()
+  }
+  expect(counts).toEqual({ split: 0, merge: 0 })
+})
+
+test('three nodes merge the 5 GB that release 0.7.0 has split, once no node runs that release', () => {
+  const { model, balance } = start(4)
+  for (const range of model.ranges) range.size = 1.25 * GB
+  model.stores.get(3)!.placementVersion = 6
+  for (let i = 0; i < 3; i++) balance()
+  expect(model.ranges).toHaveLength(4)
+  delete model.stores.get(3)!.placementVersion
+  for (let i = 0; i < 5; i++) balance()
+  expect(model.ranges).toHaveLength(1)
 })
 
 test('a large range is not copied merely to merge it', () => {
@@ -121,6 +187,7 @@ test.each([
   for (let n = 4; n <= 9; n++) {
     join(model, n)
     balance()
+    balance()
   }
   expect(model.ranges).toHaveLength(ranges)
 })
@@ -134,7 +201,7 @@ test('a range that still lacks voters is not split for them', () => {
 
 test('a full node without replicas causes no split', () => {
   const { model, balance } = start()
-  model.ranges[0]!.size = 1.9 * GIB
+  model.ranges[0]!.size = 12 * GIB
   join(model, 4, 0)
   balance()
   expect(model.ranges).toHaveLength(1)

@@ -84,7 +84,7 @@ describe('splits', () => {
   })
 
   test.each([
-    [3, 4, {}, 2_048],
+    [3, 4, {}, 16_384],
     [6, 4, {}, 2_048],
     [6, 90, {}, 3_000],
     [12, 90, {}, 2_250],
@@ -98,7 +98,12 @@ describe('splits', () => {
       limit: limitMiB * 2 ** 20,
       ...(limitMiB < 100
         ? isSplit
-        : { status: 'ok', reason: expect.stringContaining('so that a replica is quick to copy') }),
+        : {
+            status: 'ok',
+            reason: expect.stringContaining(
+              stores > 3 ? 'so that other nodes can take a part' : 'so that a replica is quick to copy',
+            ),
+          }),
     })
   })
 

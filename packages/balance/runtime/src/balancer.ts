@@ -40,6 +40,11 @@ export interface View {
    * @internal
    */
   readonly preferredZones?: readonly string[] | undefined
+  /**
+   * The voters and learners that `replica-count` gives a range; Infinity if that is one on every store. Absent if it is disabled.
+   * @internal
+   */
+  readonly replicasPerRange?: number | undefined
   /** The store that evaluates the balancer. The moves must not depend on it. */
   readonly local: StoreId
   /** Monotonic, in milliseconds. */

@@ -27,16 +27,7 @@ import { type BalancerInstance, type Decision, decide, type Situation, viewOf } 
 import { type Decided, DecisionLog } from './decision-log.ts'
 import { allSpecsOf } from './factory.ts'
 import { HistoryExchange } from './history-exchange.ts'
-import {
-  type Configured,
-  disabledMovesOf,
-  hasDefaultSplits,
-  instantiate,
-  type Override,
-  preferredZonesOf,
-  settingsOf,
-  splitSizeOf,
-} from './instance.ts'
+import { type Configured, instantiate, type Override, sharedRulesOf, settingsOf } from './instance.ts'
 import { MoveLog, type MoveRecord } from './move-log.ts'
 import { NewLeaderships } from './new-leaderships.ts'
 import { PluginRunner } from './plugin-runner.ts'
@@ -219,10 +210,7 @@ export class Controller {
       health: healthOf(history, nowMs),
       local,
       nowMs,
-      splitSizeBytes: splitSizeOf(this.#instances),
-      hasDefaultSplits: hasDefaultSplits(this.#instances),
-      disabledMoves: disabledMovesOf(this.#instances),
-      preferredZones: preferredZonesOf(this.#instances),
+      ...sharedRulesOf(this.#instances),
       reports,
       failures: [...reports.values()].flatMap(({ failures }) => failures.filter(({ untilMs }) => nowMs < untilMs)),
       moves: [...reports.values()].flatMap(({ moves = [] }) => moves),

@@ -76,6 +76,8 @@ export interface Situation extends Pick<
   readonly guards: GuardedRanges
   /** @internal */
   readonly preferredZones?: View['preferredZones']
+  /** @internal */
+  readonly replicasPerRange?: View['replicasPerRange']
   /** The history of each live store's controller. */
   readonly reports?: ReadonlyMap<StoreId, HistoryReport>
   /** The back-offs in effect on any store. */

@@ -62,20 +62,36 @@ function deferred(factory: BalancerFactory): Balancer<unknown> {
   }
 }
 
+/** What each balancer must know about the others and their rules. */
+export const sharedRulesOf = (
+  instances: readonly BalancerInstance[],
+): Pick<View, 'splitSizeBytes' | 'hasDefaultSplits' | 'disabledMoves' | 'preferredZones' | 'replicasPerRange'> => ({
+  splitSizeBytes: splitSizeOf(instances),
+  hasDefaultSplits: hasDefaultSplits(instances),
+  disabledMoves: disabledMovesOf(instances),
+  preferredZones: enabledFor('leaders', instances)?.listRules?.preferredZones,
+  replicasPerRange: replicasPerRangeOf(instances),
+})
+
+const enabledFor = (step: BalancingStep, instances: readonly BalancerInstance[]): BalancerInstance | undefined =>
+  instances.find(({ factory, isDisabled }) => factory.step === step && !isDisabled)
+
 export const splitSizeOf = (instances: readonly BalancerInstance[]): number | undefined =>
-  instances.find(({ factory, isDisabled }) => factory.step === 'split' && !isDisabled)?.rules.maxSizePerRange
+  enabledFor('split', instances)?.rules.maxSizePerRange
 
-export const preferredZonesOf = (instances: readonly BalancerInstance[]): View['preferredZones'] =>
-  instances.find(({ factory, isDisabled }) => factory.step === 'leaders' && !isDisabled)?.listRules?.preferredZones
+function replicasPerRangeOf(instances: readonly BalancerInstance[]): View['replicasPerRange'] {
+  const { votersPerRange, learnersPerRange = 0 } = enabledFor('replicas', instances)?.rules ?? {}
+  return learnersPerRange < 0 ? Number.POSITIVE_INFINITY : votersPerRange && votersPerRange + learnersPerRange
+}
 
-export const hasDefaultSplits = (instances: readonly BalancerInstance[]): boolean =>
+const hasDefaultSplits = (instances: readonly BalancerInstance[]): boolean =>
   instances.some(
     ({ factory, isDisabled, defaultedRules }) =>
       factory.step === 'split' && !factory.isCustom && !isDisabled && defaultedRules?.size === factory.specs.length,
   )
 
 /** A custom balancer may make any move. */
-export function disabledMovesOf(instances: readonly BalancerInstance[]): View['disabledMoves'] {
+function disabledMovesOf(instances: readonly BalancerInstance[]): View['disabledMoves'] {
   const lacks = (step: BalancingStep): boolean =>
     !instances.some(({ factory, isDisabled }) => !isDisabled && [step, 'other'].includes(factory.step))
   return { transfers: lacks('leaders'), copies: lacks('replicas') }

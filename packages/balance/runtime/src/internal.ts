@@ -21,16 +21,7 @@ export { allSpecsOf, balancingSteps } from './factory.ts'
 export type { BalancerFactory, BalancingStep, RuleView, StoreView, UnfitStores } from './factory.ts'
 export { FactoryRegistry, type FoundFactory } from './factory-registry.ts'
 export { FREE_SHARE_TO_TAKE, Headroom, spareBytes } from './headroom.ts'
-export {
-  type Configured,
-  disabledMovesOf,
-  hasDefaultSplits,
-  instantiate,
-  type Override,
-  preferredZonesOf,
-  settingsOf,
-  splitSizeOf,
-} from './instance.ts'
+export { type Configured, instantiate, type Override, sharedRulesOf, settingsOf, splitSizeOf } from './instance.ts'
 export { LoadRecorder, type RecordedReplica } from './load-recorder.ts'
 export { type Aspect, aspects } from './move-effect.ts'
 export { MoveLog, type MoveRecord } from './move-log.ts'

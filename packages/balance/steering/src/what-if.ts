@@ -7,9 +7,7 @@ import {
   type ControllerSnapshot,
   evaluate,
   explain,
-  hasDefaultSplits,
-  disabledMovesOf,
-  preferredZonesOf,
+  sharedRulesOf,
   healthOf,
   instantiate,
   observeStores,
@@ -19,7 +17,6 @@ import {
   PluginRunner,
   RangeGuards,
   type Situation,
-  splitSizeOf,
   viewOf,
 } from '@base-kv/runtime/internal'
 import { caveatsOf } from './caveats.ts'
@@ -81,10 +78,7 @@ export async function project(
     local,
     nodes,
     pins: pins && { splits: lasting(pins.splits), leaders: lasting(pins.leaders) },
-    splitSizeBytes: splitSizeOf(instances),
-    hasDefaultSplits: hasDefaultSplits(instances),
-    disabledMoves: disabledMovesOf(instances),
-    preferredZones: preferredZonesOf(instances),
+    ...sharedRulesOf(instances),
     waivedUntilMs: isChange
       ? new Map(snapshot.situation.route.map(({ range }) => [range.id, snapshot.situation.nowMs]))
       : snapshot.situation.waivedUntilMs,

@@ -8,9 +8,10 @@ export const MACHINE_ATTRIBUTE = 'node.machine'
  * The `placement.version` of this release. Version 2 added machines and copysets. Version 3 merges ranges that have load, weighs
  * bytes by disk size, and forms no new copysets after a loss. Version 4 lets ranges grow beyond 256 MiB, publishes the
  * targets of moves, and weighs free disk space and CPU speed. Version 5 keeps few ranges where every node holds them all, and
- * version 6 on any number of nodes. Version 6 also keeps leaders in preferred zones.
+ * version 6 on any number of nodes. Version 6 also keeps leaders in preferred zones. Version 7 lets a range grow to 16 GiB while
+ * every node holds it, and counts the calls that each node receives.
  */
-export const PLACEMENT_VERSION = 6
+export const PLACEMENT_VERSION = 7
 
 /**
  * Whether the balancers of all these stores know machines and copysets. Each node executes its own part of one plan, so
@@ -27,8 +28,8 @@ export const supportsCosts = (stores: readonly StoreDescriptor[]): boolean => al
  */
 export const supportsHeadroom = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 4)
 
-/** Whether the stores support placement version 6. An older leader would split a merged range again. */
-export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 6)
+/** Whether the stores support placement version 7. An older leader would split a merged range again. */
+export const supportsFewRanges = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 7)
 
 /** Whether the stores know the rule `preferredZones`. An older leader would move leaders out of those zones to even the counts. */
 export const supportsPreferredZones = (stores: readonly StoreDescriptor[]): boolean => allHave(stores, 6)

@@ -86,11 +86,16 @@ export interface ModelStore {
   machine?: string
   /** Runs a release without machines and copysets. */
   isOld?: boolean
+  /** Of a later release than that; by default the current one. */
+  placementVersion?: number
   cpu: number
   stalledMs: number
   free: number
   diskBytes?: number
   delayMs?: number
+  /** The statistics `calls.load` and `reads.checks`, which an old store does not report. */
+  callLoad?: number
+  readChecks?: number
   /** Relative to a usual node. */
   speed?: number
   lowSpace: boolean
@@ -225,7 +230,9 @@ export class ModelCluster {
         'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
         ...(one.speed && { 'cpu.speed': one.speed }),
-        ...(!one.isOld && { 'placement.version': PLACEMENT_VERSION }),
+        ...(!one.isOld && one.callLoad && { 'calls.load': one.callLoad }),
+        ...(!one.isOld && one.readChecks && { 'reads.checks': one.readChecks }),
+        ...(!one.isOld && { 'placement.version': one.placementVersion ?? PLACEMENT_VERSION }),
       },
       hlc: 0n,
       ranges: this.ranges

@@ -20,6 +20,7 @@ import {
   wholeFrom,
 } from '@base-kv/runtime/internal'
 import { CoolDowns, type CoolDownState } from '../cool-downs.ts'
+import { JOINING_MS, joiningMs } from '../eligible.ts'
 import { Findings } from '../findings.ts'
 import { LoadSplits } from './load-split.ts'
 import { RangeCap } from './range-cap.ts'
@@ -66,13 +67,13 @@ export const rangeSplitRules = (rangesPerStoreMax: number): readonly RuleSpec[] 
   },
   {
     key: 'maxSizePerRange',
-    automatic: 'the limit grows with the data on the nodes',
+    automatic: 'the limit depends on the nodes, their data and their disk space',
     // The default limit is computed. This value only tells range-cap.ts which ranges are small.
     initial: 64 * 1_048_576,
     initialText: '2 to 16 GiB',
     ...notNegative,
     about:
-      'Size in bytes above which a range is split. The default grows with the amount of data, and is lower if disk space is short. 0 disables splits for size.',
+      'Size in bytes above which a range is split. The default is 16 GiB while every node holds every range. On more nodes it grows with the amount of data. It is lower if disk space is short. 0 disables splits for size.',
   },
   {
     key: 'maxLoadPerRange',
@@ -261,10 +262,20 @@ class SplitPlan {
     const enablesRepair = isForSize && this.#defaults.fitsOnlyInParts(range)
     return (
       this.#findings.changing(range) ??
-      (enablesRepair ? null : this.#findings.incomplete(range)) ??
+      (enablesRepair ? null : (this.#findings.incomplete(range) ?? (isForSize ? this.#joining() : null))) ??
       (isForSize && !this.#isSet('maxRangesPerStore') ? null : this.#cap.obstacle(range)) ??
       (isForSize ? null : this.#busyCpu(entry, rule))
     )
+  }
+
+  /**
+   * A new store may replace one whose failure is not known yet, and then takes no part. Half of the wait of the moves is enough to
+   * find out, and lets the splits end before a larger part begins to move.
+   */
+  #joining(): Finding | null {
+    const waitMs = this.#isSet('maxSizePerRange') ? 0 : joiningMs(this.#view) - JOINING_MS / 2
+    const reason = 'a node has just joined, and may be replacing another'
+    return waitMs > 0 ? { status: 'waiting', rule: 'state', waitMs, reason } : null
   }
 
   /** A busy leader gains most from a split, provided that another voter can take one half. */

@@ -1,6 +1,6 @@
 /**
  * The size limits that apply where an operator has set none. Every range costs CPU time on all its voters, so a range splits for its
- * size only if a copy of it would take too long, or would not fit on a disk.
+ * size only if another node can take a part, or if a copy of it would take too long or would not fit on a disk.
  */
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape/internal'
@@ -10,7 +10,7 @@ import { isDecommissioning } from '../eligible.ts'
 const GIB = 2 ** 30
 /** A busy node repairs a range of the first size in about a minute, and moves one of the second for balance in half an hour. */
 const COPY_BYTES = { min: 2 * GIB, max: 16 * GIB }
-/** Between those sizes, the data forms at least this many ranges, and no range exceeds a store's share. */
+/** Between those sizes, if there are stores to take the parts, the data forms at least this many ranges, and no range exceeds a store's share. */
 const RANGES_MIN = 3
 /** A store's share assumes this many replicas, whatever the ranges have now, so that a missing voter changes no limit. */
 const REPLICAS = 3
@@ -33,6 +33,16 @@ interface SizeLimit {
   readonly basis: string
 }
 
+interface Room {
+  readonly storeCount: number
+  /** Whether a store that will not hold the whole range could take a part of it. */
+  readonly hasTaker: boolean
+  /** The most spare space on a store that lacks the range. */
+  readonly spareElsewhere: number
+  /** How much of a store's spare space the range may take. */
+  readonly spareShare: number
+}
+
 export class SplitDefaults {
   /** The spare disk space of each store that stays in the cluster, the largest first. */
   readonly #spare: ReadonlyMap<StoreId, number>
@@ -41,6 +51,7 @@ export class SplitDefaults {
   /** The size of the service's data, counted once. */
   readonly #bytes: number
   readonly #hasOldNode: boolean
+  readonly #replicasPerRange: number
 
   constructor(view: View) {
     const { landscape, health } = view
@@ -49,6 +60,7 @@ export class SplitDefaults {
       stores.map((store) => [store.id, spareBytes(store)] as const).sort(([, a], [, b]) => b - a || 0),
     )
     this.#downCount = [...health].filter(([id, { isLive }]) => !isLive && !landscape.retired?.includes(id)).length
+    this.#replicasPerRange = view.replicasPerRange ?? 0
     this.#hasOldNode = !supportsFewRanges(landscape.stores)
     const ranges = [...rangeUsage(landscape).values()]
     const sizes = ranges.flatMap(({ range }) => range.statistics.dataSize ?? [])
@@ -58,7 +70,10 @@ export class SplitDefaults {
 
   /** The size in bytes above which the range splits, and the reason for it. */
   sizeLimit(range: RangeDescriptor): SizeLimit {
-    return this.#limit(range, this.#spare.size, SPARE_SHARE_MAX, this.#usableSpareElsewhere(range))
+    const spareElsewhere = this.#usableSpareElsewhere(range)
+    const storeCount = this.#spare.size
+    const hasTaker = Number.isFinite(spareElsewhere) && storeCount > this.#replicasOf(range)
+    return this.#limit(range, { storeCount, hasTaker, spareElsewhere, spareShare: SPARE_SHARE_MAX })
   }
 
   /** The size up to which a cold range absorbs its neighbour. Null while a node of an older release would split the result again. */
@@ -83,18 +98,25 @@ export class SplitDefaults {
 
   /** A limit that still holds if disk space shrinks, a full store gets some room, or the stores that are down return. */
   #lastingLimit(range: RangeDescriptor): number {
-    return this.#limit(range, this.#spare.size + this.#downCount, SPARE_SHARE_MAX / 2, this.#spareElsewhere(range))
-      .limit
+    const storeCount = this.#spare.size + this.#downCount
+    const hasTaker = storeCount > this.#replicasOf(range)
+    const spareElsewhere = this.#spareElsewhere(range)
+    return this.#limit(range, { storeCount, hasTaker, spareElsewhere, spareShare: SPARE_SHARE_MAX / 2 }).limit
   }
 
-  #limit(range: RangeDescriptor, storeCount: number, spareShare: number, spareElsewhere: number): SizeLimit {
-    const part = Math.min(this.#bytes / RANGES_MIN, this.#shareBytes(storeCount))
+  #limit(range: RangeDescriptor, { storeCount, hasTaker, spareElsewhere, spareShare }: Room): SizeLimit {
+    const part = hasTaker ? Math.min(this.#bytes / RANGES_MIN, this.#shareBytes(storeCount)) : Number.POSITIVE_INFINITY
     const byTime = Math.min(COPY_BYTES.max, Math.max(COPY_BYTES.min, part))
     const spare = Math.min(spareElsewhere, ...membersOf(range).flatMap((id) => this.#spare.get(id) ?? []))
     const byDisk = Math.max(this.#floorBytes(storeCount), spareShare * spare)
-    return byDisk < byTime
-      ? { limit: Math.round(byDisk), basis: 'to leave disk space for a copy' }
-      : { limit: Math.round(byTime), basis: 'so that a replica is quick to copy' }
+    if (byDisk < byTime) return { limit: Math.round(byDisk), basis: 'to leave disk space for a copy' }
+    const basis = byTime < COPY_BYTES.max ? 'so that other nodes can take a part' : 'so that a replica is quick to copy'
+    return { limit: Math.round(byTime), basis }
+  }
+
+  /** The replicas that a range has or is about to get. */
+  #replicasOf(range: RangeDescriptor): number {
+    return Math.max(this.#replicasPerRange, membersOf(range).length)
   }
 
   /** The most spare space on a store that lacks the range; Infinity if there is no such store. */
