@@ -1,7 +1,7 @@
 /** Default splits and merges are made when their benefit covers their cost, and `why` shows both. */
 import { describe, expect, test } from '@jest/globals'
 import type { RangeId } from '@base-kv/base/internal'
-import { constantHistory, loadStatistics, type SplitHint } from '@base-kv/landscape/internal'
+import { CALL_LOAD, constantHistory, loadStatistics, type SplitHint } from '@base-kv/landscape/internal'
 import type { View } from '@base-kv/runtime/internal'
 import { type BalancerHarness, ModelCluster, modelLoad } from '@base-kv/test-kit/internal'
 import { balancer, modelReads } from './default-balancers.ts'
@@ -23,10 +23,24 @@ interface Setup {
   readonly ioDensity?: number
   /** Of the first stores; the others are idle. */
   readonly cpu?: readonly number[]
+  /** The plain gRPC calls per second that each of the first stores receives. */
+  readonly calls?: readonly number[]
+  /** The read confirmations per second of each leader. */
+  readonly checks?: number
 }
 
 /** The ranges are on the first three stores, led in rotation. Their load has lasted for hours. */
-function cluster({ stores = 3, ranges = 1, reads = 0, writes = 0, mib = 1, ioDensity = 128, cpu = [] }: Setup) {
+function cluster({
+  stores = 3,
+  ranges = 1,
+  reads = 0,
+  writes = 0,
+  mib = 1,
+  ioDensity = 128,
+  cpu = [],
+  calls = [],
+  checks = 0,
+}: Setup) {
   const model = new ModelCluster(stores)
   model.addRanges(ranges, (i) => [0, 1, 2].map((n) => ((i + n) % 3) + 1).slice(0, stores))
   for (const range of model.ranges) {
@@ -40,6 +54,8 @@ function cluster({ stores = 3, ranges = 1, reads = 0, writes = 0, mib = 1, ioDen
     Object.assign(range, { level: 2, size: mib * MIB, hints: [...hints, byCost], statistics })
   }
   for (const [at, usage] of cpu.entries()) model.stores.get(at + 1)!.cpu = usage
+  for (const [at, rate] of calls.entries()) model.stores.get(at + 1)!.callLoad = CALL_LOAD.grpc * rate
+  for (const { leader } of model.ranges) model.stores.get(leader)!.readChecks = checks
   return model
 }
 
@@ -51,6 +67,7 @@ function first(evaluator: BalancerHarness<unknown>, model: ModelCluster) {
 describe('a split', () => {
   const mix = { reads: 2_500, writes: 2_500 }
   const saturated = [1, 0.6, 0.6]
+  const thirds = [2_000, 2_000, 2_000]
 
   test.each<[string, Setup, object]>([
     ['gives each of three nodes a third of the reads', { reads: 5_000 }, THIRD],
@@ -63,11 +80,36 @@ describe('a split', () => {
     ['does not with few requests in flight', { ...mix, stores: 6, cpu: saturated, ioDensity: 32 }, gainsTooLittle],
     ['hands a third to each of two idle triples', { writes: 5_000, stores: 9, cpu: saturated }, THIRD],
     ['is not made where moving whole ranges does as well', { writes: 5_000, stores: 6, ranges: 6 }, gainsTooLittle],
+    ['leaves whole the plain calls that every node receives', { reads: 6_000, calls: thirds }, gainsTooLittle],
+    ['does so for a mix too', { reads: 3_000, writes: 3_000, calls: thirds }, gainsTooLittle],
+    ['does so if the leader receives them all', { reads: 6_000, calls: [6_000] }, gainsTooLittle],
+    ['does so if a follower receives them all', { reads: 6_000, calls: [0, 6_000] }, gainsTooLittle],
+    ['spreads the reads of the library beside a few plain calls', { reads: 6_000, calls: [100, 100, 100] }, THIRD],
+    ['spreads the reads of 256 clients that wait for each answer', { reads: 100_000, checks: 480 }, THIRD],
+    ['leaves whole those of 16 such clients', { reads: 47_000, checks: 3_560 }, gainsTooLittle],
+    ['fills no new nodes with their writes', { writes: 16_000, ioDensity: 12, stores: 6 }, gainsTooLittle],
     ['is not made on a single node', { reads: 5_000, stores: 1 }, { status: 'ok', rule: 'leaderLoad' }],
     ['is not weighed under light load', { reads: 900 }, { status: 'ok', rule: 'maxLoadPerRange' }],
     ['is weighed if light load saturates a small node', { reads: 900, cpu: saturated }, THIRD],
   ])('%s', (_name, setup, expected) => {
     expect(first(balancer('range-split'), cluster(setup))).toMatchObject(expected)
+  })
+
+  test('that is not made says what prevents the gain', () => {
+    const reasonOf = (setup: Setup): string => first(balancer('range-split'), cluster(setup)).reason
+    expect(reasonOf({ reads: 6_000, calls: thirds })).toContain('67% of its work for requests on receiving plain gRPC')
+    expect(reasonOf({ reads: 47_000, checks: 3_560 })).toContain('more requests in flight')
+  })
+
+  test('is made as release 0.7.0 makes it while a node runs that release', () => {
+    const model = cluster({ reads: 6_000, calls: thirds, checks: 3_000 })
+    model.stores.get(3)!.placementVersion = 6
+    expect(first(balancer('range-split'), model)).toMatchObject(THIRD)
+  })
+
+  test('by a rule that is set ignores the calls', () => {
+    const model = cluster({ reads: 6_000, calls: thirds })
+    expect(first(balancer('range-split', { maxLoadPerRange: 1_000 }), model)).toHaveProperty('command')
   })
 
   test('by a rule that is set is made whatever it gains', () => {
@@ -149,11 +191,35 @@ describe('a merge of ranges with load', () => {
     })
   })
 
+  test('is made if the reads come by plain calls', () => {
+    const plain = { ranges: 3, reads: 6_000, calls: [6_000, 6_000, 6_000], checks: 1_150, cpu: [0.65, 0.65, 0.65] }
+    expect(afterTwoMinutes(cluster(plain))).toHaveProperty('command')
+  })
+
+  test.each([
+    [3, { command: { kind: 'merge' } }],
+    [6, { status: 'ok', rule: 'maxSizeToMerge' }],
+  ])('of large ranges on %i nodes, whose few clients use little CPU time', (stores, expected) => {
+    const model = cluster({ ranges: 3, stores, writes: 3_000, ioDensity: 5, mib: 500, cpu: [0.4, 0.4, 0.4] })
+    for (const store of model.stores.values()) store.diskBytes = 1e12
+    expect(afterTwoMinutes(model)).toMatchObject(expected)
+  })
+
+  test('does not undo a split for reads, although real leaders then confirm up to 2.3 times as often', () => {
+    let splits = 0
+    for (let checks = 200; checks < 4_000; checks += 100) {
+      if (!('command' in first(balancer('range-split'), cluster({ reads: 90_000, checks })))) continue
+      splits++
+      expect(afterTwoMinutes(cluster({ ranges: 3, reads: 30_000, checks: 2.3 * checks }))).not.toHaveProperty('command')
+    }
+    expect(splits).toBeGreaterThan(10)
+  })
+
   test('is not made if the range would be large, a rule is set, or an older node would split it again', () => {
     const hasLoad = { status: 'ok', rule: 'maxLoadToMerge' }
-    const large = cluster({ ...busy, mib: 1_100 })
+    const large = cluster({ ...busy, mib: 8_500 })
     for (const store of large.stores.values()) store.diskBytes = 1e12
-    expect(afterTwoMinutes(large)).toMatchObject({ status: 'ok', limit: 2_048 * MIB })
+    expect(afterTwoMinutes(large)).toMatchObject({ status: 'ok', limit: 16_384 * MIB })
     expect(afterTwoMinutes(cluster(busy), { hasDefaultSplits: false })).toMatchObject(hasLoad)
     expect(afterTwoMinutes(cluster(busy), {}, { coldForMs: 1_000 })).toMatchObject(hasLoad)
     const mixed = cluster(busy)

@@ -4,33 +4,18 @@
  */
 import type { StoreId } from '@base-kv/base/internal'
 import type { StoreDescriptor } from '@base-kv/landscape/internal'
-import {
-  type LoadMeasure,
-  percentText,
-  rangeUsage,
-  type RangeUsage,
-  rateOf,
-  type View,
-} from '@base-kv/runtime/internal'
+import { type LoadMeasure, percentText, type RangeUsage, type View } from '@base-kv/runtime/internal'
 import { leaderProblems, rebalanceProblem } from '../eligible.ts'
 import { FailureDomains } from '../placement/failure-domains.ts'
 import { PreferredZones } from '../placement/preferred-zones.ts'
 import { compareText, leastOf } from '../least.ts'
 import { loadOf, NodeLoads, type Piece, pieceOf, replicaShareOf } from '../load/node-loads.ts'
+import { type BoundaryChange, BUSY, RoundRates, type Rounds } from '../load/round-rates.ts'
 
 /** A store with this CPU usage has no room for further work. */
 export const CPU_FULL = 0.8
 /** The estimates are no more exact than this share of a store's load. */
 export const RELIEF_SHARE_MIN = 0.1
-/**
- * A store with idle time spends it on more and smaller rounds, which costs clients nothing. Its rounds count as if they had the
- * load that they would reach before it saturates.
- */
-const LOAD_PER_ROUND = { min: 16, max: 1_024 }
-/** One leader collects larger log entries than several would, so its entries count as no larger than this many units. */
-const WRITES_PER_ROUND_MAX = 128
-/** From this CPU usage on, a store's rounds count as they are. Splits raise the usage, so merges need the higher threshold. */
-export const CPU_SHORT = { split: 0.6, merge: 0.9 }
 /** Bounds the work of one estimate. The other ranges stay where they are. */
 const MOVABLE_MAX = 8
 
@@ -47,9 +32,6 @@ export interface Assumptions {
   /** Whether ranges may move to other stores, or only their leaders. */
   readonly copies: boolean
 }
-
-/** The rounds per second that the present requests need in a placement. */
-type Rounds = (loads: NodeLoads) => number
 
 interface Surroundings {
   readonly loads: NodeLoads
@@ -90,6 +72,7 @@ export class BoundaryRelief {
   readonly #mayHost: readonly StoreId[]
   readonly #healthy: ReadonlySet<StoreId>
   readonly #loads = new Map<LoadMeasure, NodeLoads>()
+  readonly #roundRates: RoundRates
 
   constructor(view: ReliefView) {
     const { stores } = view.landscape
@@ -97,6 +80,7 @@ export class BoundaryRelief {
     const roomy = stores.filter(({ statistics }) => statistics['cpu.usage'] < CPU_FULL)
     this.#view = view
     this.#stores = new Map(stores.map((store) => [store.id, store]))
+    this.#roundRates = new RoundRates(view.landscape, (measure) => this.#at(measure))
     this.#domains = new FailureDomains(stores)
     this.#zones = new PreferredZones(view)
     this.#unfitToLead = problems
@@ -107,22 +91,29 @@ export class BoundaryRelief {
 
   /** The cost of the requests on a store. */
   workOf(store: StoreId, measure: LoadMeasure): number {
-    return this.#at(measure).of(store, 0)
+    return this.#at(measure).workOf(store)
+  }
+
+  /** The share of the work for requests that the busiest of these stores spends on receiving calls. */
+  callShareOf(stores: readonly StoreId[], measure: LoadMeasure): number {
+    const loads = this.#at(measure)
+    const busiest = leastOf(stores, (id) => [-loads.of(id, 0)])
+    return busiest === undefined ? 0 : loads.callShareOf(busiest)
   }
 
   /**
-   * The mean of that cost over these stores and all that have room, as far as the preferred zones let them share the work of
+   * The mean cost of the requests over these stores and all that have room, as far as the preferred zones let them share the work of
    * `leaders`. No store counts with more than the busiest of those, because its excess may be unable to move, as that of a hot key.
    */
   meanWork(leaders: readonly StoreId[], voters: readonly StoreId[], measure: LoadMeasure): number {
     const loads = this.#at(measure)
-    const most = Math.max(...leaders.map((id) => loads.of(id, 0)))
+    const most = Math.max(...leaders.map((id) => loads.workOf(id)))
     let work = 0
     let speed = 0
     const tiers = leaders.map((id) => this.#zones.tierOf(id))
     for (const id of new Set([...this.#mayLead, ...voters])) {
       if (!tiers.includes(this.#zones.tierOf(id))) continue
-      work += Math.min(most, loads.of(id, 0)) * loads.speedOf(id)
+      work += Math.min(most, loads.workOf(id)) * loads.speedOf(id)
       speed += loads.speedOf(id)
     }
     return work / speed
@@ -158,9 +149,9 @@ export class BoundaryRelief {
     const [a, b] = pieces as [Piece, Piece]
     const merged = { ...a, reads: a.reads + b.reads, writes: a.writes + b.writes, bytes: a.bytes + b.bytes }
     const bytes = copiedBytes(b, a.voters)
-    if (loadOf(merged) < RELIEF_SHARE_MIN * loads.of(a.leader, 0)) {
+    if (loadOf(merged) < RELIEF_SHARE_MIN * loads.workOf(a.leader)) {
       // Ranges this small fit anywhere, so only their own cost matters.
-      const rounds = this.#rounds([a.leader], assumed.measure, CPU_SHORT.merge)(loads)
+      const rounds = this.#roundRates.of([a.leader], assumed.measure, 'merge')(loads)
       const loadWith = (next: readonly Piece[]): number =>
         replacing(loads, [a, b], next, () => loads.of(a.leader, rounds))
       return { before: loadWith([a, { ...a, reads: b.reads, writes: b.writes }]), after: loadWith([merged]), bytes }
@@ -172,7 +163,7 @@ export class BoundaryRelief {
 
   /** Of replacing the whole placement with that of another view, whose clients send the same requests. */
   ofPlacement(next: ReliefView): Omit<Relief, 'bytes'> {
-    const rounds = this.#rounds([...this.#stores.keys()], 'current', CPU_SHORT.split)
+    const rounds = this.#roundRates.of([...this.#stores.keys()], 'current', 'split')
     const peakOf = (view: ReliefView): number => {
       const loads = new NodeLoads(view, 'current')
       const needed = rounds(loads)
@@ -183,13 +174,13 @@ export class BoundaryRelief {
 
   /** @returns a function that places its pieces instead of `old`, together with the other busy ranges of the same leaders */
   #placer(
-    kind: keyof typeof CPU_SHORT,
+    kind: BoundaryChange,
     old: readonly Piece[],
     { measure, copies }: Assumptions,
   ): (pieces: readonly Piece[]) => Placed {
     const loads = this.#at(measure)
     const leaders = [...new Set(old.map(({ leader }) => leader))]
-    const rounds = this.#rounds(leaders, measure, CPU_SHORT[kind])
+    const rounds = this.#roundRates.of(leaders, measure, kind)
     const meanWork = this.meanWork(
       leaders,
       old.flatMap(({ voters }) => voters),
@@ -205,7 +196,7 @@ export class BoundaryRelief {
   }
 
   /**
-   * Places the busiest piece first, each where its requests leave the lowest load. The balancers that move ranges do not count rounds,
+   * Places the busiest piece first, each where its requests leave the lowest load. The balancers that move ranges count neither calls nor rounds,
    * so they would not make a placement that only saves some. Leaves `loads` unchanged.
    */
   #place(pieces: readonly Piece[], { loads, leaders, rounds, meanWork, copies }: Surroundings): Placed {
@@ -219,7 +210,7 @@ export class BoundaryRelief {
         ...voters.filter((id) => !piece.voters.includes(id)),
       ]
       const peakWith = (option: Piece): number =>
-        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.of(id, 0))))
+        replacing(loads, [], [option], () => Math.max(...takers(option).map((id) => loads.workOf(id))))
       const target = (copies ? this.#otherVoters(piece, loads, placed) : []).find((voters) =>
         narrowsGap(piece, voters, loads, sorted.slice(at)),
       )
@@ -238,7 +229,10 @@ export class BoundaryRelief {
     }
     const needed = rounds(loads)
     // Room below the mean will be taken by the work of other stores.
-    const peak = Math.max(...[...concerned].map((id) => loads.of(id, needed) + Math.max(0, meanWork - loads.of(id, 0))))
+    const peak = Math.max(
+      loads.callsMax(),
+      ...[...concerned].map((id) => loads.of(id, needed) + Math.max(0, meanWork - loads.workOf(id))),
+    )
     for (const piece of placed) loads.add(piece, -1)
     return { peak, bytes }
   }
@@ -253,7 +247,7 @@ export class BoundaryRelief {
   /** Sets of voters around the lightest store that lacks the piece: first those of its busy ranges, as in a copyset, then the lightest. */
   #otherVoters({ voters, learners }: Piece, loads: NodeLoads, placed: readonly Piece[]): (readonly StoreId[])[] {
     const lightest = (stores: readonly StoreId[], beside: readonly StoreId[]): StoreId | undefined =>
-      leastOf(stores, (id) => [this.#domains.overlap(id, beside), loads.of(id, 0)], compareText)
+      leastOf(stores, (id) => [this.#domains.overlap(id, beside), loads.workOf(id)], compareText)
     // Learners apply every write wherever the voters are.
     const first =
       learners.length > 0
@@ -280,48 +274,19 @@ export class BoundaryRelief {
     return isPartial || this.#domains.totalOverlap(set) > this.#domains.totalOverlap(voters) ? sets : [...sets, set]
   }
 
-  /** Whether a boundary of this range costs clients throughput, and not only idle time. */
-  isSaturated({ range }: RangeUsage): boolean {
-    return this.#isShort(range.config.voters, CPU_SHORT.merge)
+  /**
+   * Whether a boundary of this range costs clients throughput, and not only idle time. Where a merge could move the range away from
+   * some stores, only a lack of CPU time counts: many small rounds also occur in a lull, after which the data would be copied back.
+   */
+  isSaturated({ range: { config } }: RangeUsage): boolean {
+    const { voters, learners } = config
+    if (this.#stores.size <= voters.length + learners.length) return this.#roundRates.isBusy(voters, 'merge')
+    return voters.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= BUSY.merge)
   }
 
-  #isShort(stores: readonly StoreId[], cpuShort: number): boolean {
-    return stores.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= cpuShort)
-  }
-
-  /** Whether the rounds of a store count as they are measured. */
-  paysForRounds(id: StoreId, measure: LoadMeasure, cpuShort: number): boolean {
-    // A new leader's usage is not measured yet, but its predecessor's still is.
-    const voters = this.#at(measure)
-      .heldBy(id)
-      .flatMap((piece) => piece.voters)
-    return this.#isShort(voters, cpuShort)
-  }
-
-  /** Of the store that has the most. The clients of saturated stores have no more requests to send, so further leaders add rounds. */
-  #rounds(stores: readonly StoreId[], measure: LoadMeasure, cpuShort: number): Rounds {
-    const rounds = Math.max(0, ...stores.map((id) => this.#roundsOf(id, measure, cpuShort)))
-    if (!stores.some((id) => this.paysForRounds(id, measure, cpuShort))) return () => rounds
-    const withOneLeader = rounds / this.#at(measure).spreadFactor()
-    return (loads) => withOneLeader * loads.spreadFactor()
-  }
-
-  /** Rounds per second at this measure of load. Each round writes one log entry of the store's busiest range. */
-  #roundsOf(id: StoreId, measure: LoadMeasure, cpuShort: number): number {
-    const { ranges } = this.#stores.get(id) as StoreDescriptor
-    const load = sumOf(this.#at(measure).heldBy(id))
-    if (!this.paysForRounds(id, measure, cpuShort)) return load / LOAD_PER_ROUND.max
-    let entries = 0
-    for (const range of ranges) {
-      const writes = rangeUsage(this.#view.landscape)
-        .get(range.id)
-        ?.range.hints.find(({ type }) => type === 'kv_io_mutation')
-      if (writes && writes.load.ioDensity > 0) entries = Math.max(entries, rateOf(writes.load) / writes.load.ioDensity)
-    }
-    const current = this.#at('current').heldBy(id)
-    const rounds = Math.max(entries, current.reduce((sum, { writes }) => sum + writes, 0) / WRITES_PER_ROUND_MAX)
-    const perRound = rounds > 0 ? sumOf(current) / rounds : LOAD_PER_ROUND.max
-    return load / Math.min(LOAD_PER_ROUND.max, Math.max(LOAD_PER_ROUND.min, perRound))
+  /** Whether the rounds of a store count as they are measured when a split is judged. */
+  paysForRounds(id: StoreId, measure: LoadMeasure): boolean {
+    return this.#roundRates.paysForRounds(id, measure, 'split')
   }
 
   #at(measure: LoadMeasure): NodeLoads {
@@ -363,8 +328,6 @@ const difference = (before: Placed, after: Placed): Relief => ({
   after: after.peak,
   bytes: Math.max(0, after.bytes - before.bytes),
 })
-
-const sumOf = (pieces: readonly Piece[]): number => pieces.reduce((sum, piece) => sum + loadOf(piece), 0)
 
 const copiedBytes = ({ bytes, voters }: Piece, next: readonly StoreId[]): number =>
   bytes * next.filter((id) => !voters.includes(id)).length

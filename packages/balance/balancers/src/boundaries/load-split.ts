@@ -20,7 +20,6 @@ import {
 import {
   BoundaryRelief,
   CPU_FULL,
-  CPU_SHORT,
   type Relief,
   RELIEF_SHARE_MIN,
   reliefFigures,
@@ -41,6 +40,9 @@ const LASTING_SCALES = [1, 3]
 const BUSIEST_SHARE_MIN = 0.85
 /** Of plans whose results differ by less than this, the one with the fewest parts is chosen. */
 const SAME_LOAD_FACTOR = 1.02
+
+/** From this share of a node's work on, a reason names the calls that it receives. */
+const CALL_SHARE_NAMED = 1 / 3
 
 /** A nearly empty node was added to be used, and is filled only once. So a split that fills it needs no longer load than this. */
 const FILLING_DUE_MS = 60_000
@@ -188,7 +190,7 @@ export class LoadSplits {
     const effect = `${servedText(usage)}, and splitting it in ${parts} ${reliefText(plan)}`
     const figures = { parts, ...reliefFigures(plan) }
     // The estimate of the rounds has an error too. It matters less while they cost only idle time.
-    const share = RELIEF_SHARE_MIN / (this.#relief.paysForRounds(store.id, 'sustained', CPU_SHORT.split) ? 1 : 2)
+    const share = RELIEF_SHARE_MIN / (this.#relief.paysForRounds(store.id, 'sustained') ? 1 : 2)
     const limit = Math.max(reliefMin, Math.round(share * plan.before))
     const sides = { rule: 'relief', measured: Math.round(reliefOf(plan)), limit, figures }
     const { transfers, copies: hasNoCopies } = this.#view.disabledMoves ?? {}
@@ -200,9 +202,7 @@ export class LoadSplits {
       }
     if (sides.measured < limit) {
       const needed = percentText(limit / Math.max(1, limit, plan.before))
-      // Every voter applies every write, wherever the leader is.
-      const remedy = `more nodes with spare CPU${usage.writes > 0 ? ', or a larger share of reads,' : ''}`
-      const reason = `${effect}, but a split must lower it by ${needed}; ${remedy} could increase the gain`
+      const reason = `${effect}, but a split must lower it by ${needed}; ${this.#whyLittleGain(store.id, usage)}`
       return { ...sides, status: 'ok', reason }
     }
     const relief = Math.min(reliefOf(plan), reliefAt('latest'))
@@ -241,6 +241,19 @@ export class LoadSplits {
     if (joinWaitMs > 0)
       return { status: 'waiting', rule: 'state', waitMs: joinWaitMs, reason: `a split would help, but ${JOINING}` }
     return { ...evidence, key: (plan.parts % 2 === 1 && inside(range, thirdKey)) || (splitKey as Uint8Array) }
+  }
+
+  #whyLittleGain(leader: StoreId, { range, writes }: RangeUsage): string {
+    const callShare = this.#relief.callShareOf(range.config.voters, 'sustained')
+    if (callShare >= CALL_SHARE_NAMED)
+      return `that node spends ${percentText(callShare)} of its work for requests on receiving plain gRPC calls or HTTP requests, which no split moves; the client library avoids most of that work`
+    const remedies = [
+      'more nodes with spare CPU',
+      ...(this.#relief.paysForRounds(leader, 'sustained') ? ['more requests in flight'] : []),
+      // Every voter applies every write, wherever the leader is.
+      ...(writes > 0 ? ['a larger share of reads'] : []),
+    ]
+    return `${remedies.join(' or ')} could increase the gain`
   }
 
   /** The number of parts that leaves the lowest load. */

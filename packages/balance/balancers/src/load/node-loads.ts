@@ -1,12 +1,22 @@
 /**
  * Estimates the CPU time that a placement of ranges costs each store, in units of load per second.
  *
- * Requests are served in rounds. A leader pays for each request, and a follower for each write. In every round, a store also pays
- * for each busy range that it holds, and for each link: a leader and a follower that share a busy range. So more ranges and more
- * leaders cost more for the same requests. The weights are fitted to `npm run bench -- --suite scale`.
+ * A leader pays for each request, and a follower for each write. A call of plain gRPC or HTTP also costs the node that receives it,
+ * wherever the leader is. Requests are served in rounds. In every round, a store pays for each busy range that it holds, and for
+ * each link: a leader and a follower that share a busy range. So more ranges and more leaders cost more for the same requests.
+ * The weights are fitted to `npm run bench -- --suite scale`.
  */
 import type { StoreId } from '@base-kv/base/internal'
-import { type LoadMeasure, nodeWorkOf, type RangeUsage, rangeUsage, type View, workOf } from '@base-kv/runtime/internal'
+import { supportsFewRanges } from '@base-kv/landscape/internal'
+import {
+  leaderWorkOf,
+  type LoadMeasure,
+  nodeWorkOf,
+  type RangeUsage,
+  rangeUsage,
+  type View,
+  workOf,
+} from '@base-kv/runtime/internal'
 import { futureMembers } from '../replicas/move-targets.ts'
 import { speedWeights } from '../placement/store-weights.ts'
 
@@ -36,6 +46,8 @@ interface Load {
   /** As a share of the fastest store's. */
   readonly speed: number
   work: number
+  /** The cost of the calls that it receives. No placement changes it. */
+  calls: number
   /** The load as `replica-count` weighs it, wherever the leaders are. */
   held: number
   /** The load of the pieces that this store leads. */
@@ -46,6 +58,8 @@ interface Load {
   readonly flows: Map<StoreId, number>
 }
 
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
+
 export const loadOf = ({ reads, writes }: Piece): number => reads + writes
 
 /** What each voter of a piece counts for in `replica-count`. */
@@ -54,6 +68,8 @@ export const replicaShareOf = ({ reads, writes, voters }: Piece): number => writ
 export class NodeLoads {
   /** The ranges that have load, by their usage. */
   readonly pieces = new Map<RangeUsage, Piece>()
+  /** The cost of all requests with the calls that bring them, as a multiple of their load. */
+  readonly callFactor: number = 1
   readonly #loads = new Map<StoreId, Load>()
   readonly #held = new Map<StoreId, Piece[]>()
   readonly #busyLoad: number
@@ -72,6 +88,7 @@ export class NodeLoads {
         led: 0,
         speed: (speeds?.get(id) ?? 1) / fastest,
         work,
+        calls: 0,
         ranges: 0,
         links: 0,
         flows: new Map(),
@@ -84,6 +101,13 @@ export class NodeLoads {
       this.pieces.set(usage, piece)
       led.set(piece.leader, (led.get(piece.leader) ?? 0) + loadOf(piece))
       for (const id of piece.voters) this.#held.get(id)?.push(piece)
+    }
+    // Only the current rate of calls is known. At other measures, the same share of the load is assumed to come by calls.
+    const current = sum([...this.pieces.keys()].map((usage) => leaderWorkOf(usage, 'current')))
+    for (const { id, statistics } of current > 0 && supportsFewRanges(landscape.stores) ? landscape.stores : []) {
+      const share = (statistics['calls.load'] ?? 0) / current
+      ;(this.#loads.get(id) as Load).calls = share * sum([...led.values()])
+      this.callFactor += share
     }
     this.#busyLoad = Math.max(1, BUSY_SHARE * Math.max(...led.values()))
     for (const piece of this.pieces.values()) this.add(piece)
@@ -103,25 +127,42 @@ export class NodeLoads {
     return this.#loads.get(store)?.speed ?? 1
   }
 
+  /** The cost of the requests alone, which is what moves of leaders and replicas even out. It counts for more on a slower store. */
+  workOf(store: StoreId): number {
+    return (this.#loads.get(store)?.work ?? 0) / this.speedOf(store)
+  }
+
   /**
-   * The same work counts for more on a slower store.
-   * @param rounds per second; 0 for the cost of the requests alone
+   * The same with the calls and the rounds.
+   * @param rounds per second
    */
   of(store: StoreId, rounds: number): number {
     const load = this.#loads.get(store)
     if (load === undefined) return 0
-    return (load.work + rounds * (RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links)) / load.speed
+    const perRound = RANGE_COST_PER_ROUND * load.ranges + LINK_COST_PER_ROUND * load.links
+    return (load.work + load.calls + rounds * perRound) / load.speed
+  }
+
+  /** The share of the cost of a store's requests that is in the calls that it receives. */
+  callShareOf(store: StoreId): number {
+    const { calls = 0, work = 0 } = this.#loads.get(store) ?? {}
+    return calls > 0 ? calls / (calls + work) : 0
+  }
+
+  /** The highest cost of the calls on any store. No placement takes the busiest store below it. */
+  callsMax(): number {
+    return Math.max(0, ...[...this.#loads.values()].map(({ calls, speed }) => calls / speed))
   }
 
   /** The rounds that saturated stores need with the present leaders, as a multiple of those with one leader. */
   spreadFactor(): number {
-    let sum = 0
+    let total = 0
     let squares = 0
     for (const { led } of this.#loads.values()) {
-      sum += led
+      total += led
       squares += led ** 2
     }
-    return sum < 1 ? 1 : 1 + SPREAD_ROUNDS_SHARE * (1 - squares / sum ** 2)
+    return total < 1 ? 1 : 1 + SPREAD_ROUNDS_SHARE * (1 - squares / total ** 2)
   }
 
   /** @param sign -1 to remove the piece */
