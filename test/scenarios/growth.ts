@@ -1,9 +1,9 @@
 /** A cluster grows and shrinks while its clients send all that they can. It runs on the balancers' model. */
-import { CAPPED_CORE, type NodeSize, WHOLE_CORE } from '../../packages/testing/sim/src/balance/cpu-model.ts'
+import { CAPPED_CORE, FAST_CORE, type NodeSize, WHOLE_CORE } from '../../packages/testing/sim/src/balance/cpu-model.ts'
 import type { LoadedCluster } from '../../packages/testing/sim/src/balance/loaded-cluster.ts'
 import { SlowestPeriod } from '../../packages/testing/sim/src/balance/slowest-period.ts'
 import { runWorkload } from '../../packages/testing/sim/src/balance/workload-run.ts'
-import { getsAndPuts, type WorkloadEvent } from '../../packages/testing/sim/src/balance/workloads.ts'
+import { getsAndPuts, type Stream, type WorkloadEvent } from '../../packages/testing/sim/src/balance/workloads.ts'
 import type { Row } from './judge.ts'
 import { type Case, times } from './scenario.ts'
 
@@ -11,7 +11,9 @@ const GIB = 2 ** 30
 /** Each number of nodes lasts this long, and longer for much data. */
 const STEP_S = 1_800
 const STEP_S_PER_GIB = 450
-/** Of the best earlier rate with at most as many nodes. */
+/** The sizes up to which the data may stay in one range: while every node holds it, and on more nodes. */
+const ONE_RANGE_BYTES_MAX = { everywhere: 16 * GIB, spread: 2 * GIB }
+/** Of the best earlier rate with at most as many nodes, or of the rate before the balancers have changed anything. */
 const RATE_KEPT_MIN = 0.97
 
 interface Growth {
@@ -20,6 +22,9 @@ interface Growth {
   readonly size: NodeSize
   readonly bytes: number
   readonly inFlight: number
+  /** Equally many gets and puts by default. */
+  readonly streams?: () => Stream[]
+  readonly hasPlainCalls?: boolean
   /** What each move must reach: its time, and its mean rate as a share of the rate before. */
   readonly target?: { readonly seconds: number; readonly rateKept: number }
 }
@@ -27,7 +32,8 @@ interface Growth {
 /** What happens from one change of the nodes to the next. */
 class Step {
   failures: string[] = []
-  /** At the end. */
+  /** In the first second, and at the end. */
+  firstRate: number | undefined
   rate = 0
   slowestMs = 0
   readonly slowest = new SlowestPeriod()
@@ -48,6 +54,7 @@ class Step {
       .filter(({ voters }) => voters.filter((n) => n <= this.nodes).length < Math.min(this.nodes, 3))
       .map(() => 'a range lacks a voter on the remaining nodes')
     if (isCopying) this.failures.push('the copying has not ended')
+    this.firstRate ??= keysPerSecond
     this.rate = keysPerSecond
     this.slowestMs = Math.max(this.slowestMs, latencyMs)
     this.slowest.add(keysPerSecond, seconds)
@@ -57,7 +64,8 @@ class Step {
   }
 }
 
-function run({ name, nodeCounts, size, bytes, inFlight }: Growth, seed: number): Step[] {
+function run(growth: Growth, seed: number): Step[] {
+  const { name, nodeCounts, size, bytes, inFlight, streams = getsAndPuts, hasPlainCalls } = growth
   const stepS = STEP_S + STEP_S_PER_GIB * Math.floor(bytes / GIB)
   const events = nodeCounts.slice(1).flatMap((nodes, step): WorkloadEvent[] => {
     const [atS, before] = [(step + 1) * stepS, nodeCounts[step]!]
@@ -68,20 +76,25 @@ function run({ name, nodeCounts, size, bytes, inFlight }: Growth, seed: number):
   const steps = nodeCounts.map((nodes) => new Step(nodes))
   const observe = (second: number, cluster: LoadedCluster, seconds: number): void =>
     steps[Math.floor(second / stepS)]!.observe(cluster, seconds)
-  const cluster = { name, about: '', nodes: nodeCounts[0]!, ranges: 1, size, inFlight, events }
-  const load = { seconds: steps.length * stepS, phaseS: Infinity, streams: getsAndPuts, bytes: () => bytes }
+  const cluster = { name, about: '', nodes: nodeCounts[0]!, ranges: 1, size, inFlight, hasPlainCalls, events }
+  const load = { seconds: steps.length * stepS, phaseS: Infinity, streams, bytes: () => bytes }
   runWorkload({ ...cluster, ...load }, { seed, balances: true, observe })
   return steps
 }
 
-function rowsOf({ name, target }: Growth, steps: readonly Step[]): Row[] {
-  return steps.flatMap(({ nodes, failures, rate, slowestMs, slowest, moved }, at): Row[] => {
+function rowsOf({ name, bytes, target }: Growth, steps: readonly Step[]): Row[] {
+  return steps.flatMap(({ nodes, failures, firstRate = 0, rate, slowestMs, slowest, moved }, at): Row[] => {
     const before = steps[at - 1]
     const settled = { failures, rate, unit: 'calls/s', slowestMs }
-    if (!before) return [{ ...settled, name: `${name}/${nodes}-node${nodes > 1 ? 's' : ''}` }]
+    if (!before) {
+      const rateMin = bytes <= ONE_RANGE_BYTES_MAX.everywhere ? RATE_KEPT_MIN * firstRate : 0
+      return [{ ...settled, name: `${name}/${nodes}-node${nodes > 1 ? 's' : ''}`, rateMin }]
+    }
     const step = `${name}/${before.nodes}-to-${nodes}`
     // The first two nodes that join add no capacity, but two more copies of each write.
-    const earlier = steps.slice(0, at).filter((one) => one.nodes >= 3 && one.nodes <= nodes)
+    // A fourth gets its share of a large range by splits for size, which add more leaders than it makes up for.
+    const isSplitForNode = nodes === 4 && bytes > ONE_RANGE_BYTES_MAX.spread && bytes <= ONE_RANGE_BYTES_MAX.everywhere
+    const earlier = steps.slice(0, at).filter((one) => one.nodes >= 3 && one.nodes <= nodes && !isSplitForNode)
     const move = { failures: [], unit: 'calls/s', slowestMs: 1_000 * moved.seconds }
     const rows: Row[] = [
       { ...settled, name: step, rateMin: RATE_KEPT_MIN * Math.max(0, ...earlier.map((one) => one.rate)) },
@@ -95,6 +108,12 @@ function rowsOf({ name, target }: Growth, steps: readonly Step[]): Row[] {
 
 const SIZES = { '13MB': 13e6, '400MB': 400e6, '2GiB': 2 * GIB, '50GiB': 50 * GIB }
 const doubling = { nodeCounts: [3, 6], size: CAPPED_CORE, inFlight: 512 }
+const MIXES = {
+  gets: (): Stream[] => getsAndPuts().filter(({ writeShare }) => writeShare === 0),
+  mix: getsAndPuts,
+  puts: (): Stream[] => getsAndPuts().filter(({ writeShare }) => writeShare === 1),
+}
+const upToSix = { nodeCounts: [3, 4, 6, 3], bytes: SIZES['400MB'] }
 
 const growths: Growth[] = [
   ...Object.entries(SIZES).flatMap(([label, bytes]) =>
@@ -106,6 +125,25 @@ const growths: Growth[] = [
       inFlight,
     })),
   ),
+  ...(['gets', 'mix'] as const).flatMap((mix) =>
+    [64, 192].map((inFlight) => ({
+      ...upToSix,
+      name: `growth/plain-${mix}/${inFlight}`,
+      size: CAPPED_CORE,
+      inFlight,
+      streams: MIXES[mix],
+      hasPlainCalls: true,
+    })),
+  ),
+  ...Object.entries(MIXES).map(([mix, streams]) => ({
+    ...upToSix,
+    name: `growth/few-${mix}/16`,
+    size: FAST_CORE,
+    inFlight: 16,
+    streams,
+  })),
+  { ...doubling, name: 'growth/12GiB/512', nodeCounts: [3, 4], bytes: 12 * GIB, size: WHOLE_CORE },
+  { ...doubling, name: 'growth/doubling/12GiB', bytes: 12 * GIB, size: WHOLE_CORE },
   { ...doubling, name: 'growth/doubling/13MB', bytes: SIZES['13MB'] },
   { ...doubling, name: 'growth/doubling/400MB', bytes: SIZES['400MB'] },
   {

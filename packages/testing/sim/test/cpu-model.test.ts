@@ -13,11 +13,12 @@ const THREE_LEADERS = [...TWO_LEADERS, [3, 1, 2]]
 const SIX_NODES = [...ONE_RANGE, [4, 5, 6]]
 
 /** @param layout the voters of each range, its leader first */
-function rateOf(layout: readonly number[][], inFlight: number): number {
+function rateOf(layout: readonly number[][], inFlight: number, { streams = getsAndPuts(), called = 0 } = {}): number {
   const ranges = layout.map((voters, at) =>
-    servedRange(demandsOf(getsAndPuts(), at / layout.length, (at + 1) / layout.length), voters[0]!, voters),
+    servedRange(demandsOf(streams, at / layout.length, (at + 1) / layout.length), voters[0]!, voters),
   )
-  return serviceOf(ranges, { nodes: [1, 2, 3, 4, 5, 6], size: CAPPED_CORE, inFlight }).keysPerSecond
+  const nodes = [1, 2, 3, 4, 5, 6]
+  return serviceOf(ranges, { nodes, called: nodes.slice(0, called), size: CAPPED_CORE, inFlight }).keysPerSecond
 }
 
 test.each([
@@ -30,6 +31,28 @@ test.each([
   ['64 in flight to 512', rateOf(ONE_RANGE, 64) / rateOf(ONE_RANGE, 512), 0.41],
 ])('the ratio of %s is within 15%% of that of real nodes', (_name, modelled, real) => {
   expect(Math.abs(modelled / real - 1)).toBeLessThan(0.15)
+})
+
+const gets = { streams: getsAndPuts().slice(0, 1) }
+const plainGets = { ...gets, called: 3 }
+
+test.each([
+  [
+    'gets in three ranges to one, with 16 in flight',
+    rateOf(THREE_LEADERS, 16, gets) / rateOf(ONE_RANGE, 16, gets),
+    0.63,
+  ],
+  ['the same with 64', rateOf(THREE_LEADERS, 64, gets) / rateOf(ONE_RANGE, 64, gets), 1],
+  ['the same with 512', rateOf(THREE_LEADERS, 512, gets) / rateOf(ONE_RANGE, 512, gets), 2],
+  ['the same with 64 plain calls', rateOf(THREE_LEADERS, 64, plainGets) / rateOf(ONE_RANGE, 64, plainGets), 0.86],
+  ['the same with 192', rateOf(THREE_LEADERS, 192, plainGets) / rateOf(ONE_RANGE, 192, plainGets), 0.95],
+  [
+    'plain gets and puts to six nodes and to three, in one range',
+    rateOf(ONE_RANGE, 192, { called: 6 }) / rateOf(ONE_RANGE, 192, { called: 3 }),
+    1.19,
+  ],
+])('the ratio of %s is within a quarter of that of real nodes', (_name, modelled, real) => {
+  expect(Math.abs(modelled / real - 1)).toBeLessThan(0.25)
 })
 
 /** @returns the second in which each of the stores 4 to 6 has its copy of 640 MiB, which rounding can delay by one */

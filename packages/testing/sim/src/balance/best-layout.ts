@@ -73,7 +73,11 @@ function bestOf(workload: Workload, phases: readonly Phase[], triples: number): 
               members,
             )
           })
-          const { keysPerSecond, latencyMs } = serviceOf(ranges, { ...workload, nodes })
+          const { keysPerSecond, latencyMs } = serviceOf(ranges, {
+            ...workload,
+            nodes,
+            called: workload.hasPlainCalls ? nodes : [],
+          })
           totals.keys += seconds * keysPerSecond
           totals.waitedMs += seconds * keysPerSecond * latencyMs
         }

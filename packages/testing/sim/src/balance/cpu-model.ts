@@ -3,7 +3,7 @@
  * (test/cpu-model.test.ts has the comparison).
  *
  * A node pays for each request, and for each round: a log entry for every range with a write, and messages for every leader and
- * follower that have a request. The time that the requests leave decides how long a round takes, so latency rises towards
+ * follower that have a request. A plain call also costs the node that receives it, which forwards it to the leader. The time that the requests leave decides how long a round takes, so latency rises towards
  * saturation. Clients keep a limited number of requests in flight, so they are served less once that number is reached.
  */
 
@@ -16,12 +16,18 @@ export interface NodeSize {
 
 export const CAPPED_CORE: NodeSize = { cores: 0.2, capacity: 6_500 }
 export const WHOLE_CORE: NodeSize = { cores: 1, capacity: 50_000 }
+/** A faster processor, whose time is mostly idle while few clients wait for the disk and the network. */
+export const FAST_CORE: NodeSize = { cores: 1, capacity: 175_000 }
 /** A follower's part of the leader's cost of a write or log entry. */
 export const FOLLOWER_SHARE = 0.75
 const ENTRY_COST = 18
-const PEER_COST = 26
-/** In addition, if the messages carry entries, which the follower must sync. */
-const APPEND_COST = 10
+/** For each end of a link whose messages carry entries, which the follower must sync. */
+const APPEND_COST = 36
+/** The same if they only confirm reads, and if they forward calls. */
+const CONFIRM_COST = 4
+const FORWARD_COST = 4
+/** For the node that receives a plain call. */
+const CALL_COST = 8
 /**
  * Several leaders are never equally fast, and the requests in flight gather at the one that is slowest at the moment. This is how
  * much longer a request takes if each goes to another leader.
@@ -29,7 +35,7 @@ const APPEND_COST = 10
 const SPREAD_DELAY = 0.5
 /** The network and the disk. */
 const FIXED_LATENCY_S = 0.002
-/** Clients send together, as `base-kv load` does. */
+/** Clients that get all that they ask for send together, as `base-kv load` does. The others send whenever they have an answer. */
 const TICK_S = 0.01
 const IN_FLIGHT = 512
 const STEPS = 20
@@ -52,6 +58,8 @@ export interface Resources {
   readonly nodes: readonly number[]
   readonly size?: NodeSize
   readonly inFlight?: number
+  /** The nodes over which clients of plain gRPC spread their calls. By default they use the library, which calls the leaders. */
+  readonly called?: readonly number[]
   /** As a share of the capacity. */
   readonly speedOf?: (node: number) => number
   /** The share of a node's CPU time that is not available for requests. */
@@ -119,7 +127,11 @@ export function serviceOf(all: readonly ServedRange[], resources: Resources): Se
   }
   const latencyS = latencyAt(share)
   // A request waits for a round on its leader and one on a follower. The other leaders go on while it waits for a slow one.
-  const roundsPerSecond = Math.min(share * offered, 1 / TICK_S, 2 / (latencyS / spread + FIXED_LATENCY_S))
+  const roundsPerSecond = Math.min(
+    share * offered,
+    share < 1 ? Infinity : 1 / TICK_S,
+    2 / (latencyS / spread + FIXED_LATENCY_S),
+  )
   const usageOf = ({ capacity, available, work, perRound }: NodeCost): number =>
     Math.min(1, (capacity - available + share * work + roundsPerSecond * perRound) / capacity)
   const usage = new Map([...costs].map(([n, cost]) => [n, usageOf(cost)]))
@@ -131,7 +143,7 @@ const keysOf = (ranges: readonly ServedRange[]): number =>
 
 function costsOf(
   ranges: readonly ServedRange[],
-  { nodes, size: { capacity } = WHOLE_CORE, speedOf = () => 1, otherUsage = () => 0 }: Resources,
+  { nodes, called = [], size: { capacity } = WHOLE_CORE, speedOf = () => 1, otherUsage = () => 0 }: Resources,
   offered: number,
   inFlight: number,
 ): Map<number, NodeCost> {
@@ -163,6 +175,17 @@ function costsOf(
   }
   for (const [leader, flows] of links)
     for (const [follower, { keys, written }] of flows)
-      for (const end of [leader, follower]) end.perRound += PEER_COST * inRound(keys) + APPEND_COST * inRound(written)
+      for (const end of [leader, follower])
+        end.perRound += APPEND_COST * inRound(written) + CONFIRM_COST * (inRound(keys) - inRound(written))
+  for (const receiver of called.flatMap((n) => costs.get(n) ?? [])) {
+    receiver.work += (CALL_COST * offered) / called.length
+    for (const [n, led] of Map.groupBy(ranges, ({ leader }) => leader)) {
+      const leader = costs.get(n) as NodeCost
+      if (leader === receiver) continue
+      const keys = keysOf(led) / called.length
+      receiver.visits += keys / offered
+      for (const end of [receiver, leader]) end.perRound += FORWARD_COST * inRound(keys)
+    }
+  }
   return costs
 }

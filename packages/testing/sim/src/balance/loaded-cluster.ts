@@ -5,6 +5,7 @@
  */
 import type { Clock, Random, RangeId } from '@base-kv/base/internal'
 import {
+  CALL_LOAD,
   type Command,
   type Landscape,
   LATEST_LEVEL,
@@ -111,7 +112,8 @@ export class LoadedCluster extends ModelCluster {
   }
 
   #serviceWith(copying: ReadonlyMap<number, number>): Service {
-    const key = `${this.#phase} ${[...this.stores.keys()]} ${[...copying]} ${this.ranges.map((one) => [one.high, one.ver, one.leader, one.copying])}`
+    const called = this.#called()
+    const key = `${this.#phase} ${[...this.stores.keys()]} ${called} ${[...copying]} ${this.ranges.map((one) => [one.high, one.ver, one.leader, one.copying])}`
     const known = this.#served.get(copying.size > 0)
     if (known?.key === key) return known.service
     const ranges = this.ranges.map((range) => {
@@ -119,9 +121,15 @@ export class LoadedCluster extends ModelCluster {
       return servedRange(this.#measuredOf(range).demands, range.leader, members)
     })
     const otherUsage = (n: number): number => copying.get(n) ?? 0
-    const service = serviceOf(ranges, { ...this.#workload, nodes: [...this.stores.keys()], otherUsage })
+    const service = serviceOf(ranges, { ...this.#workload, nodes: [...this.stores.keys()], called, otherUsage })
     this.#served.set(copying.size > 0, { key, service })
     return service
+  }
+
+  /** Clients of plain gRPC call every node that is not being removed. */
+  #called(): number[] {
+    if (!this.#workload.hasPlainCalls) return []
+    return [...this.stores].flatMap(([n, { leaving }]) => (leaving === 'forGood' ? [] : n))
   }
 
   observe(n: number, landscape: Landscape): void {
@@ -137,8 +145,17 @@ export class LoadedCluster extends ModelCluster {
       for (const range of this.ranges) this.#measuredOf(range).demands = this.#demandsOf(range)
     }
     const { noise = 0 } = this.#workload
-    const { share, usage, roundsPerSecond } = this.service()
-    for (const [n, store] of this.stores) store.cpu = Math.round(20 * (usage.get(n) ?? 0)) / 20
+    const { share, usage, keysPerSecond, roundsPerSecond } = this.service()
+    const called = this.#called()
+    for (const [n, store] of this.stores) {
+      const reads = this.ranges.reduce(
+        (sum, range) => sum + (range.leader === n ? this.#measuredOf(range).demands.kv_io_query.keysPerSecond : 0),
+        0,
+      )
+      store.cpu = Math.round(20 * (usage.get(n) ?? 0)) / 20
+      store.callLoad = called.includes(n) ? Math.round((CALL_LOAD.grpc * keysPerSecond) / called.length) : 0
+      store.readChecks = Math.round(Math.min(share * reads, roundsPerSecond))
+    }
     const served = { share, roundsPerSecond }
     for (const range of this.ranges) {
       const { demands, reads, writes } = this.#measuredOf(range)

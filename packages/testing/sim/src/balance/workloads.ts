@@ -32,6 +32,8 @@ export interface Workload {
   readonly speedOf?: (node: number) => number
   /** The most requests that the clients keep in flight; 512 by default. */
   readonly inFlight?: number
+  /** The clients spread calls of plain gRPC over all nodes. By default they use the library. */
+  readonly hasPlainCalls?: boolean | undefined
   readonly seconds: number
   /** The load changes only at multiples of this. */
   readonly phaseS: number
