@@ -39,8 +39,11 @@ export class SnapshotSources {
         isJoining,
       }
     })
-    const cpuMin = Math.min(...usable.flatMap(({ isUnfit, cpu }) => (isUnfit ? [] : cpu)))
-    const excessCpu = (cpu: number): number => (cpu - cpuMin < EQUAL_CPU ? 0 : cpu)
+    // A source competes on CPU usage only with those that are as fit and as near.
+    const excessCpu = ({ isUnfit, isNear, cpu }: (typeof usable)[number]): number => {
+      const rivals = usable.filter((one) => one.isUnfit === isUnfit && one.isNear === isNear)
+      return cpu - Math.min(...rivals.map((one) => one.cpu)) < EQUAL_CPU ? 0 : cpu
+    }
     // Equal followers take turns in a ring that ends with the leader, so the leaders of several ranges choose different ones.
     const ring = usable.map(({ member }) => member.store).sort()
     const turn = ({ store }: Member): number => (ring.indexOf(store) + ring.length - ring.indexOf(id) - 1) % ring.length
@@ -48,8 +51,8 @@ export class SnapshotSources {
       .sort(
         (a, b) =>
           Number(a.isUnfit) - Number(b.isUnfit) ||
-          excessCpu(a.cpu) - excessCpu(b.cpu) ||
           Number(b.isNear) - Number(a.isNear) ||
+          excessCpu(a) - excessCpu(b) ||
           Number(b.isJoining) - Number(a.isJoining) ||
           turn(a.member) - turn(b.member),
       )
