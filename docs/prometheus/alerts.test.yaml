@@ -189,7 +189,7 @@ tests:
         eval_time: 30m
         exp_alerts:
           - exp_labels: { severity: critical, job: base-kv, instance: n1 }
-            exp_annotations: { summary: An fsync on n1 has been blocked for over 10 s }
+            exp_annotations: { summary: An fsync or a read on n1 has been blocked for over 10 s }
 
   - interval: 1m
     input_series:

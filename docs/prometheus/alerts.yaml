@@ -92,7 +92,7 @@ groups:
         expr: max without (store) (base_kv_log_sync_pending_seconds) > 10
         labels: { severity: critical }
         annotations:
-          summary: 'An fsync on {{ $labels.instance }} has been blocked for over 10 s'
+          summary: 'An fsync or a read on {{ $labels.instance }} has been blocked for over 10 s'
 
       - alert: BaseKvDiskFilling
         expr: min without (store) (base_kv_disk_free_bytes / base_kv_disk_size_bytes) < 0.15

@@ -2,7 +2,7 @@
 // prettier-ignore
 export {
   checkNode, chooseBalancers, type ChosenBalancers, effectiveSettings, loadNodeConfig, type NodeConfig, type NodeDeps,
-  restoreNode, type RunningNode, runNode, startNode, type TlsPaths,
+  restoreNode, type RunningNode, runNode, type TlsPaths,
 } from './internal.ts'
 // prettier-ignore
 export {
@@ -10,4 +10,4 @@ export {
   type LoadOptions, loadSettings, openLog, processLimits, realClock, realRandom, realTimers, schema, serviceSections,
   type Settings, type SettingSpec, type SettingType, VERSION, watchCertificate,
 } from '@base-kv/config/internal'
-export { type Knob, type KnobType, type NodeDoors, type NodeIoDeps, watchFiles } from './released.ts'
+export { type Knob, type KnobType, type NodeDoors, type NodeIoDeps, startNode, watchFiles } from './released.ts'

@@ -5,10 +5,12 @@ import { clientLimits, processLimits } from '@base-kv/config/internal'
 import { startAdminServer } from '@base-kv/http/internal'
 import { type DatagramsOpener, type DurableFile, openDatagrams } from '@base-kv/overlay/internal'
 import { type ChannelOpener, openChannel, startRpcServer } from '@base-kv/rpc/internal'
-import { durableFile, openStorage } from '@base-kv/storage/internal'
+import { durableFile, openStorage, poolReads, type ReadQueueStatus } from '@base-kv/storage/internal'
 
 export interface NodeIoDeps {
   readonly openStorage: typeof openStorage
+  /** The queue in which those storages read. */
+  readonly poolReads: ReadQueueStatus
   /** Opens a small, atomically replaced file. */
   readonly keptFile: (path: string) => DurableFile
   readonly openChannel: ChannelOpener
@@ -19,6 +21,7 @@ export interface NodeIoDeps {
 
 export const realNodeIo: NodeIoDeps = {
   openStorage,
+  poolReads,
   keptFile(path) {
     const file = durableFile(path)
     return {

@@ -1,11 +1,17 @@
-import type { Timers } from '@base-kv/base/internal'
+import { type Timers, withMembers } from '@base-kv/base/internal'
 import { followFiles, type SettingSpec, type SettingType } from '@base-kv/config/internal'
 import type { startAdminServer } from '@base-kv/http'
+import { poolReads } from '@base-kv/storage/internal'
+import { type NodeConfig, type NodeDeps, type RunningNode, startNode as startWorkingNode } from './internal.ts'
 import type { NodeIoDeps as WorkingIoDeps } from './node-io.ts'
 
-export interface NodeIoDeps extends WorkingIoDeps {
+export interface NodeIoDeps extends Omit<WorkingIoDeps, 'poolReads'> {
   readonly startAdminServer: typeof startAdminServer
 }
+
+/** @throws KvError BadConfig (port in use, data directory locked or of another cluster), Corrupt or StorageFailed */
+export const startNode = (config: NodeConfig, deps: NodeDeps, io?: NodeIoDeps): Promise<RunningNode> =>
+  startWorkingNode(config, deps, io && withMembers<WorkingIoDeps>(io, { poolReads }))
 
 /** @deprecated Use `SettingSpec`. */
 export type Knob = SettingSpec

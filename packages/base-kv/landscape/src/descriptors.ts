@@ -137,11 +137,11 @@ export interface StoreStatistics {
   /** Bytes on the file system that holds the data. */
   readonly 'disk.free': number
   readonly 'disk.total': number
-  /** How long a synced write has been waiting for the disk; 0 if none is. */
+  /** How long a synced write or a stalled read has been waiting for the disk; 0 if none is. */
   readonly 'disk.stalledMs': number
   /** How long a sync takes; 0 unless the disk is slow. Absent up to release 0.2.0. */
   readonly 'disk.syncMs'?: number
-  /** How long a sync of the Raft log has been waiting; present only while a flush of the applied data is stalled. */
+  /** How long a sync of the Raft log has been waiting; present only while a flush or read of the applied data is stalled. */
   readonly 'disk.logStalledMs'?: number
   /** The bytes per second that compaction allows; present only while the store is in deep debt. */
   readonly 'disk.writeLimit'?: number

@@ -32,7 +32,7 @@ export interface Impairment {
   /** Completes a sentence that begins with the node's name. */
   readonly symptom: string
   /**
-   * Set if only the flush of the voter's applied data is stalled. The voter then still acknowledges entries, but can
+   * Set if only a flush or read of the voter's applied data is stalled. The voter then still acknowledges entries, but can
    * install no snapshot.
    */
   readonly isLogWorking?: true
@@ -57,13 +57,11 @@ const LEGACY_PRECISION = 0.99
 /** What keeps all voters on this store from committing promptly, if anything. */
 export function diskImpairment(store: StoreEvidence): Impairment | null {
   const syncMs = syncMsOf(store)
-  if (syncMs >= impairmentLimits.stalledMs) {
-    const symptom = `has a stalled disk: a sync takes ${showTime(syncMs)} or more`
-    const isLogWorking = (store.statistics?.['disk.logStalledMs'] ?? syncMs) < impairmentLimits.lagMs
-    return { kind: 'stalled', symptom, ...(isLogWorking && { isLogWorking }) }
-  }
   if (syncMs < impairmentLimits.slowSyncMs) return debtImpairment(store)
-  return { kind: 'slowDisk', symptom: `has a slow disk: a sync takes ${showTime(syncMs)} or more` }
+  const isLogWorking = (store.statistics?.['disk.logStalledMs'] ?? Infinity) < impairmentLimits.lagMs
+  const evidence = `${isLogWorking ? 'a read or write of its data' : 'a sync'} takes ${showTime(syncMs)} or more`
+  if (syncMs < impairmentLimits.stalledMs) return { kind: 'slowDisk', symptom: `has a slow disk: ${evidence}` }
+  return { kind: 'stalled', symptom: `has a stalled disk: ${evidence}`, ...(isLogWorking && { isLogWorking }) }
 }
 
 /** The part of `diskImpairment` that Raft does not see in the sync times. */

@@ -161,8 +161,8 @@ export class Core {
   noCampaignUntilMs = Number.NEGATIVE_INFINITY
   /** When the sync of the log that is in flight began. */
   diskBusySinceMs: number | null = null
-  /** When a flush of the applied data began, if the driver considers it stalled. */
-  flushStalledSinceMs: number | null = null
+  /** When a flush or read of the applied data began, if the driver considers it stalled. */
+  dataStalledSinceMs: number | null = null
   lastSyncMs = 0
   /** The snapshot being pulled. The log is frozen until it is installed or fails. */
   pull: { readonly from: Member; readonly snapshot: SnapshotMeta } | null = null
@@ -246,11 +246,11 @@ export class Core {
   }
 
   /**
-   * The age of the log's sync in flight or of a stalled flush, whichever is higher. Either holds up a leader, because
+   * The age of the log's sync in flight or of a stalled flush or read, whichever is higher. Either holds up a leader, because
    * it must apply a write before it answers.
    */
   get stalledMs(): number {
-    return Math.max(this.logStalledMs, this.nowMs - (this.flushStalledSinceMs ?? this.nowMs))
+    return Math.max(this.logStalledMs, this.nowMs - (this.dataStalledSinceMs ?? this.nowMs))
   }
 
   get syncMs(): number {

@@ -95,7 +95,7 @@ export function wakeUp(core: Core, isLocal: boolean): void {
   core.out.status = true
   core.pauses.restart(core.nowMs)
   // The driver last reported the disk before hibernation, so the value is stale.
-  core.diskBusySinceMs = core.flushStalledSinceMs = null
+  core.diskBusySinceMs = core.dataStalledSinceMs = null
   core.restartTimer()
   if (leading) {
     leading.checkQuorumFromMs = core.nowMs

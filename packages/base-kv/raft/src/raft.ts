@@ -94,7 +94,7 @@ class Raft implements RaftMachine {
     const paused = core.pauses.wasPaused(core.nowMs)
     if (core.hibernating) return
     // After a process pause, the sync in flight may have completed unobserved. Do not treat it as a disk stall.
-    if (paused) core.diskBusySinceMs = core.flushStalledSinceMs = null
+    if (paused) core.diskBusySinceMs = core.dataStalledSinceMs = null
     if (core.leading) {
       // Responses may be unread after a pause, so restart the CheckQuorum window. Leases still expire by the clock.
       if (paused) core.leading.checkQuorumFromMs = core.nowMs
@@ -220,9 +220,9 @@ class Raft implements RaftMachine {
     if (wasSyncingVote && !core.isSyncingVote) onVotePersisted(core)
   }
 
-  diskBusySince(sinceMs: number | null, lastSyncMs = 0, flushSinceMs: number | null = null): void {
+  diskBusySince(sinceMs: number | null, lastSyncMs = 0, dataSinceMs: number | null = null): void {
     this.core.diskBusySinceMs = sinceMs
-    this.core.flushStalledSinceMs = flushSinceMs
+    this.core.dataStalledSinceMs = dataSinceMs
     this.core.lastSyncMs = lastSyncMs
   }
 

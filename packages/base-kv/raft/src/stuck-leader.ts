@@ -53,7 +53,7 @@ export function giveWayIfStuck(core: Core, leading: LeaderState, hasWork: boolea
 /** Whether a follower answers, but lacks entries for a reason that another leader would not remove. */
 function isHeldUp(core: Core, peer: PeerProgress): boolean {
   if (!isActive(core, peer) || peer.match === core.log.last) return false
-  // The sync time includes a stalled flush. A voter that has stored more than this leader still had a working log.
+  // The sync time includes a stalled flush or read. A voter that has stored more than this leader still had a working log.
   if (isHung(core, peer.syncMs ?? 0)) return peer.match <= core.disk.stable
   const withinMs = CATCH_UP_WITHIN * core.options.electionTimeoutMs + timeForSyncsMs(core, 2, peer.syncMs ?? 0)
   const isCatchingUp = core.nowMs - peer.catchingUpMs < withinMs

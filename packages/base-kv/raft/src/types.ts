@@ -374,9 +374,9 @@ export interface RaftMachine {
   /**
    * Reports when the fsync in flight began, or null, and how long the previous one took. If one takes an election
    * timeout, a leader gives way to a quorum of voters with much faster disks.
-   * @param flushSinceMs when a stalled flush of the applied data began. It keeps the replica from leading, but not from voting.
+   * @param dataSinceMs when a stalled flush or read of the applied data began. It keeps the replica from leading, but not from voting.
    */
-  diskBusySince(sinceMs: number | null, lastSyncMs?: number, flushSinceMs?: number | null): void
+  diskBusySince(sinceMs: number | null, lastSyncMs?: number, dataSinceMs?: number | null): void
   /** The state machine has applied up to `index`. */
   applied(index: LogIndex): void
   /**

@@ -6,8 +6,8 @@ export { LoadTrend } from './load/load-trend.ts'
 export { clusterConfig } from './descriptor.ts'
 export {
   currentSyncMs,
+  dataStalledSinceMs,
   diskStalledMs,
-  flushStalledSinceMs,
   isSlowSyncUnconfirmed,
   sustainedSyncMs,
   usualSyncMs,

@@ -16,7 +16,7 @@ import type { ReplicaCheck } from './check/replica-check.ts'
 import { Heartbeats } from './cycle/heartbeats.ts'
 import type { Writes } from './cycle/ready-cycle.ts'
 import { hasReserve } from './disk-reserve.ts'
-import { flushStalledSinceMs, usualSyncMs } from './sync-time.ts'
+import { dataStalledSinceMs, usualSyncMs } from './sync-time.ts'
 import { decodeCommands, firstKind, isControlEntry, needsOwnEntry } from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { logBytesSoftOf } from './log/log-budget.ts'
@@ -355,8 +355,8 @@ export class RangeDriver {
   }
 
   #reportDisk(nowMs: number): void {
-    const { raft, storage } = this.#context
-    raft.diskBusySince(storage.log.busySinceMs, usualSyncMs(storage), flushStalledSinceMs(storage, nowMs))
+    const { raft, storage, host } = this.#context
+    raft.diskBusySince(storage.log.busySinceMs, usualSyncMs(storage), dataStalledSinceMs(host, nowMs))
   }
 
   #compactLog(nowMs: number): void {

@@ -118,11 +118,12 @@ export class Range extends RangeAliases {
   }
 
   /**
-   * Whether queries wait for the disk.
+   * Whether queries wait for the disk, or for a thread to read it on.
    * @internal
    */
   get areReadsSlow(): boolean {
-    return this.#context.machine.data?.areReadsSlow ?? false
+    const { host, machine } = this.#context
+    return host.poolReads.isFull || (machine.data?.areReadsSlow ?? false)
   }
 
   describe(): ReplicaDescriptor {

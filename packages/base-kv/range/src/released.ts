@@ -1,6 +1,6 @@
 import { withMembers } from '@base-kv/base/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
-import type { FoundRange } from '@base-kv/storage/internal'
+import { type FoundRange, poolReads } from '@base-kv/storage/internal'
 import { divergedReason } from './check/replica-verdict.ts'
 import * as batch from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
@@ -23,6 +23,7 @@ type Added =
   | 'hasReplica'
   | 'mayInstall'
   | 'hasOutdatedCopy'
+  | 'poolReads'
 export interface RangeDeps
   extends Omit<WorkingDeps, Added | 'corrupted' | 'sendMergeMessage'>, Partial<Pick<WorkingDeps, Added>> {
   damaged: WorkingDeps['corrupted']
@@ -45,6 +46,7 @@ const withDefaults = (deps: RangeDeps): WorkingDeps =>
     hasReplica: () => false,
     mayInstall: () => true,
     hasOutdatedCopy: () => false,
+    poolReads,
   })
 
 type RangeArguments = [found: FoundRange, options: RangeOptions, deps: RangeDeps]

@@ -4,7 +4,7 @@
  */
 import type { Boundary, Clock, HostId, Log, Random, RangeId, StoreId } from '@base-kv/base/internal'
 import type { Member, Message } from '@base-kv/raft/internal'
-import type { FoundRange, Storage } from '@base-kv/storage/internal'
+import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage/internal'
 import type { Coprocessor } from './apply/coprocessor.ts'
 import type { Mergee } from './apply/state-machine.ts'
 import type { ReplicaReport } from './check/replica-verdict.ts'
@@ -29,6 +29,7 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   /** Identifies this process. */
   readonly host: HostId
   readonly storage: Storage
+  readonly poolReads: ReadQueueStatus
   readonly clock: Clock
   readonly random: Random
   readonly log: Log

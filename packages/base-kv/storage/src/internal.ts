@@ -15,7 +15,7 @@ export { openMemoryStorage, openStorage, openStorageOver, type MemoryDisks } fro
 export { emptySnapshot } from './log/log-records.ts'
 export { levelDbBinary, sharesCompactionThread } from './level/level-libraries.ts'
 export { installPatchedLevelDb, removePatchedLevelDb } from './level/patched/install.ts'
-export { PoolReads } from './level/pool-reads.ts'
+export { PoolReads, poolReads, type ReadLine, type ReadQueueStatus } from './level/pool-reads.ts'
 export { keepTablesUnmapped } from './unmapped-tables.ts'
 export * from './data/packed-pairs.ts'
 export { HAS_META, isPlain, metaBytes, type StoredValue, type VersionedValue, writeMeta } from './data/pair-meta.ts'

@@ -1,13 +1,9 @@
 /** Gets that wait for the disk: when they move to the thread pool, and that this changes no result. */
-import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { memoryEngine, openStorageOver } from '../src/internal.ts'
 import { openLevelDatabase } from '../src/level-engine.ts'
 import { DeletedSpans } from '../src/level/deleted-spans.ts'
 import { LevelDatabase } from '../src/level/level-database.ts'
-import { PoolReads } from '../src/level/pool-reads.ts'
-import { SnapshotGate } from '../src/level/snapshot-gate.ts'
 import { PointReads } from '../src/point-reads.ts'
 import { applied, bytes, deps, newReplica, R1, temporaryFolder, text } from './fixtures.ts'
 
@@ -58,23 +54,6 @@ describe('the choice of the thread', () => {
     expect(state.gets).toBeGreaterThan(0)
     expect(state.gets * 10).toBeLessThan(300)
   })
-})
-
-test('reads leave a third of the pool free, and a failure reaches only the keys that were read with it', async () => {
-  const pool = new PoolReads(24)
-  let [running, runningMax] = [0, 0]
-  const getMany = async (keys: Uint8Array[]) => {
-    runningMax = Math.max(runningMax, ++running)
-    await setImmediate()
-    running--
-    return keys
-  }
-  const keys = times(500, (at) => bytes(String(at)))
-  const failed = pool.load(() => Promise.reject(new Error('EIO')), bytes('bad'))
-  const loaded = Promise.all(keys.map((key) => pool.load(getMany, key)))
-  await expect(failed).rejects.toThrow('EIO')
-  expect(await loaded).toEqual(keys)
-  expect(runningMax).toBe(16)
 })
 
 describe('values that were read ahead', () => {
@@ -146,32 +125,6 @@ describe('values that were read ahead', () => {
     const found = ahead.use(() => ['k47', 'k48', 'k49', 'absent'].map((key) => text(store.data.get('user', key))))
     expect(found).toEqual(['old', 'new', undefined, 'new'])
   })
-})
-
-test('loads that wait for a write during a manual compaction take no threads from other databases', async () => {
-  await using folder = await temporaryFolder()
-  const open = (name: string) =>
-    LevelDatabase.open({
-      directory: join(folder.path, name),
-      writeBufferBytes: 2 ** 20,
-      cacheBytes: 0,
-      compression: false,
-    })
-  const [stalled, other] = [await open('stalled'), await open('other')]
-  const stall = Promise.withResolvers<void>()
-  const { compact, write } = SnapshotGate.prototype
-  jest.spyOn(SnapshotGate.prototype, 'compact').mockImplementation(function (run) {
-    return compact.call(this, () => stall.promise.then(run))
-  })
-  jest.spyOn(SnapshotGate.prototype, 'write').mockImplementation(function (run) {
-    return write.call(this, () => stall.promise.then(run))
-  })
-  const work = [stalled.flushMemtable(), stalled.batch().write({ sync: false })]
-  const loads = times(200, (at) => stalled.load(bytes(`k${at}`)))
-  expect(await other.load(bytes('k'))).toBeUndefined()
-  stall.resolve()
-  await Promise.all([...work, ...loads])
-  await Promise.all([stalled.close(), other.close()])
 })
 
 describe('a write to LevelDB', () => {

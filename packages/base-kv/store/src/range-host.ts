@@ -19,7 +19,7 @@ import type {
   SourceCandidate,
   CycleTime,
 } from '@base-kv/range/internal'
-import type { FoundRange, Storage } from '@base-kv/storage/internal'
+import type { FoundRange, ReadQueueStatus, Storage } from '@base-kv/storage/internal'
 import type { LevelGate } from './change/level-gate.ts'
 import { requestToWire, snapshotFromChunks } from './snapshot/snapshot-wire.ts'
 import type { StoreContext } from './store-context.ts'
@@ -29,6 +29,7 @@ import { wireRange, wireStore } from './transport/raft-wire.ts'
 export class RangeHost implements RangeDeps {
   readonly host: HostId
   readonly storage: Storage
+  readonly poolReads: ReadQueueStatus
   readonly clock: Clock
   readonly random: Random
   readonly log: Log
@@ -44,6 +45,7 @@ export class RangeHost implements RangeDeps {
     this.#parts = parts
     this.host = context.options.host
     this.storage = context.storage
+    this.poolReads = context.deps.poolReads
     this.clock = context.deps.clock
     this.random = context.deps.random
     this.log = context.logger

@@ -2,7 +2,7 @@
 import type { Clock, HostId, Log, Random, StoreId, Timers } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Coprocessor, RangeOptions } from '@base-kv/range/internal'
-import type { Storage } from '@base-kv/storage/internal'
+import type { ReadQueueStatus, Storage } from '@base-kv/storage/internal'
 import type { PeerStatuses } from './health/peer-status.ts'
 import type { CopyRates, SnapshotPaceOptions } from './snapshot/snapshot-pace.ts'
 
@@ -56,6 +56,8 @@ export interface PackedTransport {
 
 export interface StoreDeps {
   readonly storage: Storage
+  /** The queue of reads, which the stores of a process share. */
+  readonly poolReads: ReadQueueStatus
   readonly clock: Clock
   readonly timers: Timers
   readonly random: Random

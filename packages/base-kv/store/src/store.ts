@@ -24,8 +24,8 @@ import type { v1 } from '@base-kv/protocol/internal'
 import { initialConfig, MessageType } from '@base-kv/raft/internal'
 import {
   crashOnBug,
+  dataStalledSinceMs,
   diskStalledMs,
-  flushStalledSinceMs,
   type Range,
   type ReplicaCounters,
 } from '@base-kv/range/internal'
@@ -192,9 +192,9 @@ export class Store {
       'cpu.usage': cpuUsage(),
       'disk.free': space.freeBytes,
       'disk.total': space.totalBytes,
-      'disk.stalledMs': Math.round(diskStalledMs(storage, nowMs)),
+      'disk.stalledMs': Math.round(diskStalledMs(this.#context.deps, nowMs)),
       'disk.syncMs': this.#syncs.syncMs,
-      ...(flushStalledSinceMs(storage, nowMs) !== null && {
+      ...(dataStalledSinceMs(this.#context.deps, nowMs) !== null && {
         'disk.logStalledMs': Math.round(nowMs - (log.busySinceMs ?? nowMs)),
       }),
       ...(pacer.isInDeepDebt && { 'disk.writeLimit': Math.ceil(pacer.limit.bytesPerSecond) }),

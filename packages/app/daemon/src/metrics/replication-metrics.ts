@@ -63,7 +63,7 @@ export function replicationMetrics(stores: ReadonlyMap<string, Store>): MetricFa
       ['base_kv_disk_size_bytes', 'Size of the data file system', ({ statistics }) => statistics['disk.total']],
       [
         'base_kv_log_sync_pending_seconds',
-        'Age of the log fsync in progress, or of a data flush that has stalled; 0 if there is none',
+        'Age of the log fsync in progress, or of a data flush or read that has stalled; 0 if there is none',
         ({ statistics }) => statistics['disk.stalledMs'] / 1_000,
       ],
     ]),

@@ -41,6 +41,7 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
   for (const [name, storage] of storages) {
     const store = new Store(storeOptions(node, name, core.cpu), {
       storage,
+      poolReads: io.poolReads,
       clock: clusterClock,
       timers: realTimers,
       random: realRandom,

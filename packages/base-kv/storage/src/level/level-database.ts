@@ -1,6 +1,6 @@
 /**
  * One LevelDB database. Only this file has the `level` handle, so every snapshot, write and manual compaction passes
- * through the `SnapshotGate`. A get on the event loop takes no snapshot; every other read does.
+ * through the `SnapshotGate`. A get on the event loop takes no snapshot; every other read does, after its wait in `PoolReads`.
  */
 import { assert, keyAfter } from '@base-kv/base/internal'
 import type { ClassicLevel, Iterator } from 'classic-level'
@@ -8,7 +8,7 @@ import type { EngineSlice, Pair } from '../engine.ts'
 import { parseLevels, writeLimitOf } from './compaction-debt.ts'
 import { engineError } from './level-error.ts'
 import { type CompactionThread, levelClasses } from './level-libraries.ts'
-import { type GetMany, poolReads } from './pool-reads.ts'
+import { type GetMany, poolReads, type ReadLine } from './pool-reads.ts'
 import { SnapshotGate } from './snapshot-gate.ts'
 
 type Handle = ClassicLevel<Uint8Array, Uint8Array>
@@ -89,8 +89,9 @@ export class LevelDatabase {
   readonly #options: DatabaseOptions
   readonly #handle: Handle
   readonly #gate = new SnapshotGate()
-  readonly #getMany: GetMany = (keys) => this.#readMany(keys, true)
-  readonly #getManyUncached: GetMany = (keys) => this.#readMany(keys, false)
+  readonly #load = poolReads.lineOfGets((keys) => this.#readMany(keys, true), this.#gate)
+  readonly #loadUncached = poolReads.lineOfGets((keys) => this.#readMany(keys, false), this.#gate)
+  readonly #queued: ReadLine = poolReads.line(this.#gate)
   #compactions = 0
   #lastBatchBytes = 0
 
@@ -153,8 +154,7 @@ export class LevelDatabase {
    * @throws KvError Corrupt, StorageFailed
    */
   load(key: Uint8Array, fillCache = true): Promise<Uint8Array | undefined> {
-    // The gate comes first, so that a read which waits there takes no thread from other databases.
-    return this.#gate.read(() => poolReads.load(fillCache ? this.#getMany : this.#getManyUncached, key))
+    return fillCache ? this.#load(key) : this.#loadUncached(key)
   }
 
   /**
@@ -165,7 +165,7 @@ export class LevelDatabase {
    */
   async readRun(request: RunRequest): Promise<Run> {
     for (let { limit } = request; ;) {
-      const { pairs, isChecked } = await this.#gate.read(() => this.#iterate(request, limit))
+      const { pairs, isChecked } = await this.#queued(() => this.#iterate(request, limit))
       assert(pairs.length <= limit, 'classic-level applies the limit of an iterator')
       if (isChecked) {
         const last = pairs[limit - 1]
@@ -213,8 +213,9 @@ export class LevelDatabase {
     return this.#compact(NO_KEY, NO_KEY)
   }
 
+  /** Reads the indexes of tables that are not open. */
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number> {
-    return this.#handle.approximateSize(start, end)
+    return this.#queued(() => this.#handle.approximateSize(start, end))
   }
 
   close(): Promise<void> {

@@ -1,15 +1,44 @@
 /**
- * Runs gets on Node's thread pool. All databases of a process share the pool, so they share this queue, which leaves a third
- * of the threads to the syncs of the Raft logs and to other work.
+ * The queue of all reads of tables on Node's thread pool. All databases of a process share the pool, so they share this queue,
+ * which leaves a third of the threads to the syncs of the Raft logs and to other work.
+ *
+ * Reads wait in lines, which take the free threads alternately. A backlog of scans therefore delays neither the gets that a
+ * committed entry or a flush waits for, nor the reads of another store.
  */
+import { RunningReads } from './running-reads.ts'
+import type { SnapshotGate } from './snapshot-gate.ts'
 
 type Value = Uint8Array | undefined
 
 /** Reads keys one after another, on one thread. */
 export type GetMany = (keys: Uint8Array[]) => Promise<readonly Value[]>
 
-interface Waiting {
-  readonly getMany: GetMany
+/** Runs `read` when a thread is free. `read` may use only one thread at a time, and must not wait for the queue. */
+export type ReadLine = <T>(read: () => Promise<T>) => Promise<T>
+
+/** What the queue tells about the disk. */
+export interface ReadQueueStatus {
+  /** Whether a further read would have to wait. */
+  readonly isFull: boolean
+  /** The age of the oldest read that has stalled (running-reads.ts); 0 if none has. */
+  readonly stalledMs: number
+}
+
+/** A read enters its gate only once it has a thread, so that a write waits for running reads and never for the queue. */
+type Gate = Pick<SnapshotGate, 'isClosed' | 'read'>
+
+interface Line {
+  readonly gate: Gate
+  readonly hasGets: boolean
+  readonly waiting: readonly unknown[]
+  /**
+   * Removes the work for one thread from `waiting`.
+   * @returns a function that does that work and answers its callers. It never rejects.
+   */
+  take(): () => Promise<void>
+}
+
+interface WaitingGet {
   readonly key: Uint8Array
   resolve(value: Value): void
   reject(error: unknown): void
@@ -18,49 +47,113 @@ interface Waiting {
 const LIBUV_DEFAULT_THREADS = 4
 /** A thread gets new work only once per pass of the event loop, which on a busy node takes longer than a read. */
 const KEYS_PER_THREAD_MAX = 4
+const NO_GATE: Gate = { isClosed: false, read: (run) => run() }
 
-export class PoolReads {
-  readonly #waiting: Waiting[] = []
+export class PoolReads implements ReadQueueStatus {
+  /** The lines with waiting reads, the next to be served first. */
+  readonly #lines = new Set<Line>()
+  /** One read waits at each of these, and keeps its thread. The others stay in their lines and leave the threads to other databases. */
+  readonly #closedGates = new Set<Gate>()
+  readonly #running: RunningReads
   #freeThreads: number
   #isScheduled = false
 
-  constructor(poolThreads: number) {
+  constructor(poolThreads: number, nowMs: () => number) {
     this.#freeThreads = Math.max(1, Math.floor((poolThreads * 2) / 3))
+    this.#running = new RunningReads(nowMs)
   }
 
-  load(getMany: GetMany, key: Uint8Array): Promise<Value> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ getMany, key, resolve, reject })
-      if (this.#isScheduled || this.#freeThreads === 0) return
-      this.#isScheduled = true
-      queueMicrotask(() => {
-        this.#isScheduled = false
+  get isFull(): boolean {
+    return this.#freeThreads === 0
+  }
+
+  get stalledMs(): number {
+    return this.#running.stalledMs
+  }
+
+  /** Opens a line for gets, several of which may share a thread. */
+  lineOfGets(getMany: GetMany, gate: Gate = NO_GATE): (key: Uint8Array) => Promise<Value> {
+    const waiting: WaitingGet[] = []
+    const take: Line['take'] = () => {
+      const gets = waiting.splice(0, Math.min(Math.ceil(waiting.length / this.#freeThreads), KEYS_PER_THREAD_MAX))
+      return () => answer(getMany, gets)
+    }
+    const line: Line = { gate, hasGets: true, waiting, take }
+    return (key) =>
+      new Promise((resolve, reject) => {
+        waiting.push({ key, resolve, reject })
+        this.#lines.add(line)
+        this.#startSoon()
+      })
+  }
+
+  /** Opens a line for any other reads. */
+  line(gate: Gate = NO_GATE): ReadLine {
+    const waiting: (() => Promise<void>)[] = []
+    const line: Line = { gate, hasGets: false, waiting, take: () => waiting.shift() as () => Promise<void> }
+    return (read) =>
+      new Promise((resolve, reject) => {
+        waiting.push(async () => {
+          try {
+            resolve(await read())
+          } catch (thrown) {
+            reject(thrown)
+          }
+        })
+        this.#lines.add(line)
         this.#start()
       })
+  }
+
+  /** Lets the gets of one caller arrive first, so that they are divided evenly among the threads. */
+  #startSoon(): void {
+    if (this.#isScheduled || this.isFull) return
+    this.#isScheduled = true
+    queueMicrotask(() => {
+      this.#isScheduled = false
+      this.#start()
     })
   }
 
   #start(): void {
-    const waiting = this.#waiting
-    for (let [first] = waiting; first && this.#freeThreads > 0; [first] = waiting) {
-      const most = Math.min(Math.ceil(waiting.length / this.#freeThreads), KEYS_PER_THREAD_MAX)
-      let count = 1
-      while (count < most && waiting[count]?.getMany === first.getMany) count++
-      void this.#run(first.getMany, waiting.splice(0, count))
+    // The loop visits a line again after it has moved to the end.
+    for (const line of this.#lines) {
+      if (this.isFull) return
+      if (this.#closedGates.has(line.gate)) continue
+      const work = line.take()
+      this.#lines.delete(line)
+      if (line.waiting.length > 0) this.#lines.add(line)
+      void this.#run(line, work)
     }
   }
 
-  async #run(getMany: GetMany, reads: readonly Waiting[]): Promise<void> {
+  async #run({ gate, hasGets }: Line, work: () => Promise<void>): Promise<void> {
     this.#freeThreads--
-    try {
-      const values = await getMany(reads.map(({ key }) => key))
-      for (const [at, read] of reads.entries()) read.resolve(values[at])
-    } catch (thrown) {
-      for (const read of reads) read.reject(thrown)
-    }
+    const mustWait = gate.isClosed
+    if (mustWait) this.#closedGates.add(gate)
+    await gate.read(async () => {
+      if (mustWait) {
+        this.#closedGates.delete(gate)
+        this.#start()
+      }
+      const read = this.#running.begin(hasGets)
+      await work()
+      this.#running.end(read)
+    })
     this.#freeThreads++
     this.#start()
   }
 }
 
-export const poolReads = new PoolReads(Number(process.env['UV_THREADPOOL_SIZE']) || LIBUV_DEFAULT_THREADS)
+async function answer(getMany: GetMany, gets: readonly WaitingGet[]): Promise<void> {
+  try {
+    const values = await getMany(gets.map(({ key }) => key))
+    for (const [at, get] of gets.entries()) get.resolve(values[at])
+  } catch (thrown) {
+    for (const get of gets) get.reject(thrown)
+  }
+}
+
+export const poolReads = new PoolReads(Number(process.env['UV_THREADPOOL_SIZE']) || LIBUV_DEFAULT_THREADS, () =>
+  performance.now(),
+)

@@ -23,11 +23,16 @@ export class SnapshotGate {
   /** Each tries to start its operation, and returns whether it did. */
   #waiting: (() => boolean)[] = []
 
+  /** Whether a read would have to wait. */
+  get isClosed(): boolean {
+    return this.#compactions > 0 && this.#write !== 'none'
+  }
+
   /** Runs a short read. `run` must release its snapshot before it settles, and must not wait for a write. */
   async read<T>(run: () => Promise<T>): Promise<T> {
     const read = {}
     await this.#enter(() => {
-      if (this.#compactions > 0 && this.#write !== 'none') return false
+      if (this.isClosed) return false
       this.#reads.add(read)
       if (this.#write === 'running') this.#stale.add(read)
       return true

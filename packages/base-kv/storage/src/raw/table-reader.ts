@@ -1,12 +1,16 @@
 /** Reads the blocks of a table file and verifies their checksums, with little memory: a table can be as large as a memtable. */
 import { type FileHandle, open } from 'node:fs/promises'
 import type { Pace } from '../engine.ts'
+import { poolReads, type ReadLine } from '../level/pool-reads.ts'
 import { type Block, type BlockHandle, FOOTER, passesChecksum, readIndex, readRoots, TRAILER } from './table-file.ts'
 
 /** A read that continues the previous one fetches this much. */
 const READ_AHEAD_BYTES = 256 * 1024
 /** A check reads this much at a time. Each read waits for a pass of the event loop, which is slow on a busy node. */
 const CHECK_BYTES = 1024 * 1024
+
+/** All readers share one line, so that many checks get no larger share of the disk than one. */
+const queued: ReadLine = poolReads.line()
 
 export class TableReader implements AsyncDisposable {
   readonly #file: FileHandle
@@ -108,7 +112,7 @@ export class TableReader implements AsyncDisposable {
   async #fill(bytes: Buffer, offset: number): Promise<void> {
     let filled = 0
     for (let bytesRead = 1; filled < bytes.length && bytesRead > 0; filled += bytesRead)
-      ({ bytesRead } = await this.#file.read(bytes, filled, bytes.length - filled, offset + filled))
+      ({ bytesRead } = await queued(() => this.#file.read(bytes, filled, bytes.length - filled, offset + filled)))
     bytes.fill(0, filled)
   }
 }

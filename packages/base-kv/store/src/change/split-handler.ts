@@ -21,9 +21,9 @@ export class SplitHandler {
 
   /** A voter whose flushes hang helps to commit a split, but then acknowledges nothing for the right half. */
   stalledVoter(voters: readonly Member[]): StoreId | null {
-    const { id, peers, storage, deps } = this.#context
+    const { id, peers, deps } = this.#context
     const syncMsOf = (store: StoreId): number =>
-      store === id ? currentSyncMs(storage, deps.clock.monotonicMs()) : peers.of(store).syncMs
+      store === id ? currentSyncMs(deps, deps.clock.monotonicMs()) : peers.of(store).syncMs
     const running = [id, ...this.#context.reachable()].filter((store) => voters.some((one) => one.store === store))
     const stalled = running.filter((store) => syncMsOf(store) >= impairmentLimits.stalledMs)
     return 2 * (running.length - stalled.length) > voters.length ? null : (stalled[0] ?? null)

@@ -21,7 +21,7 @@ export class SyncProbe {
   /** The sync time that the store publishes. */
   get syncMs(): number {
     const nowMs = this.#context.deps.clock.monotonicMs()
-    return sustainedSyncMs(this.#context.storage, nowMs, nowMs - (this.#pendingSinceMs[0] ?? nowMs))
+    return sustainedSyncMs(this.#context.deps, nowMs, nowMs - (this.#pendingSinceMs[0] ?? nowMs))
   }
 
   tick(nowMs: number): void {

@@ -56,7 +56,7 @@ export class StoreHeartbeats {
   }
 
   onRequest(from: StoreId, { records }: PeerMessage<'heartbeats'>): void {
-    const { id, ranges, storage, deps } = this.#context
+    const { id, ranges, deps } = this.#context
     const nowMs = deps.clock.monotonicMs()
     const reply = answerHeartbeats(records, (claim, commit, logStart) => {
       const leader = { store: from, replica: claim.leader }
@@ -64,7 +64,7 @@ export class StoreHeartbeats {
       const heartbeat = { leader, follower, term: claim.term, commit, logStart }
       return ranges.get(claim.range)?.driver.heartbeats.receive(nowMs, heartbeat) ?? false
     })
-    const syncMs = Math.floor(currentSyncMs(storage, nowMs))
+    const syncMs = Math.floor(currentSyncMs(deps, nowMs))
     this.#context.send(from, 'heartbeatsReply', { records: reply, syncMs, ...this.#pacer.report(nowMs) })
   }
 

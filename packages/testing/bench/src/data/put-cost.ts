@@ -4,7 +4,7 @@ import { KvCommand, KvCoprocessor, KvRuntime } from '@base-kv/kv-store/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
-import { openStorage } from '@base-kv/storage/internal'
+import { openStorage, poolReads } from '@base-kv/storage/internal'
 import { Store } from '@base-kv/store/internal'
 import { seededRandom, until } from '@base-kv/test-kit/internal'
 import { VALUE_BYTES } from '../call-body.ts'
@@ -58,6 +58,7 @@ async function openStore(directory: string): Promise<Store> {
     {
       ...deps,
       storage: await openStorage({ directory, cluster: 'bench', onPoison: fail, ballastBytes: 0 }, deps),
+      poolReads,
       random: seededRandom(1),
       transport: { send() {}, reachable: () => [], pullSnapshot: fail },
       soon: (run) => void setImmediate(run),

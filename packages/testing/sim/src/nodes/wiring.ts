@@ -123,6 +123,7 @@ export class Wiring {
     }
     return {
       openStorage: (options, deps) => process.openStorage(options, deps),
+      poolReads: process.reads.pool,
       keptFile: (path) => ({
         path,
         read: async () => (process.beforeCall('readFile'), machine.files.get(path)),

@@ -59,9 +59,22 @@ export class NodeDisk {
     this.#machine.syncDelayMs = delayMs
   }
 
-  /** A get of applied data takes this long, unless its key is among the latest `cachedKeys` that were read. Zero ends that. */
+  /**
+   * A get or scan of applied data needs reads that take this long, unless its key is among the latest `cachedKeys` that were
+   * read. Zero ends that.
+   */
   slowReads(missMs: number, cachedKeys = 256): void {
     Object.assign(this.#machine, { missMs, cachedKeys })
+  }
+
+  /** The disk serves this many slow reads per second, and the others wait. Infinity ends that. */
+  limitReads(readsPerSecond: number): void {
+    this.#machine.readsPerSecond = readsPerSecond
+  }
+
+  /** The next slow read on the thread pool hangs until the result is disposed. */
+  stallRead(): Disposable {
+    return this.#machine.stallRead()
   }
 
   /** Compaction is behind, and allows this many bytes per second. Infinity ends that. */

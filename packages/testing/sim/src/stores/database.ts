@@ -9,6 +9,7 @@ import {
   entriesOf,
   type LogEngine,
   type LogView,
+  type Pair,
   type Pairs,
   PairsBatch,
   PairsView,
@@ -16,7 +17,7 @@ import {
   valueOf,
 } from '@base-kv/storage/internal'
 import type { Prng } from '../prng.ts'
-import type { SlowGets } from './slow-gets.ts'
+import type { SlowReads } from './slow-reads.ts'
 import type { StorageCall } from './storage-failures.ts'
 import type { TableReads } from './table-reads.ts'
 
@@ -29,8 +30,10 @@ export interface DatabaseDeps {
   readMs(): number
   /** Null for a database that is never large. */
   readonly tables: TableReads | null
-  /** Null for a database whose gets are always cached. */
-  readonly gets: SlowGets | null
+  /** Null for a database that is always cached. */
+  readonly reads: SlowReads | null
+  /** Runs `start` as soon as the thread pool has a free thread. */
+  whenThreadFree(start: () => void): void
   /** Whether this write should fail. */
   fails(): boolean
   /**
@@ -132,8 +135,14 @@ export class SimDatabase {
   open(deps: DatabaseDeps): Engine & LogEngine {
     const before = (call: StorageCall): void => void (this.readsAtOnce || deps.beforeCall(call))
     const slowTables = (): TableReads | null => (deps.tables?.takeTime && !this.readsAtOnce ? deps.tables : null)
+    const readPage = deps.reads?.scans()
+    const pageTime = (): PageTime | null => {
+      const tables = slowTables()
+      if (tables) return (page, pairs) => tables.scan(pairs, valueBytesOf(page))
+      return readPage && deps.reads?.takeTime && !this.readsAtOnce ? readPage : null
+    }
     const timed = (get: Engine['get']): Pick<Engine, 'get' | 'load'> => {
-      const slow = deps.gets?.of(get)
+      const slow = deps.reads?.gets(get)
       return slow ? { ...slow, get: (key) => (this.readsAtOnce ? get(key) : slow.get(key)) } : { get }
     }
     return {
@@ -148,7 +157,7 @@ export class SimDatabase {
         before('readView')
         this.#isShared = true
         const read = (run: () => void): void => (this.readsAtOnce ? run() : deps.later(deps.readMs(), run))
-        const view = new FailingView(this.#pairs, read, before, slowTables)
+        const view = new FailingView(this.#pairs, read, before, pageTime)
         return Object.assign(view, timed(view.get.bind(view)))
       },
       compactRange: async () => before('compactRange'),
@@ -180,13 +189,13 @@ export class SimDatabase {
         return
       }
       if (!flight.undo) this.#apply(changes)
-      deps.gets?.wrote(changes)
+      deps.reads?.wrote(changes)
       this.#inFlight = null
       if (deps.effect()) resolve()
     }
     const start = (): void => {
       if (deps.prng.chance(0.5)) flight.undo = this.#apply(changes)
-      deps.later(deps.syncMs(), finish)
+      deps.whenThreadFree(() => deps.later(deps.syncMs(), finish))
     }
     if (this.#holds > 0) this.#heldWrite = start
     else start()
@@ -210,21 +219,26 @@ export class SimDatabase {
   }
 }
 
+/** Takes the time of reading one page of a scan of `pairs`. */
+type PageTime = (page: readonly Pair[], pairs: Pairs) => Promise<void>
+
+const valueBytesOf = (page: readonly Pair[]): number => page.reduce((bytes, [, value]) => bytes + value.length, 0)
+
 class FailingView extends PairsView {
   readonly #before: DatabaseDeps['beforeCall']
   readonly #pairs: Pairs
-  readonly #slowTables: () => TableReads | null
+  readonly #pageTime: () => PageTime | null
 
   constructor(
     pairs: Pairs,
     read: (run: () => void) => void,
     before: DatabaseDeps['beforeCall'],
-    slowTables: () => TableReads | null,
+    pageTime: () => PageTime | null,
   ) {
     super(pairs, read)
     this.#pairs = pairs
     this.#before = before
-    this.#slowTables = slowTables
+    this.#pageTime = pageTime
   }
 
   override get(key: Uint8Array): Uint8Array | undefined {
@@ -237,13 +251,10 @@ class FailingView extends PairsView {
     const next = iterator.next.bind(iterator)
     iterator.next = async (step) => {
       this.#before('scan')
-      const tables = this.#slowTables()
-      if (!tables) return next(step)
+      const takeTime = this.#pageTime()
+      if (!takeTime) return next(step)
       const page = await next(step)
-      await tables.scan(
-        this.#pairs,
-        page.reduce((bytes, [, value]) => bytes + value.length, 0),
-      )
+      await takeTime(page, this.#pairs)
       return page
     }
     return iterator

@@ -22,7 +22,7 @@ import type { Prng } from '../prng.ts'
 import { actAs, type Actor, runAs } from '../process-time.ts'
 import type { StoreSituation } from './coverage.ts'
 import { SimDatabase } from './database.ts'
-import { SlowGets } from './slow-gets.ts'
+import { type ReadDisk, SlowReads } from './slow-reads.ts'
 import { exitIfInjected, type StorageCall, StorageFailures } from './storage-failures.ts'
 import { idOf } from './store-names.ts'
 import type { SharedWorld } from './shared-world.ts'
@@ -66,7 +66,7 @@ export interface MachineDeps {
 }
 
 /** Holds the files of its first store itself. The checkers inspect only that store. */
-export class Machine implements StoreFiles {
+export class Machine implements StoreFiles, ReadDisk {
   readonly world: SharedWorld<Machine, Process>
   readonly number: number
   readonly clock: LocalClock
@@ -109,9 +109,13 @@ export class Machine implements StoreFiles {
   snapshotPartMs = 0
   /** The tables of its first store take as long to scan or verify as if they had this size. */
   tableBytes = 0
-  /** A get of its applied data takes this long, unless the key is among the latest `cachedKeys` that were read. */
+  /** A read of its applied data takes this long, unless the key is among the latest `cachedKeys` that were read. */
   missMs: number
   cachedKeys = 0
+  readsPerSecond = Infinity
+  nextReadStall: Promise<void> | null = null
+  /** The share of the time for which its event loop reports to be busy. Set it before the process starts. */
+  loopBusyShare: number
   wallSkewMs: number
   effectsUntilCrash = 0
   /** Its event loop is blocked until then. */
@@ -128,6 +132,7 @@ export class Machine implements StoreFiles {
     this.store = idOf(number, 0)
     this.syncMs = world.plan.syncMs
     this.missMs = world.plan.missMs ?? 0
+    this.loopBusyShare = world.plan.loopBusyShare
     this.wallSkewMs = deps.prng.between(-1000, 1000)
   }
 
@@ -163,6 +168,18 @@ export class Machine implements StoreFiles {
     this.log.releaseAll()
     this.data.releaseAll()
     this.resume()
+  }
+
+  /** The next read from the disk on the thread pool hangs until the result is disposed. */
+  stallRead(): Disposable {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.nextReadStall = promise
+    return {
+      [Symbol.dispose]: () => {
+        this.nextReadStall = null
+        resolve()
+      },
+    }
   }
 
   /** The files of a further store, which are created on first use. */
@@ -294,7 +311,7 @@ export class Process implements Actor {
   readonly timers: Timers
   readonly random: Prng
   readonly log: Log
-  readonly #gets: SlowGets
+  readonly reads: SlowReads
 
   constructor(machine: Machine, host: string) {
     this.machine = machine
@@ -306,11 +323,12 @@ export class Process implements Actor {
       monotonicMs: () => machine.clock.nowMs + machine.clock.localMsOf(machine.aheadMs),
       wallMs: () => BEGINNING_MS + machine.world.heap.now + machine.aheadMs + machine.wallSkewMs,
     }
-    this.#gets = new SlowGets({
+    this.reads = new SlowReads(machine, {
       missMs: () =>
         machine.missMs === 0 || machine.world.plan.isSteady ? machine.missMs : this.random.gap(machine.missMs),
-      cachedKeys: () => machine.cachedKeys,
       nowMs: () => machine.world.heap.now,
+      aheadMs: () => machine.aheadMs,
+      monotonicMs: () => this.clock.monotonicMs(),
       block: (durationMs) => this.isAlive && machine.block(durationMs),
       later: (delayMs, run) => {
         machine.world.coverage.add('readAhead')
@@ -333,7 +351,7 @@ export class Process implements Actor {
   }
 
   get loopBusyMs(): number {
-    return this.machine.world.plan.loopBusyShare * this.clock.monotonicMs()
+    return this.machine.loopBusyShare * this.clock.monotonicMs()
   }
 
   get isServing(): boolean {
@@ -432,7 +450,7 @@ export class Process implements Actor {
     const opened = await openStorageOver(
       {
         log: this.#engine(files.log, 1, null),
-        data: { ...this.#engine(files.data, plan.dataSlowness, this.#gets), writeLimit },
+        data: { ...this.#engine(files.data, plan.dataSlowness, this.reads), writeLimit },
       },
       {
         ...options,
@@ -467,7 +485,7 @@ export class Process implements Actor {
     return opened
   }
 
-  #engine(database: SimDatabase, slowness: number, gets: SlowGets | null): ReturnType<SimDatabase['open']> {
+  #engine(database: SimDatabase, slowness: number, reads: SlowReads | null): ReturnType<SimDatabase['open']> {
     const { machine } = this
     const hungUntilMs = () => Math.max(machine.hungUntilMs, database === machine.data ? machine.dataStalledUntilMs : 0)
     return database.open({
@@ -479,7 +497,8 @@ export class Process implements Actor {
         Math.max(0, hungUntilMs() - machine.world.heap.now),
       readMs: () => this.random.between(0, 0.2),
       tables: database === machine.data ? new TableReads(machine, (delayMs, run) => this.later(delayMs, run)) : null,
-      gets,
+      reads,
+      whenThreadFree: (start) => this.reads.whenThreadFree(start),
       fails: () => {
         if (--machine.writesUntilFailure >= 0) return machine.isFull
         machine.writesUntilFailure = Infinity

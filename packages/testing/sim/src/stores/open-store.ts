@@ -49,6 +49,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
     },
     {
       storage,
+      poolReads: process.reads.pool,
       clock,
       timers,
       random: { below: (bound) => random.below(bound) },

@@ -41,7 +41,7 @@ export interface Plan extends LinkOptions {
   readonly replicaCheckMs: number | null
   /** The stores limit the rate of writes from time to time. */
   readonly hasCompactionDebt?: boolean
-  /** The mean duration of a get that misses the write buffer. Default: 0. */
+  /** The mean duration of a read from the disk, which every get or scan needs that misses the write buffer. Default: 0. */
   readonly missMs?: number
   /** The stores start at the latest feature level, at which any replica can send a snapshot. Default: the first level. */
   readonly isLatestLevel?: boolean
