@@ -8,6 +8,7 @@ import type { Counted } from '../src/stores/coverage.ts'
 const SITUATIONS: Partial<Record<EpisodeName, readonly Counted[]>> = {
   lastingFaults: ['faultsStayed', 'stayedWhileHibernating', 'stayedWhileLagging', 'stayedBeforeSnapshot'],
   sickNodes: ['statusInOutage', 'readWithoutCommits', 'refusedByPacer'],
+  stalledRead: ['readStalled'],
   closeConnections: ['electedAtOnce', 'leaderKeptLeading'],
   stopNodes: ['drained', 'askedDuringMove', 'stopApproved', 'stopRefused'],
   checkStatus: ['statusHealthy', 'statusNotHealthy'],

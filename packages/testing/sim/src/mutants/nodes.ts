@@ -160,6 +160,14 @@ export const nodesMutants: readonly Mutant[] = [
     seed: 95,
   },
   {
+    id: 'stalled-read-keeps-leader',
+    bug: 'a leader keeps its range while it waits for a read that hangs',
+    among: 'nodes',
+    episode: 'stalledRead',
+    edits: [{ package: 'range', file: 'sync-time.ts', find: 'poolReads.stalledMs)', replace: '0)' }],
+    seed: 1,
+  },
+  {
     id: 'leader-gives-way-in-vain',
     bug: 'a leader gives way although no successor could commit, which ends the reads too',
     among: 'nodes',

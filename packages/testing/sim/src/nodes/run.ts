@@ -17,6 +17,7 @@ import { chooseSurvivors, countUp, loseAllBut, recoverAndCheck } from './episode
 import { checkStatus, decommissionNodes, stopNodes } from './episodes/maintenance.ts'
 import { sickNodes } from './episodes/sick-nodes.ts'
 import { slowerNode } from './episodes/slower-node.ts'
+import { stalledRead } from './episodes/stalled-read.ts'
 import { Tools } from './episodes/tools.ts'
 import { KeyProbe, showFailures } from './key-probe.ts'
 import { RemoteOperator } from './remote-operator.ts'
@@ -39,6 +40,7 @@ const LAST_EPISODES: readonly Episode[] = [
   sickNodes,
   sickNodes,
   slowerNode,
+  stalledRead,
   closeConnections,
   stopNodes,
   decommissionNodes,
@@ -48,6 +50,7 @@ const NAMED_EPISODES = {
   lastingFaults,
   sickNodes,
   slowerNode,
+  stalledRead,
   closeConnections,
   stopNodes,
   checkStatus,

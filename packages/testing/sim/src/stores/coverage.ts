@@ -104,6 +104,7 @@ export const nodeSituations = [
   'statusInOutage',
   'readWithoutCommits',
   'refusedByPacer',
+  'readStalled',
   'askedDuringMove',
   'electedAtOnce',
   'leaderKeptLeading',
