@@ -147,8 +147,11 @@ export class LevelEngine implements Engine {
   async #write(write: () => Promise<void>): Promise<void> {
     while (this.#writing !== null) await this.#writing
     if (this.#failure === null) {
-      this.#writing = write().catch((thrown: unknown) => {
+      this.#writing = write().catch(async (thrown: unknown) => {
         this.#failure = engineError('a write failed', thrown)
+        // A compaction has met a corrupt block, which LevelDB reports only by failing all later writes. The process is about to
+        // exit, so the scrub would have no time to find the table.
+        if (this.#failure.code === 'Corrupt') await this.tables.onCorrupt?.(this.#failure.message)
       })
       await this.#writing
       this.#writing = null

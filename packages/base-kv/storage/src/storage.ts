@@ -4,7 +4,7 @@
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { assert, KvError, limits } from '@base-kv/base/internal'
+import { assert, KvError, limits, toKvError } from '@base-kv/base/internal'
 import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
 import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
@@ -12,6 +12,7 @@ import { lockFolder } from './folder-lock.ts'
 import { Quarantine } from './quarantine.ts'
 import { LEVEL_3_FORMAT, newIdentity, readIdentity, writeIdentity } from './identity.ts'
 import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
+import { isLevelCorruption } from './level/level-error.ts'
 import { LevelLog } from './level/level-log.ts'
 import { mirrorOf } from './level/log-mirror.ts'
 import { Maintenance } from './level/maintenance.ts'
@@ -85,7 +86,14 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       withEngines(options, logEngine, async (engines) => {
         progress.set('reading the Raft logs')
         const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.corruptions] : corruption
-        return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
+        try {
+          return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
+        } catch (thrown) {
+          // Only tables of the data can have gone unverified.
+          throw isLevelCorruption(thrown)
+            ? await scheduleQuarantine(directory, 'data', toKvError(thrown).message, deps)
+            : thrown
+        }
       })
     progress.set('replaying the write-ahead logs')
     let opened = await open()
@@ -167,14 +175,26 @@ function startMaintenance(
     data,
     raftLog: log instanceof LevelLog ? log.engine : null,
     // Ranges share tables, and LevelDB may compact the corrupt one at any time, so the whole store stops.
-    onCorrupt: async (database, reason) => {
-      await recordCorruption(options.directory, [reason], [database]).catch((thrown: unknown) =>
-        deps.log.error('cannot record corruption', { error: String(thrown) }),
-      )
-      const hint = 'check the disk and restart the node: it quarantines the database and its replicas are replaced'
-      storage.fail(new KvError('StorageFailed', `database ${database} is corrupt: ${reason}`, { hint }))
-    },
+    onCorrupt: async (database, reason) =>
+      storage.fail(await scheduleQuarantine(options.directory, database, reason, deps)),
   })
+}
+
+/**
+ * Has the next start quarantine an open database.
+ * @returns the error with which the process should end
+ */
+async function scheduleQuarantine(
+  directory: string,
+  database: 'log' | 'data',
+  reason: string,
+  { log }: StorageDeps,
+): Promise<KvError> {
+  await recordCorruption(directory, [reason], [database]).catch((thrown: unknown) =>
+    log.error('cannot record corruption', { error: String(thrown) }),
+  )
+  const hint = 'check the disk and restart the node: it quarantines the database and its replicas are replaced'
+  return new KvError('StorageFailed', `database ${database} is corrupt: ${reason}`, { hint })
 }
 
 /** Disks that outlive the process that they simulate. */

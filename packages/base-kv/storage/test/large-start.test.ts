@@ -77,6 +77,16 @@ describe('a large store', () => {
     expect(await stateAtStart(directory)).toBe('damaged')
   })
 
+  test('is quarantined after a start that met a corrupt table', async () => {
+    await using folder = await temporaryFolder()
+    const table = await writeTwoVersions(folder.path)
+    const [intact, { mtime }] = [await readFile(table), await stat(table)]
+    await writeFile(table, intact.with(-1, 0))
+    await utimes(table, mtime, new Date(mtime.getTime() - 1))
+    await expect(stateAtStart(folder.path)).rejects.toThrow(/^database data is corrupt/)
+    expect(await stateAtStart(folder.path)).toBe('damaged')
+  })
+
   test('continues its scrub where it stopped, so that frequent restarts hide no table', async () => {
     await using folder = await temporaryFolder()
     const newer = await writeTwoVersions(folder.path)

@@ -1,20 +1,21 @@
 /** A corrupt table must never expose the older versions and deleted keys that lie below it. */
+import { randomBytes } from 'node:crypto'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import type { KvError } from '@base-kv/base/internal'
 import { until } from '@base-kv/test-kit/internal'
-import { openLevelEngine, type Storage } from '../src/internal.ts'
+import { MemoryBudget, openLevelEngine, type Storage } from '../src/internal.ts'
 import { Scrubber } from '../src/level/scrubber.ts'
 import { bytes, deps, open, R1, temporaryFolder, text } from './fixtures.ts'
 import { breakBlock, writeTwoVersions } from './two-versions.ts'
 
 const NEVER_MS = 3_600_000
 
-async function expectQuarantined(directory: string): Promise<void> {
+async function expectQuarantined(directory: string, reason = '.ldb'): Promise<void> {
   const storage = await open(directory)
   await storage.close()
-  expect(storage.found).toMatchObject([{ state: 'damaged', data: null, reason: expect.stringContaining('.ldb') }])
+  expect(storage.found).toMatchObject([{ state: 'damaged', data: null, reason: expect.stringContaining(reason) }])
   expect(await readdir(directory)).toContain('data.damaged')
 }
 
@@ -68,6 +69,27 @@ test.each([
   // A compaction could have given the corrupt data valid checksums by now.
   await writeFile(table, intact)
   await expectQuarantined(folder.path)
+})
+
+test('corruption that fails a background compaction stops the store and is remembered', async () => {
+  await using folder = await temporaryFolder()
+  const table = await writeTwoVersions(folder.path)
+  const intact = await readFile(table)
+  const options = { scrubPauseMs: NEVER_MS, reclaimCheckMs: NEVER_MS, memory: new MemoryBudget(16 << 20) }
+  const storage = await open(folder.path, { ...options, onPoison: () => {} })
+  await breakBlock(table)
+  const data = storage.data.range(R1)
+  const { message } = await until('a write fails', async () => {
+    data.put('user', 'key11000', randomBytes(1 << 20))
+    data.setApplied(data.record.applied)
+    await storage.data.flushNow().catch(() => {})
+    return storage.poison
+  })
+  await storage.close()
+  expect(message).toMatch(/^database data is corrupt: .*Corruption/)
+  // The start of a large store would not verify the table.
+  await writeFile(table, intact)
+  await expectQuarantined(folder.path, 'Corruption')
 })
 
 test('the scrubber finds a table that was removed', async () => {

@@ -6,10 +6,12 @@ export function engineError(doing: string, thrown: unknown): KvError {
   const messages = causes(thrown)
   const text = `${doing}: ${messages.map((cause) => cause.message).join(': ')}`
   if (messages.some((cause) => cause.code === 'LEVEL_LOCKED')) return new KvError('BadConfig', text, { cause: thrown })
-  if (messages.some((cause) => cause.code === 'LEVEL_CORRUPTION'))
-    return new KvError('Corrupt', text, { cause: thrown })
-  return new KvError('StorageFailed', text, { cause: thrown })
+  return new KvError(isLevelCorruption(thrown) ? 'Corrupt' : 'StorageFailed', text, { cause: thrown })
 }
+
+/** Whether the error goes back to LevelDB's own report of a corrupt file. */
+export const isLevelCorruption = (thrown: unknown): boolean =>
+  causes(thrown).some((cause) => cause.code === 'LEVEL_CORRUPTION')
 
 interface EngineFailure {
   readonly message: string

@@ -30,7 +30,7 @@ export class TableVerifier {
   /** The last call of `checkConsumed`. It never rejects. */
   #checkingConsumed: Promise<unknown> = Promise.resolve()
   #isStopped = false
-  /** Awaited before a check that found a corrupt table rejects. */
+  /** Awaited before a check or write that found a corrupt table rejects. It never rejects. */
   onCorrupt: ((reason: string) => Promise<void>) | null = null
 
   constructor(directory: string, database: LevelDatabase, links: TableLinks) {
