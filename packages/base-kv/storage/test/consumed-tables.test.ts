@@ -7,8 +7,13 @@ import { expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { MemoryBudget, openStorage, salvageData, type Storage, type StorageOptions } from '../src/internal.ts'
+import { levelDbBinary } from '../src/level/level-libraries.ts'
 import { checkDatabase, liveTables, tableName } from '../src/raw/check-database.ts'
 import { deps, newReplica, open, R1, temporaryFolder } from './fixtures.ts'
+
+/** The patched LevelDB refuses to compact a corrupt table (verified-reads.test.ts). */
+const testOnStock = levelDbBinary() === 'patched' ? test.skip : test
+if (testOnStock !== test) process.stderr.write('skipped, compacted corruption: the patched LevelDB prevents it\n')
 
 const NEVER_MS = 3_600_000
 /** The store counts as large, its scrub never gets past the first table, and its memtable is small. */
@@ -95,7 +100,7 @@ async function prepareConsumed(directory: string): Promise<void> {
   expect([storage.poison, await checkDatabase(dirname(table))]).toEqual([null, []])
 }
 
-test('a table that was corrupted in a stopped store is found after its compaction', async () => {
+testOnStock('a table that was corrupted in a stopped store is found after its compaction', async () => {
   await using folder = await temporaryFolder()
   const table = await prepare(folder.path)
   // As after a rollback, or with the files of an earlier release.
@@ -108,7 +113,7 @@ test('a table that was corrupted in a stopped store is found after its compactio
   expect(await stateAtStart(folder.path, large())).toBe('damaged')
 })
 
-test('a table that was written and corrupted while the store runs is found after its compaction', async () => {
+testOnStock('a table that was written and corrupted while the store runs is found after its compaction', async () => {
   await using folder = await temporaryFolder()
   await writeOnly(folder.path, VALUE)
   const storage = await open(folder.path, large({ reclaimCheckMs: 5 }))
@@ -120,7 +125,7 @@ test('a table that was written and corrupted while the store runs is found after
   await storage.close()
 })
 
-test('the check before a snapshot or a backup includes the consumed tables', async () => {
+testOnStock('the check before a snapshot or a backup includes the consumed tables', async () => {
   await using folder = await temporaryFolder()
   const table = await prepare(folder.path)
   await hideKey(table)
@@ -130,7 +135,7 @@ test('the check before a snapshot or a backup includes the consumed tables', asy
   await storage.close()
 })
 
-test.each([
+testOnStock.each([
   ['a small store', {}],
   ['a large store on a low disk', large({ diskFreeBytesMin: Number.MAX_SAFE_INTEGER })],
 ])('%s verifies the consumed tables of its last run before it opens', async (_, options) => {
@@ -139,7 +144,7 @@ test.each([
   expect(await stateAtStart(folder.path, options)).toBe('damaged')
 })
 
-test('a large store verifies the consumed tables of its last run in the background', async () => {
+testOnStock('a large store verifies the consumed tables of its last run in the background', async () => {
   await using folder = await temporaryFolder()
   await prepareConsumed(folder.path)
   const storage = await open(folder.path, large())
@@ -148,7 +153,7 @@ test('a large store verifies the consumed tables of its last run in the backgrou
   await storage.close()
 })
 
-test('a salvage warns that a corrupt table was compacted', async () => {
+testOnStock('a salvage warns that a corrupt table was compacted', async () => {
   await using folder = await temporaryFolder()
   await prepareConsumed(folder.path)
   const warnings: string[] = []
@@ -157,7 +162,7 @@ test('a salvage warns that a corrupt table was compacted', async () => {
   expect(warnings).toEqual([expect.stringContaining('a corrupt table was compacted')])
 })
 
-test('a store whose directory was copied links its tables again', async () => {
+testOnStock('a store whose directory was copied links its tables again', async () => {
   await using folder = await temporaryFolder()
   const [original, copy] = [join(folder.path, 'original'), join(folder.path, 'copy')]
   const table = join(copy, 'data', basename(await prepare(original)))
