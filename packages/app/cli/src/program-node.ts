@@ -36,7 +36,7 @@ export function addNodeCommands(
   withExamples(salvage, 'node salvage data/stores/kv.store/data.damaged')
   const buildLevelDb = command(
     'build-leveldb',
-    'Compile and install the patched LevelDB, which writes less when gets and writes mix; needs a C++ compiler',
+    'Compile and install the patched LevelDB, which verifies every read and writes less; needs a C++ compiler',
   )
     .option('--remove', 'return to the stock binary')
     .action(async (flags) => {

@@ -30,7 +30,7 @@ export interface Engine {
   /** Approximate bytes of [start, end) on disk, excluding the engine's memtable. */
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number>
   /**
-   * Verifies the checksums of the files that may hold keys of `slices`. The engine does not, so a flipped bit can
+   * Verifies the checksums of the files that may hold keys of `slices`. The engine may not, so a flipped bit can
    * silently hide keys. `pace` is awaited periodically with the bytes read since its last call, and aborts the check if
    * it throws.
    * @throws KvError Corrupt

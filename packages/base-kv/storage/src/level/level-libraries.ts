@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { ClassicLevel as DataLevel } from 'classic-level-data'
 import { Level } from 'level'
-import { PATCH_MARK } from './patched/patch.ts'
+import { PATCH_MARK, PATCH_VERSION } from './patched/patch.ts'
 
 /** `data` runs the long compactions. `log` serves the Raft logs and other small databases. */
 export type CompactionThread = 'log' | 'data'
@@ -39,10 +39,15 @@ export function sharesCompactionThread(): boolean {
   return logFile?.dev === dataFile?.dev && logFile?.ino === dataFile?.ino
 }
 
-/** Asks the loaded libraries which binary they are. They are `mixed` if only one copy of classic-level has the patch. */
-export function levelDbBinary(): 'stock' | 'patched' | 'mixed' {
+/**
+ * Asks the loaded libraries which binary they are. They are `mixed` if the two copies of classic-level differ, and `outdated`
+ * if they have the patch of another release.
+ */
+export function levelDbBinary(): 'stock' | 'patched' | 'outdated' | 'mixed' {
   const [log, data] = Object.values(libraryFolders).map(
-    (folder) => PATCH_MARK in (require(join(folder, 'binding.js')) as object),
+    (folder) => (require(join(folder, 'binding.js')) as Record<string, unknown>)[PATCH_MARK],
   )
-  return log !== data ? 'mixed' : data ? 'patched' : 'stock'
+  if (log !== data) return 'mixed'
+  if (data === undefined) return 'stock'
+  return data === PATCH_VERSION ? 'patched' : 'outdated'
 }

@@ -1,5 +1,5 @@
 /**
- * Hard links to a database's tables. LevelDB compacts a table without verifying it, gives the result valid checksums and
+ * Hard links to a database's tables. The stock LevelDB compacts a table without verifying it, gives the result valid checksums and
  * deletes the table. A link keeps such a consumed table, which is the only evidence of its corruption, until it is verified.
  */
 import { linkSync, mkdirSync, statSync, unlinkSync } from 'node:fs'

@@ -1,5 +1,5 @@
 /**
- * The patch to the sources that classic-level ships. It changes no result and no file format
+ * The patch to the sources that classic-level ships. It changes no file format, and no result unless a table is corrupt
  * (docs/adr/0022-leveldb-has-an-optional-patch.md).
  */
 import { readFile, writeFile } from 'node:fs/promises'
@@ -10,8 +10,12 @@ import { KvError } from '@base-kv/base/internal'
 export const LEVELDB = 'deps/leveldb/leveldb-1.20'
 /** The only file that may be compiled for the CRC instructions. It checks the CPU before it uses them. */
 export const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`
-/** A property that only the patched addon exports. */
+/** A property that only the patched addon exports. Its value is the version of the patch, or `true` for that of 0.7.0. */
 export const PATCH_MARK = 'base_kv_patched'
+/** Raise it with each change of the edits, because a binary can outlast an upgrade. */
+export const PATCH_VERSION = 2
+
+const TABLE_SOURCE = `${LEVELDB}/table/table.cc`
 
 interface Edit {
   readonly file: string
@@ -29,6 +33,47 @@ const EDITS: readonly Edit[] = [
   }
 `,
     after: '',
+  },
+  // Every block is verified as it is read from its file: by gets, iterators and compactions, and when a table opens.
+  { file: `${LEVELDB}/table/format.cc`, before: '  if (options.verify_checksums) {\n', after: '  {\n' },
+  // The footer has no checksum, and LevelDB would allocate whatever size it names.
+  {
+    file: TABLE_SOURCE,
+    before: '  // Read the index block\n',
+    after: `  for (const BlockHandle& root : {footer.metaindex_handle(), footer.index_handle()}) {
+    if (root.offset() > size || root.size() > size || root.offset() + root.size() + kBlockTrailerSize > size) {
+      return Status::Corruption("bad block handle");
+    }
+  }
+
+  // Read the index block
+`,
+  },
+  // LevelDB would silently do without a corrupt filter. The table now fails to open, as it does with a corrupt index.
+  {
+    file: TABLE_SOURCE,
+    before: '  if (!ReadBlock(rep_->file, opt, footer.metaindex_handle(), &contents).ok()) {\n',
+    after: `  rep_->status = ReadBlock(rep_->file, opt, footer.metaindex_handle(), &contents);
+  if (!rep_->status.ok()) {
+`,
+  },
+  {
+    file: TABLE_SOURCE,
+    before: '  if (!ReadBlock(rep_->file, opt, filter_handle, &block).ok()) {\n',
+    after: `  rep_->status = ReadBlock(rep_->file, opt, filter_handle, &block);
+  if (!rep_->status.ok()) {
+`,
+  },
+  {
+    file: TABLE_SOURCE,
+    before: '    (*table)->ReadMeta(footer);\n',
+    after: `    (*table)->ReadMeta(footer);
+    if (rep->status.IsCorruption()) {
+      s = rep->status;
+      delete *table;
+      *table = NULL;
+    }
+`,
   },
   // LevelDB has a hardware CRC only for x64, which needs just a compiler flag. A result of 0 selects the software CRC.
   {
@@ -68,7 +113,7 @@ const EDITS: readonly Edit[] = [
     before: 'NAPI_INIT() {\n',
     after: `NAPI_INIT() {
   napi_value patched;
-  napi_get_boolean(env, true, &patched);
+  napi_create_int32(env, ${PATCH_VERSION}, &patched);
   napi_set_named_property(env, exports, "${PATCH_MARK}", patched);
 `,
   },
