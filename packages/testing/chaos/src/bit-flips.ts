@@ -12,6 +12,8 @@ const HEALTHY_WITHIN_MS = 5_000
 interface Flip extends FlippedBit {
   readonly node: string
   readonly fromMs: number
+  /** The same moment, in the time of the nodes' logs. */
+  readonly wallMs: number
   /** When the store was seen to be quarantined; Infinity until then. */
   toMs: number
 }
@@ -50,7 +52,7 @@ export class BitFlips {
     if (obstacle !== null) return obstacle
     const bit = await flipBit(join(dataPath(cluster.folder, node), 'stores', 'kv.store', 'data'), dice)
     if (bit === null) return `${node} has no table with a key`
-    this.#flips.push({ ...bit, node, fromMs: sharedClock.monotonicMs(), toMs: Infinity })
+    this.#flips.push({ ...bit, node, fromMs: sharedClock.monotonicMs(), wallMs: Date.now(), toMs: Infinity })
     this.#note(`flipped a bit of key ${bit.key} in ${bit.table} on ${node}`)
     return null
   }
@@ -59,7 +61,7 @@ export class BitFlips {
   async supervise(isFree: (node: string) => boolean): Promise<void> {
     const flip = this.hidden
     if (flip === undefined) return
-    const line = await findQuarantine(this.#cluster.folder, flip.node, flip.table)
+    const line = await findQuarantine(this.#cluster.folder, flip)
     if (line !== undefined) {
       flip.toMs = sharedClock.monotonicMs()
       const when = line.includes(join('undo', 'tables')) ? 'after' : 'before'

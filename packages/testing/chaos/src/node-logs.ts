@@ -11,6 +11,9 @@ export const NEVER = [
   'fatal error; exiting',
 ] as const
 
+/** The patched LevelDB reports a flipped bit in these words, and names no table. */
+const LEVELDB_REPORT = 'block checksum mismatch'
+
 /** @returns the offending lines, including those in rotated logs, each prefixed with its node */
 export async function problemsInLogs(
   folder: string,
@@ -29,16 +32,26 @@ export async function problemsInLogs(
 
 function isAboutInjected(line: string, node: string, corrupted: ReadonlySet<string>): boolean {
   if (!line.includes('replicas have diverged'))
-    return corrupted.has(node) && (line.includes('a replica is corrupt') || line.includes('fails its checksum'))
+    return (
+      corrupted.has(node) &&
+      ['a replica is corrupt', 'fails its checksum', LEVELDB_REPORT].some((words) => line.includes(words))
+    )
   // A replica that fails a checksum reports zeros to its leader. All others must still agree.
   const digests = new Set(Object.values((JSON.parse(line) as { digests?: object }).digests ?? {}))
   return corrupted.size > 0 && digests.delete('0'.repeat(16)) && digests.size <= 1
 }
 
-/** The line in which a node has taken its replicas out of service because of this table. */
-export async function findQuarantine(folder: string, node: string, table: string): Promise<string | undefined> {
-  for await (const line of logLines(folder, node))
-    if (line.includes('a replica is corrupt') && line.includes(table)) return line
+/** The line in which a node has taken its replicas out of service because of this table, or of LevelDB's report since `wallMs`. */
+export async function findQuarantine(
+  folder: string,
+  { node, table, wallMs }: { readonly node: string; readonly table: string; readonly wallMs: number },
+): Promise<string | undefined> {
+  let hasExited = false
+  for await (const line of logLines(folder, node)) {
+    if (line.includes('a replica is corrupt') && (hasExited || line.includes(table))) return line
+    if (line.includes('database data is corrupt') && line.includes(LEVELDB_REPORT))
+      hasExited = Number(/"time":(\d+)/.exec(line)?.[1]) >= wallMs || hasExited
+  }
   return undefined
 }
 
