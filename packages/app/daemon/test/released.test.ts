@@ -1,0 +1,25 @@
+/** Runs the released entry points with only the arguments that earlier releases accepted. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { silentLog } from '@base-kv/base/internal'
+import { freePorts, until } from '@base-kv/test-kit/internal'
+import { loadNodeConfig, startNode } from '../src/index.ts'
+import { realNodeIo } from '../src/node-io.ts'
+
+test('a node runs on I/O dependencies without `poolReads`', async () => {
+  const [dataDir, [rpc, admin]] = [await mkdtemp(join(tmpdir(), 'base-kv-released-')), await freePorts(2)]
+  const addresses = { 'rpc.bind': `127.0.0.1:${rpc}`, 'admin.bind': `127.0.0.1:${admin}` }
+  const overrides = { 'node.name': 'n1', dataDir, stores: ['kv.store'], 'storage.ballastBytes': 0, ...addresses }
+  const { poolReads: _added, ...io } = realNodeIo
+  const node = await startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison() {} }, io)
+  try {
+    const store = node.stores.get('kv.store')!
+    await until('the node leads its range', () => [...store.ranges].some((range) => range.isLeader))
+    expect(store.describe().statistics['disk.logStalledMs']).toBeUndefined()
+  } finally {
+    await node.stop()
+    await rm(dataDir, { recursive: true })
+  }
+})
