@@ -8,6 +8,7 @@ import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-c
 import { currentSimulation } from '../../packages/testing/sim/src/scripted/simulation.ts'
 // The CLI loads a command when it runs, which is real I/O that a simulation must not wait for.
 import '../../packages/app/cli/src/commands/backup.ts'
+import '../../packages/app/cli/src/commands/balancer.ts'
 import '../../packages/app/cli/src/commands/cluster-recover.ts'
 import '../../packages/app/cli/src/commands/export-import.ts'
 import { connectTo } from './simulated-rpc.ts'

@@ -1,18 +1,20 @@
 /**
  * The data exceeds the nodes' memory, and a read that misses the cache takes 1 ms. The bystander makes small puts and holds a
- * lock that it must renew. A leader change is a failure.
+ * lock that it must renew. A leader change is a failure, unless a read of the leader hangs.
  */
 import { openBrokerState } from '@base-kv/broker-state/internal'
 import { type CurrentClient, decodeText } from '@base-kv/client/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import {
+  Callers,
   Calls,
   type Case,
   connect,
   figuresOf,
   type Measured,
   padded,
+  rateOf,
   simulated,
   sleep,
   smallPuts,
@@ -28,6 +30,10 @@ const PAUSE_MS = 600
 /** Until the write buffers have been flushed and dropped. */
 const COOLING_MS = 3_000
 const BYSTANDER_MS_MAX = 250
+/** A small cloud volume. */
+const READS_PER_SECOND = 300
+const STALL_MS = 30_000
+const FAILOVER_MS_MAX = 2_000
 
 const keyOf = (at: number): string => `data/${padded(at)}`
 const randomIndex = (): number => Math.floor(Math.random() * KEYS)
@@ -57,16 +63,24 @@ async function measure(cluster: NodeCluster, unit: string, step: () => Promise<n
   return { ...figuresOf(application, bystander), rate: (1_000 * done) / busyMs, unit, slowestMsMax: BYSTANDER_MS_MAX }
 }
 
-/** Runs `callers` calls at once. Each key's value is its name. */
-async function onKeys(
-  unit: string,
-  callers: number,
-  call: (client: CurrentClient) => Promise<boolean>,
-): Promise<Measured> {
+/** Each key's value is its name. */
+async function startFilled(): Promise<{ readonly cluster: NodeCluster; readonly client: CurrentClient }> {
   const cluster = await startCluster()
   const client = await connect(cluster)
   for (let from = 0; from < KEYS; from += 1_000)
     await client.batch(times(1_000, (at) => ({ put: { key: keyOf(from + at), value: keyOf(from + at) } })))
+  return { cluster, client }
+}
+
+/** Runs `callers` calls at once. */
+async function onKeys(
+  unit: string,
+  callers: number,
+  call: (client: CurrentClient) => Promise<boolean>,
+  readsPerSecond = Infinity,
+): Promise<Measured> {
+  const { cluster, client } = await startFilled()
+  for (const { disk } of cluster.nodes) disk.limitReads(readsPerSecond)
   return measure(cluster, unit, async () => {
     if ((await Promise.all(times(callers, () => call(client)))).includes(false)) throw new Error('a value is wrong')
     return callers
@@ -79,11 +93,46 @@ const gets = (): Promise<Measured> =>
     return decodeText(await client.get(key)) === key
   })
 
-const conditionalWrites = (): Promise<Measured> =>
-  onKeys('writes/s', 1_000, async (client) => {
-    const key = keyOf(randomIndex())
-    return (await client.compareAndSet(key, { expect: key, value: key })).succeeded
-  })
+async function scanTen(client: CurrentClient): Promise<boolean> {
+  const first = Math.min(randomIndex(), KEYS - 10)
+  let intact = 0
+  for await (const { value } of client.scan({ start: keyOf(first), limit: 10 }))
+    intact += Number(decodeText(value) === keyOf(first + intact))
+  return intact === 10
+}
+
+const scans = (): Promise<Measured> => onKeys('scans/s', 300, scanTen, READS_PER_SECOND)
+
+async function rewrite(client: CurrentClient): Promise<boolean> {
+  const key = keyOf(randomIndex())
+  return (await client.compareAndSet(key, { expect: key, value: key })).succeeded
+}
+
+const conditionalWrites = (): Promise<Measured> => onKeys('writes/s', 1_000, rewrite)
+
+/** One read of the leader hangs, as on a bad sector, under a light load of conditional writes. */
+async function stalledRead(): Promise<Measured> {
+  const { cluster, client } = await startFilled()
+  await sleep(COOLING_MS)
+  for (const { disk } of cluster.nodes) disk.slowReads(MISS_MS)
+  const [application, bystander] = [new Callers(), smallPuts(await connect(cluster), 20)]
+  const write = async (): Promise<void> => {
+    if (!(await rewrite(client))) throw new Error('a value is wrong')
+  }
+  for (let left = 8; left > 0; left--) application.repeat('a conditional write', write, 50)
+  await sleep(1_000)
+  const { disk, machine } = await cluster.leader()
+  const rate = await rateOf(
+    () => application.succeeded,
+    async () => {
+      using _stall = disk.stallRead()
+      await sleep(STALL_MS)
+      if (machine.nextReadStall !== null) throw new Error('no read has stalled')
+    },
+  )
+  await Promise.all([application.stop(), bystander.stop()])
+  return { ...figuresOf(application, bystander), rate, unit: 'writes/s', slowestMsMax: FAILOVER_MS_MAX }
+}
 
 const largeTransactions = (): Promise<Measured> =>
   onKeys('transactions/s', 1, async (client) => {
@@ -119,7 +168,9 @@ async function backlogs(): Promise<Measured> {
 
 export const largerThanMemory: Case[] = [
   simulated('larger-than-memory/gets', gets),
+  simulated('larger-than-memory/scans', scans),
   simulated('larger-than-memory/conditional-writes', conditionalWrites),
+  simulated('larger-than-memory/stalled-read', stalledRead),
   simulated('larger-than-memory/transactions', largeTransactions),
   simulated('larger-than-memory/mqtt-backlogs', backlogs),
 ]

@@ -1,6 +1,7 @@
-/** One node in each of three regions, and clients beside all of them. The bystander makes small puts. */
+/** Nodes in several regions, and clients beside all of them. The bystander makes small puts. */
 import { writeFileSync } from 'node:fs'
-import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
+import { until } from '@base-kv/test-kit/internal'
+import { type ClusterNode, NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
 import { cli, temporaryPath } from './cli.ts'
 import {
   Calls,
@@ -20,6 +21,8 @@ const [KIB, MIB] = [2 ** 10, 2 ** 20]
 /** A gigabit per second. */
 const BYTES_PER_SECOND = 125e6
 const IMPORT = { keys: 1_000, valueBytes: 10_000 }
+/** The link has 50 Mbit/s. */
+const REPAIR = { mib: 20, link: { delayMs: 15, bytesPerSecond: 6.25e6 }, settlingMs: 15_000, withinMs: 180_000 }
 
 /** Incompressible, as far as base64 allows. */
 function randomText({ random }: NodeCluster, length: number): string {
@@ -29,6 +32,7 @@ function randomText({ random }: NodeCluster, length: number): string {
 
 type Application = (cluster: NodeCluster, calls: Calls) => Promise<{ readonly bytes: number; readonly busyMs: number }>
 
+/** One node in each of three regions. */
 async function measure(roundTripMs: number, application: Application): Promise<Measured> {
   const cluster = await startCluster()
   const link = { delayMs: roundTripMs / 2, bytesPerSecond: BYTES_PER_SECOND, slowStart: true }
@@ -68,7 +72,40 @@ const importFile: Application = async (cluster, calls) => {
   return { bytes: keys * IMPORT.valueBytes, busyMs }
 }
 
-export const regions: Case[] = [2, 30, 150, 300].flatMap((roundTripMs) => [
-  simulated(`regions/${roundTripMs}ms/values`, () => measure(roundTripMs, values)),
-  simulated(`regions/${roundTripMs}ms/import`, () => measure(roundTripMs, importFile)),
-])
+/**
+ * The clients keep the nodes of the preferred region busy, and a voter there is replaced by a spare. The third voter is idle,
+ * but remote.
+ */
+async function repair(): Promise<Measured> {
+  const cluster = new NodeCluster(3, { mayDiverge: true, isSteady: true })
+  const spare = cluster.add()
+  const [first, second, remote] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode]
+  for (const node of cluster.nodes) {
+    node.settings = { 'node.zone': node === remote ? 'west' : 'east', ...(node === spare && { 'bootstrap.expect': 0 }) }
+    if (node === first || node === second) node.machine.cpuUsage = 0.5
+  }
+  await Promise.all([first, second, remote].map((node) => node.start()))
+  const value = randomText(cluster, MIB)
+  for (let at = 0; at < REPAIR.mib; at++) await cluster.client.put(`data/${padded(at)}`, value)
+  await cli(cluster, 'balancer', 'rules', 'set', 'range-leader', 'preferredZones=east')
+  await until('the east leads', async () => (await cluster.leader()) !== remote, REPAIR.withinMs)
+  await spare.start()
+  cluster.degradeLinks(remote, REPAIR.link)
+  const [calls, bystander] = [new Calls(), smallPuts(await connect(cluster))]
+  await sleep(REPAIR.settlingMs)
+  ;((await cluster.leader()) === first ? second : first).crash()
+  await until('the spare has a replica', () => !spare.store.ranges.next().done, REPAIR.withinMs)
+  const startMs = performance.now()
+  await calls.measure('the copy', () => until('the spare has the data', () => spare.rangeAt(''), REPAIR.withinMs))
+  const rate = REPAIR.mib / ((performance.now() - startMs) / 1_000)
+  await bystander.stop()
+  return { ...figuresOf(calls, bystander), rate, unit: 'MiB/s', rateMin: (2 * REPAIR.link.bytesPerSecond) / MIB }
+}
+
+export const regions: Case[] = [
+  ...[2, 30, 150, 300].flatMap((roundTripMs) => [
+    simulated(`regions/${roundTripMs}ms/values`, () => measure(roundTripMs, values)),
+    simulated(`regions/${roundTripMs}ms/import`, () => measure(roundTripMs, importFile)),
+  ]),
+  simulated('regions/repair', repair),
+]

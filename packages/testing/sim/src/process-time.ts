@@ -15,6 +15,8 @@ export interface Actor {
   readonly random: Random
   /** They stop firing when the actor ends. */
   readonly timers: Timers
+  /** What `eventLoopUtilization` reports as its active time. Default: 0. */
+  readonly activeMs?: number
 }
 
 type Callback = (...args: unknown[]) => void
@@ -64,7 +66,7 @@ export function installProcessTime(scriptActor: Actor | null = null): () => void
     replace(Date, { now: () => Math.floor(currentActor().clock.wallMs()) }),
     replace(performance, {
       now: () => currentActor().clock.monotonicMs(),
-      eventLoopUtilization: () => ({ utilization: 0, active: 0, idle: 0 }),
+      eventLoopUtilization: () => ({ utilization: 0, active: currentActor().activeMs ?? 0, idle: 0 }),
     }),
     replace(process, { pid: 1, threadCpuUsage: () => ({ user: 0, system: 0 }) }),
     replace(builtinReplacements, {

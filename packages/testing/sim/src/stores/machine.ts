@@ -114,8 +114,8 @@ export class Machine implements StoreFiles, ReadDisk {
   cachedKeys = 0
   readsPerSecond = Infinity
   nextReadStall: Promise<void> | null = null
-  /** The share of the time for which its event loop reports to be busy. Set it before the process starts. */
-  loopBusyShare: number
+  /** The CPU usage that its complete node measures, although code takes no time. Set it before the node starts. */
+  cpuUsage = 0
   wallSkewMs: number
   effectsUntilCrash = 0
   /** Its event loop is blocked until then. */
@@ -132,7 +132,6 @@ export class Machine implements StoreFiles, ReadDisk {
     this.store = idOf(number, 0)
     this.syncMs = world.plan.syncMs
     this.missMs = world.plan.missMs ?? 0
-    this.loopBusyShare = world.plan.loopBusyShare
     this.wallSkewMs = deps.prng.between(-1000, 1000)
   }
 
@@ -351,7 +350,11 @@ export class Process implements Actor {
   }
 
   get loopBusyMs(): number {
-    return this.machine.loopBusyShare * this.clock.monotonicMs()
+    return this.machine.world.plan.loopBusyShare * this.clock.monotonicMs()
+  }
+
+  get activeMs(): number {
+    return this.machine.cpuUsage * this.clock.monotonicMs()
   }
 
   get isServing(): boolean {
