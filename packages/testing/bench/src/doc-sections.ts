@@ -6,6 +6,7 @@ import type { ElasticResults } from './capped/elastic-suite.ts'
 import { scaleTable } from './capped/scale-report.ts'
 import type { ScaleResults } from './capped/scale-suite.ts'
 import { type DataResults, dataTable } from './data/comparisons.ts'
+import { type DefaultsResults, defaultsTable } from './defaults-suite.ts'
 import { diskDetailTables, diskRateTable, diskSetting } from './disk/disk-report.ts'
 import type { DiskResults } from './disk/disk-suite.ts'
 import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
@@ -30,14 +31,6 @@ const markdown = ([header = [], ...rows]: Table): string =>
     .join('\n')
 
 const tables = (list: readonly Table[]): string => list.map(markdown).join('\n\n')
-
-/** The workloads that the README shows. */
-const HEADLINES = new Set([
-  '64 puts per request, 8 in flight',
-  'Put, 64 in flight',
-  'Linearizable get, 64 in flight',
-  'Put by Node client library, 256 in flight',
-])
 
 function hardwareTable(): Table {
   const names = new Set(Object.values(resultSections).map(({ file }) => file))
@@ -135,7 +128,7 @@ function section<T = Results>(
 }
 
 const resultSections: Readonly<Record<string, Section>> = {
-  headline: section('latest', ({ points }) => [throughputTable(points.filter(({ name }) => HEADLINES.has(name)))]),
+  defaults: section<DefaultsResults>('defaults', (results) => [defaultsTable(results)]),
   throughput: section<Results>('latest', ({ points }) => [throughputTable(points)], schedule),
   latency: section('latest', ({ points }) => [latencyTable(points)]),
   memory: section('latest', (results) => [memoryTable(results)]),

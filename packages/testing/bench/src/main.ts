@@ -9,6 +9,7 @@ import { runScaleBench } from './capped/scale-suite.ts'
 import { dataTable } from './data/comparisons.ts'
 import { runDataBench } from './data/data-suite.ts'
 import { runTransactionsBench } from './data/transactions-suite.ts'
+import { defaultsTable, runDefaultsBench } from './defaults-suite.ts'
 import { diskReport } from './disk/disk-report.ts'
 import { runDiskBench } from './disk/disk-suite.ts'
 import { distanceTable, runDistanceBench } from './distance/distance-suite.ts'
@@ -74,6 +75,8 @@ async function measure(
   deps: BenchDeps,
 ): Promise<readonly [results: object, page: string, passed?: boolean] | null> {
   switch (options.suites[0]) {
+    case 'defaults':
+      return pair(await runDefaultsBench(options, deps), (results) => columns(defaultsTable(results)).join('\n'))
     case 'ranges':
       return pair(keepOthers(await runRangesBench(options, deps), options), rangesReport)
     case 'growth':

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util'
 import { KvError, overriddenOptions } from '@base-kv/base/internal'
 import { SOAK_SECONDS } from './soak/verdict.ts'
 import {
+  BALANCING_SECONDS,
   defaultSuites,
   defaultWorkloads,
   diskTarget,
@@ -36,7 +37,7 @@ export interface BenchOptions {
   readonly capCores: number
   /** The cap covers all threads of a node, instead of only the JavaScript thread. */
   readonly capsProcess?: true
-  /** Of the suites `elastic`, `disk` and `soak`: the size of the data. */
+  /** Of the suites `defaults`, `elastic`, `disk` and `soak`: the size of the data. */
   readonly megabytes?: number
   /** Of the suite `elastic`: how many nodes the cluster grows to; default 6. */
   readonly grownNodes?: number
@@ -107,7 +108,8 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --seconds N      one measurement (default 4, in --suite entry ${DEFAULT_SECONDS.entry}, in --suite disk ${DEFAULT_SECONDS.disk}; 1 to 3600),
                    or all of --suite soak (default ${SOAK_SECONDS}; ${SOAK_SECONDS_ALLOWED.min} to ${SOAK_SECONDS_ALLOWED.max})
   --rounds N       measurements of each side at each point, medians count (default 3; 1 to 100)
-  --warm-up N      seconds of load on each cluster before its throughput is measured (default ${WARM_UP_SECONDS}; 1 to 3600)
+  --warm-up N      seconds of load on each cluster before its throughput is measured (default ${WARM_UP_SECONDS}; 1 to 3600),
+                   or of each workload in --suite defaults (default ${BALANCING_SECONDS})
   --output FILE    where the results go (default bench/latest.json; of a suite that does not run by default
                    bench/NAME.json)
   --two-ranges     the same as --range-counts 1,2, but writes bench/two-ranges.json
@@ -123,7 +125,8 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
   --fill GB        --suite growth stores this much at full speed, and etcd until it has 8 GB on disk
                    (writes bench/growth-fill-NODES.json)
-  --megabytes N    of data in --suite elastic (default 400; at least 13) or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
+  --megabytes N    of data in --suite elastic (default 400; at least 13), in the larger data set of --suite defaults
+                   (default 4000; at least 100), or under --memory-limit (default ${diskTarget.dataFactor} times the limit)
   --memory-limit N MiB for each node of --suite disk, including its page cache (default ${MEMORY_LIMIT_MIB.default}; at least ${MEMORY_LIMIT_MIB.min});
                    adds large data, a slow subscriber and replaced nodes to --suite soak (writes bench/soak-large.json)
   --nodes N        of --fill and --suite disk (default 1; 1 to 3; with more, --suite disk writes bench/disk-N.json),
@@ -139,6 +142,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
 Examples
   npm run bench
   npm run bench -- --suite put --rounds 5
+  npm run bench -- --suite defaults                  (with the balancers on; takes an hour and 40 GB of disk space)
   npm run bench -- --only ours --suite put --suite client --seconds 2 --rounds 1
   npm run bench -- --suite failover --rounds 7       (the outage after a leader is killed, frozen or stopped)
   npm run bench -- --suite distance                  (latencies over delayed links; skipped without root)
@@ -168,7 +172,7 @@ const SUITE_FLAGS = [
   ['case', 'mqtt'],
   ['sessions', 'mqtt'],
   ['fill', 'growth'],
-  ['megabytes', 'elastic', 'disk', 'soak'],
+  ['megabytes', 'defaults', 'elastic', 'disk', 'soak'],
   ['memory-limit', 'disk', 'soak'],
   ['nodes', 'growth', 'elastic', 'disk'],
   ['cap-process', 'scale', 'elastic'],
@@ -232,7 +236,12 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     ...(fill && { fill }),
     ...(disk && { disk }),
     ...(values.megabytes !== undefined && {
-      megabytes: wholeNumber('--megabytes', values.megabytes, disk ? 10_000_000 : 10_000, 13),
+      megabytes: wholeNumber(
+        '--megabytes',
+        values.megabytes,
+        disk ? 10_000_000 : 10_000,
+        alone === 'defaults' ? 100 : 13,
+      ),
     }),
     ...(grownNodes && { grownNodes }),
     ...(capsProcess && { capsProcess }),
@@ -246,7 +255,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       100,
     workloads: workloadsOf(values.workload ?? []),
     sides:
-      alone && !['growth', 'disk', 'failover', 'distance', 'data', 'mqtt'].includes(alone)
+      alone && !['defaults', 'growth', 'disk', 'failover', 'distance', 'data', 'mqtt'].includes(alone)
         ? ['ours']
         : sidesOf(values.only),
     suites,
@@ -257,7 +266,11 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       duration.min,
     ),
     rounds: wholeNumber('--rounds', values.rounds ?? '3', 100),
-    warmUpSeconds: wholeNumber('--warm-up', values['warm-up'] ?? String(WARM_UP_SECONDS), 3_600),
+    warmUpSeconds: wholeNumber(
+      '--warm-up',
+      values['warm-up'] ?? String(alone === 'defaults' ? BALANCING_SECONDS : WARM_UP_SECONDS),
+      3_600,
+    ),
     output: values.output ?? `bench/${file}.json`,
     ranges: wholeNumber('--ranges', values.ranges ?? '1000', 20_000),
     entries: wholeNumber('--entries', values.entries ?? '1000000', 100_000_000),
@@ -272,6 +285,7 @@ const ownFile = ([suite, ...others]: readonly SuiteName[]): SuiteName | undefine
 /** It starts clusters of its own. */
 const runsAlone = (suite: SuiteName): boolean =>
   [
+    'defaults',
     'data',
     'distance',
     'transactions',

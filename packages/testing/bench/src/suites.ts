@@ -58,6 +58,18 @@ export const points: readonly Point[] = [
   { ...point('client', 256), name: 'Get by Node client library, 256 in flight', reads: true },
 ]
 
+/** The workloads of the suite `defaults`. The library's gets come last, because the ranges that they split off outlast them. */
+export const defaultsPoints: readonly Point[] = [
+  point('put', 64),
+  point('put', 1),
+  point('batch', 8),
+  point('get', 64),
+  point('scan', 8),
+  ...points.filter(({ suite }) => suite === 'client'),
+]
+/** How long the balancers see each of them before it is measured. */
+export const BALANCING_SECONDS = 120
+
 /** The range count of the sharded cluster where there is only one. */
 export const SHARDED_RANGES = 32
 /** The data set of the suites `sharding` and `scale`. */
@@ -123,6 +135,7 @@ export const suiteNames = [
   'mix',
   'scan',
   'client',
+  'defaults',
   'growth',
   'disk',
   'failover',

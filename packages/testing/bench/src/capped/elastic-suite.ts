@@ -1,10 +1,7 @@
 /** `--suite elastic`: three capped nodes with default settings are saturated, more join, the clients double for a while, and the new nodes are removed again. */
-import { randomBytes } from 'node:crypto'
 import { KvError } from '@base-kv/base/internal'
-import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
 import type { Child } from '../children.ts'
-import { keyOf } from '../load/data-set.ts'
-import { fill } from '../load/generator.ts'
+import { fill, pad } from '../load/generator.ts'
 import type { Machine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
 import { type OurSystem, startOurs } from '../our-cluster.ts'
@@ -23,7 +20,6 @@ const THREE_NODES_SECONDS = 2 * PERIOD_SECONDS
 /** A phase in which ranges move ends once they have stayed in place for this long, which lets the new nodes compile their code. */
 const SETTLED_SECONDS = 3 * PERIOD_SECONDS
 const PHASE_SECONDS_MAX = 1_200
-const PADDING_IN_FLIGHT = 64
 const MIX: Mix = { inFlight: 512, writeShare: 0.5 }
 
 export interface Step extends Sample {
@@ -68,8 +64,9 @@ export async function runElasticBench(
   const loadOn = ({ endpoints }: OurSystem): MixedLoad => new MixedLoad(endpoints.slice(0, 3), keys, MIX)
   const warmUp = async (system: OurSystem): Promise<void> => {
     say('filling three nodes, and warming them up without a cap')
-    await fill({ ...system, endpoints: system.endpoints.slice(0, 3) }, 0, keys)
-    await pad(system, keys, megabytes)
+    const running = { ...system, endpoints: system.endpoints.slice(0, 3) }
+    await fill(running, 0, keys)
+    await pad(running, keys, megabytes)
     await using load = loadOn(system)
     await load.sample(warmUpSeconds)
     cap(system.nodes)
@@ -156,17 +153,6 @@ const settled =
     const layouts = new Set(last.map(layoutOf))
     return after(PHASE_SECONDS_MAX)(steps) || (after(seconds)(last) && layouts.size === 1 && last.every(isPlaced))
   }
-
-/** Stores an incompressible value after each key, so that the data grows to this size while the requests stay the same. */
-async function pad(system: OurSystem, keys: number, megabytes: number): Promise<void> {
-  const bytes = Math.round((megabytes * 1e6) / keys) - 2 * KEY_BYTES - VALUE_BYTES
-  let next = 0
-  const write = async (): Promise<void> => {
-    while (bytes > 0 && next < keys)
-      await system.put(Buffer.concat([keyOf(next++), Buffer.from('+')]), randomBytes(bytes))
-  }
-  await Promise.all(Array.from({ length: PADDING_IN_FLIGHT }, write))
-}
 
 /** Empty if no node answers in time. */
 async function placementOf(system: OurSystem): Promise<Step['ranges']> {

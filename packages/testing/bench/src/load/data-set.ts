@@ -14,6 +14,9 @@ export const keyOf = (index: number): Buffer => Buffer.from(String(index).padSta
 
 export const uniform = (count: number): number => Math.floor(Math.random() * count)
 
+/** A permutation of the indexes below `count`, which takes neighbours far apart. */
+export const scattered = (index: number, count: number): number => (index * SCATTER) % count
+
 /** The index of the first key of a range, when `ranges` ranges have equal shares of `keys` keys. */
 const rangeStart = (range: number, keys: number, ranges: number): number => Math.floor((range * keys) / ranges)
 
@@ -58,6 +61,6 @@ export function zipfian(count: number): () => number {
       if ((cumulative[middle] as number) < target) low = middle + 1
       else high = middle
     }
-    return (low * SCATTER) % count
+    return scattered(low, count)
   }
 }

@@ -1,13 +1,17 @@
 /** The load generator for both systems. It opens one connection to each node and uses them in rotation. */
+import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
+import { KEY_BYTES, VALUE_BYTES } from '../call-body.ts'
 import { percentile } from '../statistics.ts'
 import { BATCH_PUTS, type BatchShape, type CallKind } from '../suites.ts'
 import type { System } from '../system.ts'
 import { Connection } from './connection.ts'
-import { batch, workload } from './requests.ts'
+import { keyOf, scattered } from './data-set.ts'
+import { batch, putPair, type Request, workload } from './requests.ts'
 
 const FILL_IN_FLIGHT = 8
+const PAD_IN_FLIGHT = 64
 const FILL_ATTEMPTS_MAX = 100
 const FILL_RETRY_MS = 100
 
@@ -72,12 +76,40 @@ export async function fill(target: Target, from: number, to: number): Promise<vo
         target.side,
         Array.from({ length: Math.min(BATCH_PUTS, to - next) }, () => next++),
       )
-      for (let attempt = 1; !(await connection().call(request)); attempt++) {
-        if (attempt === FILL_ATTEMPTS_MAX) throw new KvError('InternalError', `${target.side} rejects the initial data`)
-        await sleep(FILL_RETRY_MS)
-      }
+      await store(target, connection, request)
     }
   })
+}
+
+/**
+ * Stores an incompressible value after each of the first `keys` keys, so that the data grows to this size while
+ * the requests stay the same.
+ * @returns the bytes stored
+ */
+export async function pad(
+  target: Target,
+  keys: number,
+  megabytes: number,
+  order: 'ascending' | 'random' = 'ascending',
+): Promise<number> {
+  const bytes = Math.round((megabytes * 1e6) / keys) - 2 * KEY_BYTES - VALUE_BYTES
+  if (bytes <= 0) return 0
+  let next = 0
+  await runWorkers(target, PAD_IN_FLIGHT, async (connection) => {
+    while (next < keys) {
+      const index = order === 'random' ? scattered(next++, keys) : next++
+      const key = Buffer.concat([keyOf(index), Buffer.from('+')])
+      await store(target, connection, putPair(target.side, key, randomBytes(bytes)))
+    }
+  })
+  return keys * bytes
+}
+
+async function store({ side }: Target, connection: () => Connection, request: Request): Promise<void> {
+  for (let attempt = 1; !(await connection().call(request)); attempt++) {
+    if (attempt === FILL_ATTEMPTS_MAX) throw new KvError('InternalError', `${side} rejects the initial data`)
+    await sleep(FILL_RETRY_MS)
+  }
 }
 
 /** Runs `count` workers. Each call of `connection` returns the connection to the next node. */
