@@ -38,6 +38,10 @@ type StoreView = Pick<View, 'landscape' | 'health' | 'nodes'>
 export const isDecommissioning = ({ id, leaving }: StoreDescriptor, { landscape }: StoreView): boolean =>
   leaving === 'forGood' || landscape.retired?.includes(id) === true
 
+/** The number of stores that are down and may return. */
+export const countDownStores = ({ landscape, health }: StoreView): number =>
+  [...health].filter(([id, { isLive }]) => !isLive && !landscape.retired?.includes(id)).length
+
 function leaving(store: StoreDescriptor, view: StoreView): Problem | null {
   if (isDecommissioning(store, view)) return { rule: 'lifecycle', reason: `${store.node} is being decommissioned` }
   return store.leaving === 'no' ? null : { rule: 'lifecycle', reason: `${store.node} is drained or stopping` }

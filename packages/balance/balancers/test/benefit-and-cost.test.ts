@@ -205,6 +205,17 @@ describe('a merge of ranges with load', () => {
     expect(afterTwoMinutes(model)).toMatchObject(expected)
   })
 
+  test('of large ranges with few clients waits for a fourth node that is down', () => {
+    const model = cluster({ ranges: 3, stores: 4, writes: 3_000, ioDensity: 5, mib: 500, cpu: [0.4, 0.4, 0.4] })
+    for (const store of model.stores.values()) store.diskBytes = 1e12
+    const merges = balancer('range-merge', {}, { hasDefaultSplits: true })
+    merges.look(model)
+    model.kill(4)
+    merges.look(model)
+    model.nowMs += 120_000
+    expect(first(merges, model)).toMatchObject({ status: 'ok', rule: 'maxSizeToMerge' })
+  })
+
   test('does not undo a split for reads, although real leaders then confirm up to 2.3 times as often', () => {
     let splits = 0
     for (let checks = 200; checks < 4_000; checks += 100) {

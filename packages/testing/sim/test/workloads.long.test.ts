@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals'
+import { runWorkload } from '../src/balance/workload-run.ts'
 import { workloads } from '../src/balance/workloads.ts'
 import { workloadResults } from './workload-results.ts'
 
@@ -19,3 +20,24 @@ test.each(workloads.map(({ name }) => name))(
   },
   900_000,
 )
+
+test('an outage of one of four nodes causes no merge, and its end no split', () => {
+  const puts = { keysPerSecond: 300_000, writeShare: 1, costPerKey: 1.45, shareBefore: (position) => position }
+  const workload = {
+    name: 'outage',
+    about: '128 clients write, and the fourth node is down for 15 minutes',
+    nodes: 4,
+    ranges: 1,
+    size: { cores: 1, capacity: 175_000 },
+    inFlight: 128,
+    seconds: 3_600,
+    phaseS: Infinity,
+    bytes: () => 2 ** 30,
+    streams: () => [puts],
+    events: [
+      { atS: 1_500, kill: [4] },
+      { atS: 2_400, start: [4] },
+    ],
+  }
+  expect(runWorkload(workload, { seed: 1, balances: true })).toMatchObject({ splits: 1, merges: 0 })
+}, 900_000)

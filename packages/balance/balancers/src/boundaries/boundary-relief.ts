@@ -5,7 +5,7 @@
 import type { StoreId } from '@base-kv/base/internal'
 import type { StoreDescriptor } from '@base-kv/landscape/internal'
 import { type LoadMeasure, percentText, type RangeUsage, type View } from '@base-kv/runtime/internal'
-import { leaderProblems, rebalanceProblem } from '../eligible.ts'
+import { countDownStores, leaderProblems, rebalanceProblem } from '../eligible.ts'
 import { FailureDomains } from '../placement/failure-domains.ts'
 import { PreferredZones } from '../placement/preferred-zones.ts'
 import { compareText, leastOf } from '../least.ts'
@@ -276,11 +276,13 @@ export class BoundaryRelief {
 
   /**
    * Whether a boundary of this range costs clients throughput, and not only idle time. Where a merge could move the range away from
-   * some stores, only a lack of CPU time counts: many small rounds also occur in a lull, after which the data would be copied back.
+   * some stores, including any that are down, only a lack of CPU time counts: many small rounds also occur in a lull or an outage,
+   * after which the range would split again.
    */
   isSaturated({ range: { config } }: RangeUsage): boolean {
     const { voters, learners } = config
-    if (this.#stores.size <= voters.length + learners.length) return this.#roundRates.isBusy(voters, 'merge')
+    const storeCount = this.#stores.size + countDownStores(this.#view)
+    if (storeCount <= voters.length + learners.length) return this.#roundRates.isBusy(voters, 'merge')
     return voters.some((id) => (this.#stores.get(id)?.statistics['cpu.usage'] ?? 0) >= BUSY.merge)
   }
 

@@ -5,7 +5,7 @@
 import type { StoreId } from '@base-kv/base/internal'
 import { type RangeDescriptor, supportsFewRanges } from '@base-kv/landscape/internal'
 import { rangeUsage, spareBytes, type View } from '@base-kv/runtime/internal'
-import { isDecommissioning } from '../eligible.ts'
+import { countDownStores, isDecommissioning } from '../eligible.ts'
 
 const GIB = 2 ** 30
 /** A busy node repairs a range of the first size in about a minute, and moves one of the second for balance in half an hour. */
@@ -46,7 +46,6 @@ interface Room {
 export class SplitDefaults {
   /** The spare disk space of each store that stays in the cluster, the largest first. */
   readonly #spare: ReadonlyMap<StoreId, number>
-  /** The number of stores that are down and may return. */
   readonly #downCount: number
   /** The size of the service's data, counted once. */
   readonly #bytes: number
@@ -54,12 +53,12 @@ export class SplitDefaults {
   readonly #replicasPerRange: number
 
   constructor(view: View) {
-    const { landscape, health } = view
+    const { landscape } = view
     const stores = landscape.stores.filter((store) => !isDecommissioning(store, view))
     this.#spare = new Map(
       stores.map((store) => [store.id, spareBytes(store)] as const).sort(([, a], [, b]) => b - a || 0),
     )
-    this.#downCount = [...health].filter(([id, { isLive }]) => !isLive && !landscape.retired?.includes(id)).length
+    this.#downCount = countDownStores(view)
     this.#replicasPerRange = view.replicasPerRange ?? 0
     this.#hasOldNode = !supportsFewRanges(landscape.stores)
     const ranges = [...rangeUsage(landscape).values()]
