@@ -93,8 +93,7 @@ const gets = (): Promise<Measured> =>
     return decodeText(await client.get(key)) === key
   })
 
-async function scanTen(client: CurrentClient): Promise<boolean> {
-  const first = Math.min(randomIndex(), KEYS - 10)
+async function scanTen(client: CurrentClient, first = Math.min(randomIndex(), KEYS - 10)): Promise<boolean> {
   let intact = 0
   for await (const { value } of client.scan({ start: keyOf(first), limit: 10 }))
     intact += Number(decodeText(value) === keyOf(first + intact))
@@ -102,6 +101,30 @@ async function scanTen(client: CurrentClient): Promise<boolean> {
 }
 
 const scans = (): Promise<Measured> => onKeys('scans/s', 300, scanTen, READS_PER_SECOND)
+
+/** One client scans cached keys, while the gets of another saturate the disk. */
+async function cachedScans(): Promise<Measured> {
+  const { cluster, client } = await startFilled()
+  await sleep(COOLING_MS)
+  for (const { disk } of cluster.nodes) {
+    disk.slowReads(MISS_MS)
+    disk.limitReads(READS_PER_SECOND)
+  }
+  const [application, bystander, other] = [new Callers(), new Callers(), await connect(cluster)]
+  const scan = async (): Promise<void> => {
+    if (!(await scanTen(other, 0))) throw new Error('a value is wrong')
+  }
+  await scan()
+  for (let left = 200; left > 0; left--) application.repeat('a get', () => client.get(keyOf(randomIndex())))
+  await sleep(1_000)
+  for (let left = 16; left > 0; left--) bystander.repeat('a scan', scan, 10)
+  const rate = await rateOf(
+    () => bystander.succeeded,
+    () => sleep(2_000),
+  )
+  await Promise.all([application.stop(), bystander.stop()])
+  return { ...figuresOf(application, bystander), rate, unit: 'scans/s', slowestMsMax: BYSTANDER_MS_MAX }
+}
 
 async function rewrite(client: CurrentClient): Promise<boolean> {
   const key = keyOf(randomIndex())
@@ -169,6 +192,7 @@ async function backlogs(): Promise<Measured> {
 export const largerThanMemory: Case[] = [
   simulated('larger-than-memory/gets', gets),
   simulated('larger-than-memory/scans', scans),
+  simulated('larger-than-memory/cached-scans', cachedScans),
   simulated('larger-than-memory/conditional-writes', conditionalWrites),
   simulated('larger-than-memory/stalled-read', stalledRead),
   simulated('larger-than-memory/transactions', largeTransactions),

@@ -23,7 +23,7 @@ function write(database: LevelDatabase): Promise<void> {
 
 afterEach(() => void jest.restoreAllMocks())
 
-test('gets and scans together leave a third of the pool free, and a failure reaches only its own callers', async () => {
+test('gets and scans together leave a quarter of the pool free, and a failure reaches only its own callers', async () => {
   const pool = new PoolReads(24, () => 0)
   let [running, runningMax] = [0, 0]
   const echo = async <T>(value: T): Promise<T> => {
@@ -42,7 +42,7 @@ test('gets and scans together leave a third of the pool free, and a failure reac
   expect(pool.isFull).toBe(true)
   expect(await failed).toMatchObject(times(2, () => ({ reason: { message: 'EIO' } })))
   expect(await read).toEqual([keys, keys])
-  expect([runningMax, pool.isFull]).toEqual([16, false])
+  expect([runningMax, pool.isFull]).toEqual([18, false])
 })
 
 test('a get does not wait for a backlog of scans', async () => {
@@ -54,6 +54,25 @@ test('a get does not wait for a backlog of scans', async () => {
   await pool.lineOfGets(async (keys) => ((begunBeforeGet = begun), keys))(KEY)
   expect(begunBeforeGet).toBeLessThanOrEqual(17)
   await Promise.all(scans)
+})
+
+test.each([
+  [1, 0],
+  [2, 1],
+])('quick scans beside %d backlogs of slow gets wait for %d of those', async (backlogs, endedGets) => {
+  const pool = new PoolReads(24, () => 0)
+  const ends = []
+  for (let backlog = 0; backlog < backlogs; backlog++) {
+    const load = pool.lineOfGets((keys) => new Promise((resolve) => ends.push(() => resolve(keys))))
+    void times(500, () => load(KEY))
+  }
+  await setImmediate()
+  const scan = pool.line()
+  let scanned = 0
+  void times(100, () => scan(async () => scanned++))
+  for (const end of ends.slice(0, endedGets)) end()
+  await setImmediate()
+  expect(scanned).toBe(100)
 })
 
 test('the reads that waited for a write during a manual compaction start before the next write', async () => {
@@ -100,6 +119,12 @@ describe('a stalled read', () => {
     expect(stalledAt(100_000)).toBe(0)
   })
 
+  test('is no scan that is slow because it shares the disk or the cores with many others', async () => {
+    const { begin, stalledAt } = startPool()
+    for (let scan = 0; scan < 16; scan++) await begin('scan')
+    expect([stalledAt(79_000), stalledAt(80_000)]).toEqual([0, 80_000])
+  })
+
   test('is noticed while other reads come and go', async () => {
     const { begin, stalledAt } = startPool()
     await begin('get')
@@ -122,10 +147,10 @@ describe('a stalled read', () => {
 
   test('is not one that has only waited for a thread', async () => {
     const { begin, stalledAt } = startPool()
-    const ends = await Promise.all(times(17, () => begin('scan')))
-    expect(stalledAt(9_000)).toBe(9_000)
-    for (const end of ends.slice(0, 16)) await end()
-    expect([stalledAt(9_001), stalledAt(14_000)]).toEqual([0, 5_000])
+    const ends = await Promise.all(times(19, () => begin('scan')))
+    expect(stalledAt(90_000)).toBe(90_000)
+    for (const end of ends.slice(0, 18)) await end()
+    expect([stalledAt(90_001), stalledAt(95_000)]).toEqual([0, 5_000])
   })
 })
 
@@ -136,7 +161,7 @@ test('every read of a table waits in the queue, where it holds up no write', asy
   await database.flushMemtable()
   const [[number, { size }]] = [...(await liveTables(folder.path))] as [[number, { size: number }]]
   const stall = Promise.withResolvers<void>()
-  while (!poolReads.isFull) void poolReads.line()(() => stall.promise)
+  void times(1_024, () => poolReads.line()(() => stall.promise))
   const reads = {
     get: database.load(KEY),
     uncachedGet: database.load(KEY, false),

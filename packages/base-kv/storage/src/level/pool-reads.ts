@@ -1,9 +1,9 @@
 /**
  * The queue of all reads of tables on Node's thread pool. All databases of a process share the pool, so they share this queue,
- * which leaves a third of the threads to the syncs of the Raft logs and to other work.
+ * which leaves a quarter of the threads to the syncs of the Raft logs and to other work.
  *
- * Reads wait in lines, which take the free threads alternately. A backlog of scans therefore delays neither the gets that a
- * committed entry or a flush waits for, nor the reads of another store.
+ * Reads wait in lines. No line may take all of the queue's threads, and a free thread goes to the line that has the fewest. A backlog of
+ * slow scans therefore does not delay the gets that a committed entry waits for, nor a backlog of slow gets the scans of cached keys.
  */
 import { RunningReads } from './running-reads.ts'
 import type { SnapshotGate } from './snapshot-gate.ts'
@@ -18,7 +18,7 @@ export type ReadLine = <T>(read: () => Promise<T>) => Promise<T>
 
 /** What the queue tells about the disk. */
 export interface ReadQueueStatus {
-  /** Whether a further read would have to wait. */
+  /** Whether as many reads are running as one line may have, so that a further one may have to wait. */
   readonly isFull: boolean
   /** The age of the oldest read that has stalled (running-reads.ts); 0 if none has. */
   readonly stalledMs: number
@@ -31,6 +31,7 @@ interface Line {
   readonly gate: Gate
   readonly hasGets: boolean
   readonly waiting: readonly unknown[]
+  threads: number
   /**
    * Removes the work for one thread from `waiting`.
    * @returns a function that does that work and answers its callers. It never rejects.
@@ -50,21 +51,24 @@ const KEYS_PER_THREAD_MAX = 4
 const NO_GATE: Gate = { isClosed: false, read: (run) => run() }
 
 export class PoolReads implements ReadQueueStatus {
-  /** The lines with waiting reads, the next to be served first. */
+  /** The lines with waiting reads, the one that was served last at the end. */
   readonly #lines = new Set<Line>()
   /** One read waits at each of these, and keeps its thread. The others stay in their lines and leave the threads to other databases. */
   readonly #closedGates = new Set<Gate>()
   readonly #running: RunningReads
-  #freeThreads: number
+  readonly #threadsMax: number
+  readonly #lineThreadsMax: number
+  #threads = 0
   #isScheduled = false
 
   constructor(poolThreads: number, nowMs: () => number) {
-    this.#freeThreads = Math.max(1, Math.floor((poolThreads * 2) / 3))
+    this.#threadsMax = Math.max(1, Math.floor((poolThreads * 3) / 4))
+    this.#lineThreadsMax = Math.max(1, Math.floor((poolThreads * 2) / 3))
     this.#running = new RunningReads(nowMs)
   }
 
   get isFull(): boolean {
-    return this.#freeThreads === 0
+    return this.#threads >= this.#lineThreadsMax
   }
 
   get stalledMs(): number {
@@ -75,22 +79,23 @@ export class PoolReads implements ReadQueueStatus {
   lineOfGets(getMany: GetMany, gate: Gate = NO_GATE): (key: Uint8Array) => Promise<Value> {
     const waiting: WaitingGet[] = []
     const take: Line['take'] = () => {
-      const gets = waiting.splice(0, Math.min(Math.ceil(waiting.length / this.#freeThreads), KEYS_PER_THREAD_MAX))
+      const gets = waiting.splice(0, Math.min(Math.ceil(waiting.length / this.#freeFor(line)), KEYS_PER_THREAD_MAX))
       return () => answer(getMany, gets)
     }
-    const line: Line = { gate, hasGets: true, waiting, take }
+    const line: Line = { gate, hasGets: true, waiting, threads: 0, take }
     return (key) =>
       new Promise((resolve, reject) => {
         waiting.push({ key, resolve, reject })
         this.#lines.add(line)
-        this.#startSoon()
+        if (this.#freeFor(line) > 0) this.#startSoon()
       })
   }
 
   /** Opens a line for any other reads. */
   line(gate: Gate = NO_GATE): ReadLine {
     const waiting: (() => Promise<void>)[] = []
-    const line: Line = { gate, hasGets: false, waiting, take: () => waiting.shift() as () => Promise<void> }
+    const take: Line['take'] = () => waiting.shift() as () => Promise<void>
+    const line: Line = { gate, hasGets: false, waiting, threads: 0, take }
     return (read) =>
       new Promise((resolve, reject) => {
         waiting.push(async () => {
@@ -107,7 +112,7 @@ export class PoolReads implements ReadQueueStatus {
 
   /** Lets the gets of one caller arrive first, so that they are divided evenly among the threads. */
   #startSoon(): void {
-    if (this.#isScheduled || this.isFull) return
+    if (this.#isScheduled) return
     this.#isScheduled = true
     queueMicrotask(() => {
       this.#isScheduled = false
@@ -116,10 +121,7 @@ export class PoolReads implements ReadQueueStatus {
   }
 
   #start(): void {
-    // The loop visits a line again after it has moved to the end.
-    for (const line of this.#lines) {
-      if (this.isFull) return
-      if (this.#closedGates.has(line.gate)) continue
+    for (let line = this.#next(); line; line = this.#next()) {
       const work = line.take()
       this.#lines.delete(line)
       if (line.waiting.length > 0) this.#lines.add(line)
@@ -127,8 +129,23 @@ export class PoolReads implements ReadQueueStatus {
     }
   }
 
-  async #run({ gate, hasGets }: Line, work: () => Promise<void>): Promise<void> {
-    this.#freeThreads--
+  #next(): Line | undefined {
+    let next: Line | undefined
+    for (const line of this.#lines) {
+      const mayStart = this.#freeFor(line) > 0 && !this.#closedGates.has(line.gate)
+      if (mayStart && (!next || line.threads < next.threads)) next = line
+    }
+    return next
+  }
+
+  #freeFor({ threads }: Line): number {
+    return Math.min(this.#threadsMax - this.#threads, this.#lineThreadsMax - threads)
+  }
+
+  async #run(line: Line, work: () => Promise<void>): Promise<void> {
+    const { gate, hasGets } = line
+    this.#threads++
+    line.threads++
     const mustWait = gate.isClosed
     if (mustWait) this.#closedGates.add(gate)
     await gate.read(async () => {
@@ -140,7 +157,8 @@ export class PoolReads implements ReadQueueStatus {
       await work()
       this.#running.end(read)
     })
-    this.#freeThreads++
+    this.#threads--
+    line.threads--
     this.#start()
   }
 }

@@ -3,13 +3,10 @@
  * disk are slow because they share it, so each is charged only its share of the time that passes.
  */
 
-/** A get reads a few blocks. It has stalled once it has been charged this much. */
-const GET_CHARGE_MS_MAX = 1_000
-/**
- * Any read has stalled at this age, as has a flush. No lower limit suits a scan: on a healthy disk, it may skip
- * deleted keys for seconds.
- */
-const AGE_MS_MAX = 5_000
+/** A read has stalled once it has been charged this much. A get reads a few blocks, but a scan may skip deleted keys for seconds. */
+const CHARGE_MS_MAX = { get: 1_000, other: 5_000 }
+/** No saturation explains a get of this age. */
+const GET_AGE_MS_MAX = 5_000
 
 export interface RunningRead {
   readonly isGet: boolean
@@ -36,7 +33,8 @@ export class RunningReads {
     const nowMs = this.#charge()
     for (const { isGet, startMs, startChargeMs } of this.#reads) {
       const ageMs = nowMs - startMs
-      if (ageMs >= AGE_MS_MAX || (isGet && this.#chargeMs - startChargeMs >= GET_CHARGE_MS_MAX)) return ageMs
+      const isCharged = this.#chargeMs - startChargeMs >= (isGet ? CHARGE_MS_MAX.get : CHARGE_MS_MAX.other)
+      if (isCharged || (isGet && ageMs >= GET_AGE_MS_MAX)) return ageMs
     }
     return 0
   }
