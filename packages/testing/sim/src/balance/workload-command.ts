@@ -80,14 +80,14 @@ function workloadNamed(name: string): Workload {
 }
 
 function missedTargets(
-  { cycleS = Number.POSITIVE_INFINITY, size, hotSpotMaxS = HOT_SPOT_MAX_S }: Workload,
+  { cycleS = Number.POSITIVE_INFINITY, size, lateCopiesMax = 0, hotSpotMaxS = HOT_SPOT_MAX_S }: Workload,
   { on, off, best }: Pick<WorkloadResult, 'on' | 'off' | 'best'>,
 ): string[] {
   const checks = [
     [on.served < SERVED_TO_OFF_MIN * off.served, 'served less than without balancers'],
     [on.served < SERVED_TO_BEST_MIN * best.served, 'served much less than the best fixed layout'],
     [!size && on.busiest > (1 + BUSIER_SHARE_MAX) * off.busiest, 'busier than without balancers'],
-    [on.lateCopies > 0, 'copies after two cycles'],
+    [on.lateCopies > lateCopiesMax, 'copies after two cycles'],
     [cycleS <= FAST_CYCLE_S && on.lateTransfers > FAST_CYCLE_TRANSFERS_MAX, `${on.lateTransfers} late transfers`],
     [(on.hotSpotS ?? 0) > hotSpotMaxS, `a hot spot lasted over ${hotSpotMaxS} s`],
   ] as const

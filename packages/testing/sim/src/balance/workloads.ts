@@ -39,6 +39,8 @@ export interface Workload {
   readonly phaseS: number
   /** Set if the load is even over a cycle of this length. */
   readonly cycleS?: number
+  /** How many replicas may be copied after the first two cycles; none by default. */
+  readonly lateCopiesMax?: number
   /** Set if a lasting hot spot appears, with the times when one does. */
   readonly hotSpotsAtS?: readonly number[]
   /** How long one may last; a minute by default. */
@@ -203,6 +205,8 @@ export const workloads: readonly Workload[] = [
     seconds: 3 * HOUR,
     phaseS: HOUR / 3,
     cycleS: HOUR,
+    // A late split can leave the nodes with uneven counts, which the move of one or two ranges corrects.
+    lateCopiesMax: 6,
     noise: 0,
     bytes: () => 48 * MIB,
     streams: (phase) => [uniform(6_000, part(phase, 3))],
