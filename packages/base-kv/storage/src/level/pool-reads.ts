@@ -2,7 +2,7 @@
  * The queue of all reads of tables on Node's thread pool. All databases of a process share the pool, so they share this queue,
  * which leaves a quarter of the threads to the syncs of the Raft logs and to other work.
  *
- * Reads wait in lines. No line may take all of the queue's threads, and a free thread goes to the line that has the fewest. A backlog of
+ * Reads wait in lines. One line may use two thirds of the pool, and a free thread goes to the line that has the fewest. A backlog of
  * slow scans therefore does not delay the gets that a committed entry waits for, nor a backlog of slow gets the scans of cached keys.
  */
 import { RunningReads } from './running-reads.ts'
