@@ -122,7 +122,7 @@ export const readsMutants: readonly Mutant[] = [
     bug: 'the reply to an earlier leadership check confirms later reads',
     among: 'data-scenarios',
     scenario: 'confirmations of earlier reads do not confirm later ones',
-    edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.#lastId', replace: 'id = 1' }],
+    edits: [{ package: 'store', file: 'read/leader-checks.ts', find: 'id = ++this.sent', replace: 'id = 1' }],
     seed: 29,
   },
   {
