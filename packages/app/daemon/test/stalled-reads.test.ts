@@ -48,7 +48,11 @@ test('a leader gives way for a scan only after 5 s', async () => {
   const { c, leader } = await startCold()
   using _stall = leader.disk.stallRead()
   void scanOne(c, 'key/').catch(() => {})
-  const gaveWayMs = await durationOf(until('it gives way', () => !leader.range.isLeader))
+  const givesWay = durationOf(until('it gives way', () => !leader.range.isLeader))
+  // An idle leader would hibernate, and notice its disk only at the next request.
+  await sleep(3_000)
+  await c.client.put('other', 'value')
+  const gaveWayMs = await givesWay
   expect(gaveWayMs).toBeGreaterThanOrEqual(5_000)
   expect(gaveWayMs).toBeLessThan(6_000)
 })
@@ -73,4 +77,13 @@ test("one client's backlog of scans delays another client's scan only by those t
   await sleep(1_500)
   expect(await durationOf(other.count({ prefix: 'key/1999' }))).toBeLessThan(1_000)
   expect(await durationOf(backlog)).toBeGreaterThan(2_000)
+})
+
+test('a leader that hibernates with a stalled scan gives way at the next write', async () => {
+  const { c, leader } = await startCold()
+  using _stall = leader.disk.stallRead()
+  void scanOne(c, 'key/').catch(() => {})
+  await sleep(20_000)
+  expect(await durationOf(c.client.put('other', 'value'))).toBeLessThan(2_000)
+  expect(await durationOf(until('it gives way', () => !leader.range.isLeader))).toBeLessThan(2_000)
 })
