@@ -393,9 +393,44 @@ tests:
       # The loss was long ago, and the node restarts.
       - series: base_kv_inbox_dropped_total{job="base-kv-healthy", instance="n1", which="newest"}
         values: 0x5 7x19 0x4
+      # A device never returns, and loses every new message.
+      - series: base_kv_inbox_dropped_total{job="base-kv-dead-device", instance="n1", which="newest"}
+        values: 0+5x30
+      - series: base_kv_inbox_dropped_active_total{job="base-kv-dead-device", instance="n1", which="newest"}
+        values: 0x30
+      # Beside such a device, a connected client loses a message.
+      - series: base_kv_inbox_dropped_total{job="base-kv-both", instance="n1", which="newest"}
+        values: 0+5x25 131+5x4
+      - series: base_kv_inbox_dropped_active_total{job="base-kv-both", instance="n1", which="newest"}
+        values: 0x25 1x4
     alert_rule_test:
       - alertname: BaseKvMqttMessagesLost
         eval_time: 30m
         exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv-both, which: newest }
+            exp_annotations: { summary: Full MQTT queues have dropped their newest messages }
           - exp_labels: { severity: warning, job: base-kv, which: newest }
             exp_annotations: { summary: Full MQTT queues have dropped their newest messages }
+
+  - interval: 1m
+    input_series:
+      # Backlogs grow into a room of 1,000 MB, and an operator then deletes the sessions.
+      - series: base_kv_inbox_backlog_bytes{job="base-kv", instance="n1"}
+        values: 0+40000000x10 0x5
+      - series: base_kv_inbox_backlog_room_bytes{job="base-kv", instance="n1"}
+        values: 1000000000-40000000x10 1000000000x5
+      # A cluster without backlogs has a full disk, which other alerts report.
+      - series: base_kv_inbox_backlog_bytes{job="base-kv-healthy", instance="n1"}
+        values: 0x15
+      - series: base_kv_inbox_backlog_room_bytes{job="base-kv-healthy", instance="n1"}
+        values: 0x15
+    alert_rule_test:
+      - alertname: BaseKvMqttBacklogRoomLow
+        eval_time: 6m
+      - alertname: BaseKvMqttBacklogRoomLow
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv, instance: n1 }
+            exp_annotations: { summary: The room for MQTT backlogs on n1 is running short }
+      - alertname: BaseKvMqttBacklogRoomLow
+        eval_time: 13m

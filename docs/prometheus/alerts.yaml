@@ -161,8 +161,20 @@ groups:
         annotations:
           summary: 'The backlog of MQTT subscribers has grown for 20 minutes'
 
+      # Backlogs have taken a quarter of their room. From here on, the queue of an absent client can be refused.
+      - alert: BaseKvMqttBacklogRoomLow
+        expr: base_kv_inbox_backlog_room_bytes < 3 * base_kv_inbox_backlog_bytes
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The room for MQTT backlogs on {{ $labels.instance }} is running short'
+
+      # Clients that have been away for 10 minutes do not count. Nodes up to release 0.7.0 have only the second metric.
       - alert: BaseKvMqttMessagesLost
-        expr: sum without (instance) (increase(base_kv_inbox_dropped_total[10m])) > 0
+        expr: |
+          sum without (instance) (
+            increase(base_kv_inbox_dropped_active_total[10m]) or increase(base_kv_inbox_dropped_total[10m])
+          ) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Full MQTT queues have dropped their {{ $labels.which }} messages'

@@ -1,6 +1,9 @@
 /**
- * Bounds the disk space of all backlogs on a node. A backlog may grow only while it is smaller than the room that is left, so
- * the longest ones are refused first. The leader writes that size into each insert, and replicas need not agree on it.
+ * Bounds the disk space of all backlogs on a node. A backlog may grow only while its queue is smaller than the room that is left,
+ * so the longest ones are refused first. The leader writes that size into each insert, and replicas need not agree on it.
+ *
+ * Only the messages beyond `queueMax` take room. If the others did, one broadcast could use it all up by taking every queue
+ * of a fleet past `queueMax`.
  *
  * The sizes are kept in memory. After a start, a replica learns of a backlog from the next message for it, and a leader also
  * from its next sweep.
@@ -8,7 +11,7 @@
 import { type Boundary, contains } from '@base-kv/base/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import type { DiskSpace } from '@base-kv/storage/internal'
-import type { Session } from './session.ts'
+import { excessBytesOf, type Session } from './session.ts'
 
 const DISK_SHARE = 0.1
 /** A client that never returns keeps its backlog, so absent clients leave half of the room to connected ones. */
@@ -18,8 +21,10 @@ const LOW_MARK_FACTOR = 1.25
 
 /** Shared by the replicas of a node. */
 export class Backlogs {
-  /** The size of all backlogs. */
+  /** The size of all messages beyond `queueMax`. */
   bytes = 0
+  /** The messages that the ranges led here have dropped, except those for clients that have been absent for long. */
+  readonly droppedForActive: Record<'oldest' | 'newest', number> = { oldest: 0, newest: 0 }
   readonly #space: () => DiskSpace
 
   constructor(space: () => DiskSpace = () => ({ freeBytes: Infinity, totalBytes: Infinity, low: false })) {
@@ -46,9 +51,6 @@ export class Backlogs {
   }
 }
 
-const backlogBytesOf = (session: Session | null): number =>
-  session && session.qos12.count > session.queueMax ? session.queuedBytes : 0
-
 /** The backlogs of one replica, by the keys of their sessions. */
 export class RangeBacklogs {
   readonly #all: Backlogs
@@ -63,7 +65,7 @@ export class RangeBacklogs {
   }
 
   note(key: string, session: Session | null): void {
-    const bytes = backlogBytesOf(session)
+    const bytes = session ? Math.ceil(excessBytesOf(session)) : 0
     this.#all.bytes += bytes - (this.#sizes.get(key) ?? 0)
     if (bytes > 0) this.#sizes.set(key, bytes)
     else this.#sizes.delete(key)

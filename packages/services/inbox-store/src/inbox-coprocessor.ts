@@ -194,7 +194,8 @@ export class InboxCoprocessor implements Coprocessor {
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
     this.#clock = clock
     this.#backlogs = backlogs
-    this.#reports = { dropped, droppedOldest, backlogs: new RangeBacklogs(backlogs) }
+    const { droppedForActive } = backlogs
+    this.#reports = { dropped, droppedForActive, droppedOldest, backlogs: new RangeBacklogs(backlogs) }
   }
 
   /** @internal */

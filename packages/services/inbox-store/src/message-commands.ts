@@ -1,5 +1,6 @@
 /** Commands that add, change and remove queued messages. */
 import type { Boundary, KvError } from '@base-kv/base/internal'
+import { isLongAbsent } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { outsideRange } from '@base-kv/serving/internal'
@@ -32,6 +33,8 @@ export interface DropReports {
 
 export interface InsertDeps extends DropReports {
   readonly backlogs: RangeBacklogs
+  /** See `Backlogs`. */
+  readonly droppedForActive: DroppedMessages
 }
 
 /**
@@ -41,10 +44,11 @@ export interface InsertDeps extends DropReports {
 export function insert(
   request: v1.RawInsertRequest,
   state: RangeWriter,
-  { dropped, droppedOldest, backlogs }: InsertDeps,
+  { dropped, droppedForActive, droppedOldest, backlogs }: InsertDeps,
   ids: readonly v1.PublishId.$Properties[] = [],
 ): v1.RawInsertReply.$Properties | KvError {
   const counts: DroppedMessages = { oldest: 0, newest: 0 }
+  const activeCounts: DroppedMessages = { oldest: 0, newest: 0 }
   const parsed = request.messages.map(parseHead)
   const lostOldest = new Map<string, number>()
   const seen = new Deduplicator(state)
@@ -54,6 +58,7 @@ export function insert(
     parsed,
     state,
     dropped: counts,
+    droppedForActive: activeCounts,
     lostOldest,
     seen,
     long: new Map(),
@@ -73,8 +78,10 @@ export function insert(
   if (counts.oldest + counts.newest > 0) {
     state.afterCommit(({ isLeader }) => {
       if (!isLeader) return
-      dropped.oldest += counts.oldest
-      dropped.newest += counts.newest
+      for (const which of ['oldest', 'newest'] as const) {
+        dropped[which] += counts[which]
+        droppedForActive[which] += activeCounts[which]
+      }
       for (const [client, count] of lostOldest) droppedOldest(request.tenant, client, count)
     })
   }
@@ -86,6 +93,7 @@ interface Insertion {
   readonly parsed: readonly EncodedMessage[]
   readonly state: RangeWriter
   readonly dropped: DroppedMessages
+  readonly droppedForActive: DroppedMessages
   /** The number of oldest messages that were dropped, by client. */
   readonly lostOldest: Map<string, number>
   readonly seen: Deduplicator
@@ -103,7 +111,7 @@ function insertOne(
   insertion: Insertion,
   given: v1.PublishId.$Properties | undefined,
 ): v1.InboxResult {
-  const { request, parsed, state, dropped, lostOldest, seen, places } = insertion
+  const { request, parsed, state, dropped, droppedForActive, lostOldest, seen, places } = insertion
   const { create, targets } = request
   const { client, messages, filter, hasAlternative } = targets[index] ?? {}
   const open =
@@ -131,7 +139,9 @@ function insertOne(
   }
   if (session.qos12.count > session.queueMax) insertion.long.set(keys.session, session)
   const count = droppedOf(session) - before
-  dropped[session.dropOldest ? 'oldest' : 'newest'] += count
+  const which = session.dropOldest ? 'oldest' : 'newest'
+  dropped[which] += count
+  if (!isLongAbsent(session, request.nowMs)) droppedForActive[which] += count
   if (session.dropOldest && count > 0) lostOldest.set(client ?? '', (lostOldest.get(client ?? '') ?? 0) + count)
   // Once a client has detached or reattached, only its own activity extends the session.
   if (session.version.mod === 0) touch(session, request)

@@ -8,7 +8,7 @@ import type { RangeWriter } from '@base-kv/range/internal'
 import { byteText, textOfBytes } from '@base-kv/topics/internal'
 import { originText, type SessionKeys } from './inbox-keys.ts'
 import { Origins } from './origins.ts'
-import { hasBacklogs, type Queue, type Session } from './session.ts'
+import { excessBytesOf, hasBacklogs, type Queue, type Session } from './session.ts'
 
 /** How many sequence numbers a full queue checks for an expired message. */
 const EXPIRED_STEP = 1_000
@@ -196,10 +196,10 @@ export class MessageQueue {
     const { count } = this.#queue
     if (count < session.queueMax) return false
     const roomBytes = session.detachedMs ? absentBacklogBytesMax : backlogBytesMax
-    // The size of the messages beyond `queueMax`, estimated from the average.
-    const excessBytes = (session.queuedBytes * (count - session.queueMax)) / count
     const hasRoom =
-      count < backlogLimits.messagesMax && excessBytes < backlogLimits.bytesMax && session.queuedBytes < roomBytes
+      count < backlogLimits.messagesMax &&
+      excessBytesOf(session) < backlogLimits.bytesMax &&
+      session.queuedBytes < roomBytes
     return this.#isQos0 || !hasRoom || !acceptsBacklog(session, nowMs)
   }
 

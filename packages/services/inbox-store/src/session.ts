@@ -36,6 +36,10 @@ export interface State {
 
 export const hasBacklogs = ({ level = 1 }: Pick<RangeWriter, 'level'>): boolean => level >= featureLevels.backlogs
 
+/** The size of the QoS 1 and 2 messages beyond `queueMax`, estimated from the average. It is part of the log format. */
+export const excessBytesOf = ({ queuedBytes, queueMax, qos12: { count } }: Session): number =>
+  count > queueMax ? (queuedBytes * (count - queueMax)) / count : 0
+
 const emptyQueue = (): Queue => ({ start: 0, next: 0, count: 0, dropped: 0, expiresMs: 0 })
 
 /** The stored record, even if the session has expired or ended. */

@@ -52,21 +52,21 @@ test('only a session that asks for it has a backlog, and only at level 5', async
   expect([await old.add('c'), await old.fill('c')]).toEqual([{ result: INBOX_DONE, accepted: null }, [2]])
   await current.attach('plain', { allowsBacklog: false })
   await current.attach('c')
-  expect(await current.fill('plain', 'c')).toEqual([2, 50])
+  expect(await current.fill('plain', 'c')).toEqual([2, 51])
 })
 
 test('backlogs share a tenth of the disk, and the longest is refused first', async () => {
   const { service, inboxes, backlogs, attach, add, fill } = await start()
   const slow = ['a', 'b', 'c', 'x', 'y']
   for (const client of ['first', 'late', ...slow]) await attach(client)
-  expect(await fill('first')).toEqual([50])
-  expect(await fill(...slow)).toEqual([9, 9, 8, 8, 8])
+  expect(await fill('first')).toEqual([51])
+  expect(await fill(...slow)).toEqual([11, 10, 10, 10, 10])
   await service.split(entityKey(tenant, nameText('n')))
   await fill(...slow)
   expect(backlogs.bytes).toBeLessThan(100_000)
   expect([(await add('late')).result, (await add('first')).result]).toEqual([INBOX_DONE, LIMIT_REACHED])
   for (const client of slow) await inboxes.delete({ tenant, client })
-  await inboxes.commit({ tenant, client: 'first', upTo: 47 })
+  await inboxes.commit({ tenant, client: 'first', upTo: 48 })
   expect(backlogs.bytes).toBe(0)
 })
 
@@ -88,6 +88,32 @@ test('clients that never return leave half of the room to connected ones', async
   }
   await attach('connected')
   expect((await fill('connected'))[0]).toBeGreaterThan(20)
+})
+
+test('a broadcast that takes a fleet past queueMax leaves the room to a connected client', async () => {
+  const { inboxes, backlogs, attach, fill } = await start()
+  const targets = Array.from({ length: 20 }, (_, at) => ({ client: `device ${at}`, messages: [0] }))
+  for (const { client } of targets) {
+    await attach(client, { queueMax: 10 })
+    await inboxes.detach({ tenant, client })
+  }
+  for (let count = 0; count < 20; count++)
+    await inboxes.enqueue({ tenant, messages: [{ qos: 1, packet: Buffer.alloc(990) }], targets })
+  expect(backlogs.bytes).toBeLessThanOrEqual(50_000)
+  await attach('connected')
+  expect((await fill('connected'))[0]).toBeGreaterThan(20)
+})
+
+test('the losses of a client that has been away for long are counted apart', async () => {
+  const { service, inboxes, backlogs, attach, add, fill } = await start()
+  await attach('c', { allowsBacklog: false })
+  await fill('c')
+  await inboxes.detach(c)
+  await add('c')
+  service.time.nowMs += backlogLimits.absenceMs
+  await add('c')
+  expect((await inboxes.getSession(c)).session?.qos12?.dropped).toBe(3)
+  expect(backlogs.droppedForActive).toEqual({ oldest: 0, newest: 2 })
 })
 
 test('a new message takes the place of an expired one in a backlog that may not grow', async () => {

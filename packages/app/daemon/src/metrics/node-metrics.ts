@@ -153,13 +153,18 @@ const componentMetrics = ({
     about: 'MQTT messages dropped from a full session queue: the oldest or the newest',
     readings: Object.entries(dropped).map(([which, value]) => ({ labels: { which }, value })),
   },
+  {
+    name: 'base_kv_inbox_dropped_active_total',
+    about: 'MQTT messages dropped from the full queue of a client that was connected within the last 10 minutes',
+    readings: Object.entries(backlogs.droppedForActive).map(([which, value]) => ({ labels: { which }, value })),
+  },
   overflows.metric(),
   ...(storages.has('inbox.store')
     ? [
-        metric('base_kv_inbox_backlog_bytes', 'Size of the MQTT queues that exceed their queueMax', backlogs.bytes),
+        metric('base_kv_inbox_backlog_bytes', 'Size of the queued MQTT messages beyond queueMax', backlogs.bytes),
         metric(
           'base_kv_inbox_backlog_room_bytes',
-          'How much more those queues may take of the disk',
+          'How much more of the disk the queued MQTT messages beyond queueMax may take',
           backlogs.roomBytes,
         ),
       ]
