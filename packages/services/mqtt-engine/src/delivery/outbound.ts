@@ -23,8 +23,8 @@ import { QueuedCopies } from '../packets/queued-copies.ts'
 import { QueueSender } from './queue-sender.ts'
 import { Reason, reasonError } from '../packets/reasons.ts'
 import type { RetainedMessages } from '../retained/retained-messages.ts'
-import { RetainedSender } from '../retained/retained-sender.ts'
-import { RetainedVersions } from '../retained/retained-versions.ts'
+import { NO_MESSAGE, RetainedSender } from '../retained/retained-sender.ts'
+import { RetainedVersions, type VersionsMark } from '../retained/retained-versions.ts'
 import { type Backlog, SendBuffer } from './send-buffer.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
 import { fetchedOf, type StoredQueue } from './stored-queue.ts'
@@ -67,6 +67,8 @@ export class Outbound implements MemoryHolder {
   readonly #unsent: MemoryAccount
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
+  /** When a retained message first overtook the messages that are waiting in the queue. */
+  #overtaken: VersionsMark | null = null
   #previous: Pick<Packet, 'brokerId' | 'brokerCounter'> = {}
   readonly #seen = new Map<string, SeenTokens>()
   /** Live messages that wait while delivery is paused, as it is until CONNACK. */
@@ -133,7 +135,7 @@ export class Outbound implements MemoryHolder {
       if (packet) this.#buffer.addRecorded({ ...packet, messageId, qos, dup: !one.isUnsent })
       else if (qos !== 1) this.#buffer.addRecorded({ cmd: 'pubrel', messageId })
       else this.#record?.delete(messageId)
-      if (packet && properties?.retainedVersion) this.retained.noteResent(topic, properties.retainedVersion)
+      if (packet && properties?.retainedVersion) this.retained.check(topic, properties.retainedVersion)
     }
   }
 
@@ -233,6 +235,7 @@ export class Outbound implements MemoryHolder {
 
   /** Gives the sender a live message whose position in this session's queue is known. */
   #offer(packet: LivePacket): boolean {
+    if (this.#overtaken && !this.sender?.ahead.isBehind) this.#overtaken = null
     const copies = this.sender && QueuedCopies.of(packet)
     const copy = copies?.find(this.#link.client.id)
     if (!copies || !copy || copy.incarnation !== this.#incarnation) return false
@@ -271,6 +274,7 @@ export class Outbound implements MemoryHolder {
       if (this.#isRetransmission(packet)) return
     }
     if (!this.#admit(packet, qos)) return
+    if (packet.properties?.retainedVersion) this.#noteOvertaking()
     this.#noteSent(packet)
     const job = this.#isJob(packet) ? { ...packet } : null
     const sent = this.#authorize(packet, qos, found)
@@ -327,12 +331,22 @@ export class Outbound implements MemoryHolder {
     this.sender?.ahead.clear()
   }
 
-  #noteSent(packet: LivePacket): void {
-    this.retained.noteSent(packet, !this.#versions.record(packet))
+  #noteSent(packet: LivePacket, isQueued = false): void {
+    const isLate = !this.#versions.record(packet)
+    this.retained.noteSent(packet, isLate)
+    const version = packet.properties?.retainedVersion
+    if (!isQueued || isLate || !version || !this.#overtaken || this.#versions.remembersSince(this.#overtaken)) return
+    this.retained.check(packet.topic ?? '', packet.payload?.length ? version : NO_MESSAGE)
+  }
+
+  /** Call it before a retained message is sent that is not from the queue. */
+  #noteOvertaking(): void {
+    if (this.sender?.ahead.isBehind) this.#overtaken ??= this.#versions.mark()
   }
 
   #sendRetained(packet: LinkPacket, retainedVersion: number): void {
     const found = this.subscriptions.find(packet)
+    this.#noteOvertaking()
     this.#versions.record({ ...packet, properties: { retainedVersion } })
     // For the record, so that a resend can be checked against the current version.
     if (this.#record) packet.properties = { ...packet.properties, retainedVersion }
@@ -353,7 +367,7 @@ export class Outbound implements MemoryHolder {
   #prepareQueued(packet: LivePacket, isResent: boolean): Packet | null {
     const found = this.subscriptions.find(packet)
     if ((found === null && !isResent) || (!found && this.#isRevoked(packet))) return null
-    if (found) this.#noteSent(packet)
+    if (found) this.#noteSent(packet, true)
     // [MQTT-3.3.1-9]
     packet.retain = Boolean(packet.retain && found?.rap)
     const { qos = 1, isGranted } = packet

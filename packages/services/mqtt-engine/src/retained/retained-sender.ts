@@ -16,6 +16,8 @@ import { retryUnlessRejected } from '../retry.ts'
 const CONCURRENCY = 4
 /** A refresh waits this long and for the end of a backlog, because the newer message often follows by itself. */
 const REFRESH_DELAY_MS = 1_000
+/** In place of a version: the client knows that the topic has no retained message. */
+export const NO_MESSAGE = -1
 
 export interface RetainedSenderDeps {
   readonly broker: Host
@@ -76,15 +78,15 @@ export class RetainedSender {
     if (version === undefined) return
     for (const sent of this.#reads) sent.set(topic, version)
     if (!isLate) return void this.#outdated.delete(topic)
-    this.#outdate(topic)
+    this.check(topic)
   }
 
-  /** Call it for a retained message of an earlier connection, which a newer one may have followed there. */
-  noteResent(topic: string, version: number): void {
-    this.#outdate(topic, version)
-  }
-
-  #outdate(topic: string, knownVersion?: number): void {
+  /**
+   * Sends the topic's current message once the backlog has ended. Call it if the client may have had a newer message before
+   * its last one, as on an earlier connection.
+   * @param knownVersion of that last message; nothing is sent if it is current
+   */
+  check(topic: string, knownVersion?: number): void {
     this.#outdated.set(topic, knownVersion)
     this.#refreshTimer ??= setTimeout(() => this.#refresh(), REFRESH_DELAY_MS).unref()
   }
@@ -177,7 +179,8 @@ export class RetainedSender {
         if (request) copy.subscriptionIds = [link.subscriptions[filter]?.subscriptionIdentifier ?? []].flat()
         send(copy, version ?? 0)
       }
-      if (!request && messages.length === 0 && !sent.has(filter)) send(keptPacket({ topic: filter, retain: true }), 0)
+      const isRemoved = !request && messages.length === 0 && !sent.has(filter)
+      if (isRemoved && knownVersion !== NO_MESSAGE) send(keptPacket({ topic: filter, retain: true }), 0)
     } catch (thrown) {
       // The error comes from `authorizeForward` or an unreadable packet. A retry would repeat the page.
       link.fail(thrown)

@@ -15,13 +15,29 @@ interface Newest {
   readonly atMs: number
 }
 
+/** A moment in the life of a `RetainedVersions`. */
+export interface VersionsMark {
+  readonly atMs: number
+  readonly evictions: number
+}
+
 export class RetainedVersions {
   readonly #topicsMax: number
   /** By topic, least recently updated first. */
   readonly #newest = new Map<string, Newest>()
+  #evictions = 0
 
   constructor(topicsMax: number) {
     this.#topicsMax = topicsMax
+  }
+
+  mark(): VersionsMark {
+    return { atMs: performance.now(), evictions: this.#evictions }
+  }
+
+  /** Whether every version that was recorded after the mark is certain to be remembered. */
+  remembersSince({ atMs, evictions }: VersionsMark): boolean {
+    return evictions === this.#evictions && performance.now() - atMs < REMEMBER_MS
   }
 
   /** @returns false if a newer message of the topic has been recorded */
@@ -38,6 +54,7 @@ export class RetainedVersions {
     this.#newest.set(topic, { version, counter, atMs })
     // In bulk, because finding a Map's first entry takes longer with every deletion.
     if (this.#newest.size > 2 * this.#topicsMax) {
+      this.#evictions++
       for (const oldest of [...this.#newest.keys()].slice(0, this.#topicsMax)) this.#newest.delete(oldest)
     }
     return true

@@ -193,6 +193,43 @@ export function retainedSuite(startServices: StartServices): void {
     expect(sub.payloads.at(-1)).toBe(payloads.at(-1))
   })
 
+  describe.each([
+    ['lasts for minutes', 30, 90_000],
+    ['has thousands of topics', 4_200, 0],
+  ])('after a backlog that %s', (_name, topics, pauseMs) => {
+    test.each(['SUBSCRIBE', 'QoS 0'])('a subscriber has the newer values that it got by %s', async (way) => {
+      const stores = await startServices()
+      const [one, two] = [await stores.broker(), await stores.broker({ queueMax: 10_000 })]
+      await (await subscriber(two, 'sub', false)).disconnect()
+      const pub = await one.connect('pub')
+      const all = (payload: string, qos: number) =>
+        Array.from({ length: topics }, (_, at) => retain(payload, qos, `a/${at}`))
+      // These fill the client's window, and those for `a/same` and `a/removed` are not outdated.
+      const first = Array.from({ length: 1_001 }, () => publish('', 1, { topic: 'a/first' }))
+      pub.send(...first, ...all('old', 1), retain('same', 1, 'a/same'), retain('', 1, 'a/removed'))
+      await pub.expect('puback', first.length + topics + 2)
+      const update = async () => {
+        pub.send(...all('new', 0), publish('', 1, { topic: 'done' }))
+        await pub.expect('puback', pub.all('puback').length + 1)
+      }
+      if (way === 'SUBSCRIBE') await update()
+      const sub = await two.connect('sub', {}, ['publish'])
+      await (way === 'SUBSCRIBE' ? sub.subscribe('a/+', 2) : update())
+      await until('it has the new values', () => sub.payloads.filter((one) => one === 'new').length === topics)
+      await sleep(pauseMs)
+      sub.ignores = []
+      sub.send(...sub.all('publish').flatMap(({ messageId }) => (messageId ? { cmd: 'puback', messageId } : [])))
+      await sleep(20_000)
+      expect(lastValues(sub)).toEqual({
+        ...Object.fromEntries(all('', 0).map(({ topic }) => [topic, 'new'])),
+        'a/same': 'same',
+      })
+      const countOf = (name: string) => sub.all('publish').filter(({ topic }) => topic === name).length
+      expect(countOf('a/removed')).toBe(1)
+      if (way === 'QoS 0') expect(countOf('a/same')).toBe(1)
+    })
+  })
+
   test('a failed message does not hold up the next one', async () => {
     const stores = await startServices()
     const [one, two] = await stores.twoBrokers()
