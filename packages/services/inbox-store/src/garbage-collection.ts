@@ -7,14 +7,34 @@ import type { Pair, RangeView } from '@base-kv/storage/internal'
 import { nameOf, readEntityKey, stateLimits, textOfBytes } from '@base-kv/topics/internal'
 import type { RangeBacklogs } from './backlogs.ts'
 import { ClientKeys, numberAtEnd } from './inbox-keys.ts'
-import { clientsFrom, type FoundClient, recordsOf } from './inbox-queries.ts'
+import { bytesOf, clientsFrom, type FoundClient, recordsOf, STEP_BYTES } from './inbox-queries.ts'
 import { isPastExpiry } from './message-queue.ts'
 import { hasExpired, readSession, type Session } from './session.ts'
 
 /** Clients examined in one step of a sweep. */
 const STEP_CLIENTS = 200
-/** Keys deleted by one command. */
-const CLEAR_KEYS = 1_000
+/** The keys that one command removes. A step ends once it has examined as many, because every replica applies its commands at once. */
+const PAGE_KEYS = 1_000
+
+/** Reads the pages of one step, and counts them. */
+class StepReader {
+  keys = 0
+  bytes = 0
+  readonly #view: RangeView
+
+  constructor(view: RangeView) {
+    this.#view = view
+  }
+
+  async firstPage(boundary: Boundary): Promise<FirstPage> {
+    await using pages = this.#view.scan('user', { ...boundary, pagePairs: PAGE_KEYS })
+    const page = await pages.next()
+    const following = page.length > 0 ? await pages.next({ pairs: 1 }) : []
+    this.keys += page.length
+    this.bytes += bytesOf(page) + bytesOf(following)
+    return { page, hasMore: following.length > 0 }
+  }
+}
 
 export async function findGarbage(
   { from, nowMs }: v1.SweepRequest,
@@ -27,13 +47,14 @@ export async function findGarbage(
   let unfinished: Uint8Array | undefined
   let examined = 0
   await using view = state.readView()
+  const reader = new StepReader(view)
   for await (const found of clientsFrom(view, from, null)) {
     const { entity } = found
-    const garbage = await garbageOf(found, view, nowMs, backlogs)
+    const garbage = await garbageOf(found, reader, nowMs, backlogs)
     if (garbage) commands.push({ key: entity, kind: garbage.kind, body: garbage.body })
     if (garbage?.routes) routes.push(garbage.routes)
     if (garbage?.hasMore) unfinished ??= entity
-    if (++examined < STEP_CLIENTS) continue
+    if (++examined < STEP_CLIENTS && reader.keys < PAGE_KEYS && found.scannedBytes + reader.bytes < STEP_BYTES) continue
     next = prefixEnd(entity)
     break
   }
@@ -50,7 +71,7 @@ interface Garbage {
 
 async function garbageOf(
   found: FoundClient,
-  view: RangeView,
+  reader: StepReader,
   nowMs: number,
   backlogs: RangeBacklogs,
 ): Promise<Garbage | null> {
@@ -71,7 +92,7 @@ async function garbageOf(
   }
   if (session && session.endedMs === 0) {
     for (const isQos0 of [true, false]) {
-      const { sequences, hasMore } = await expiredMessages(session, isQos0, { keys, view, nowMs })
+      const { sequences, hasMore } = await expiredMessages(session, isQos0, { keys, reader, nowMs })
       if (sequences.length === 0) continue
       const request = { tenant, client, qos0: isQos0, sequences, nowMs }
       return { kind: InboxCommand.expire, body: v1.ExpireMessagesRequest.encode(request).finish(), hasMore }
@@ -79,7 +100,7 @@ async function garbageOf(
   }
   const obsolete = { start: keys.contents, end: obsoleteEnd(keys, session) }
   const first = pairs.find(([key]) => compareKeys(key, keys.contents) >= 0)
-  const { page, hasMore } = first && !contains(obsolete, first[0]) ? NO_PAGE : await firstPage(view, obsolete)
+  const { page, hasMore } = first && !contains(obsolete, first[0]) ? NO_PAGE : await reader.firstPage(obsolete)
   const forget = page.length === 0 && !!session?.endedMs && session.endedMs + stateLimits.rememberedMs < nowMs
   if (page.length === 0 && !forget) return null
   const request = { tenant, client, keys: page.map(([key]) => key), forget }
@@ -113,23 +134,17 @@ interface FirstPage {
 
 const NO_PAGE: FirstPage = { page: [], hasMore: false }
 
-async function firstPage(view: RangeView, boundary: Boundary): Promise<FirstPage> {
-  await using pages = view.scan('user', { ...boundary, pagePairs: CLEAR_KEYS })
-  const page = await pages.next()
-  return { page, hasMore: page.length > 0 && (await pages.next({ pairs: 1 })).length > 0 }
-}
-
 /** Examines only the oldest page of the queue, which usually expires first. If half of it has expired, the next step continues. */
 async function expiredMessages(
   session: Session,
   isQos0: boolean,
-  { keys, view, nowMs }: { readonly keys: ClientKeys; readonly view: RangeView; readonly nowMs: number },
+  { keys, reader, nowMs }: { readonly keys: ClientKeys; readonly reader: StepReader; readonly nowMs: number },
 ): Promise<{ readonly sequences: number[]; readonly hasMore: boolean }> {
   const { start, expiresMs } = isQos0 ? session.qos0 : session.qos12
   if (!isPastExpiry(expiresMs, nowMs)) return { sequences: [], hasMore: false }
   const contents = keys.contentsOf(session.version.incarnation)
   const unsent = contents.messagesFrom(isQos0, isQos0 ? start : Math.max(start, session.sentEnd))
-  const { page, hasMore } = await firstPage(view, unsent)
+  const { page, hasMore } = await reader.firstPage(unsent)
   const sequences = page.flatMap(([key, value]) =>
     isPastExpiry(v1.MessageHead.decode(value).expiresMs, nowMs) ? [numberAtEnd(key)] : [],
   )

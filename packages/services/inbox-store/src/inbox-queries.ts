@@ -56,6 +56,11 @@ const FIRST_PAIRS = 3
 const PAGE_PAIRS_MAX = 384
 /** Seeks for one page of a listing. Each takes two passes of the event loop, and a busy node must still reply in time. */
 const SEEKS_MAX = 400
+/** Ends a page of a listing or a step of a sweep. The first pairs of each client can include a large message. */
+export const STEP_BYTES = 4 * 1024 * 1024
+
+export const bytesOf = (pairs: readonly Pair[]): number =>
+  pairs.reduce((sum, [key, value]) => sum + key.length + value.length, 0)
 
 export interface FoundClient {
   readonly entity: Uint8Array
@@ -63,6 +68,8 @@ export interface FoundClient {
   readonly pairs: readonly Pair[]
   /** Whether reaching the next client takes a seek. */
   readonly needsSeek: boolean
+  /** The size of all pairs that the scan has read so far. */
+  readonly scannedBytes: number
 }
 
 /** Yields each client from `from` on, seeking past the rest of its keys. */
@@ -75,18 +82,20 @@ export async function* clientsFrom(
   let pairs: readonly Pair[] = []
   let pageSize = FIRST_PAIRS
   let seekTo: Uint8Array | undefined
+  let scannedBytes = 0
   for (let isEnd = false; ;) {
     while (pairs.length < FIRST_PAIRS && !isEnd) {
       const page = await pages.next({ from: seekTo, pairs: pageSize })
       seekTo = undefined
       isEnd = page.length === 0
       pairs = [...pairs, ...page]
+      scannedBytes += bytesOf(page)
     }
     const entity = pairs[0] && entityOf(pairs[0][0])
     if (!entity) return
     const next = prefixEnd(entity)
     const nextAt = next === null ? -1 : pairs.findIndex(([key]) => compareKeys(key, next) >= 0)
-    yield { entity, pairs, needsSeek: nextAt < 0 }
+    yield { entity, pairs, needsSeek: nextAt < 0, scannedBytes }
     if (nextAt < 0 && (isEnd || next === null)) return
     // A client whose keys fill the page may have many more, so seek past them and start with a small page.
     pageSize = nextAt < 0 ? FIRST_PAIRS : Math.min(2 * pageSize, PAGE_PAIRS_MAX)
@@ -125,7 +134,7 @@ export async function listSessions(
   return { sessions, next }
 }
 
-/** One page of the non-null results of `pick`. The clients examined and the seeks are bounded too. */
+/** One page of the non-null results of `pick`. The clients examined, the seeks and the bytes read are bounded too. */
 async function scanClients<Item>(
   { tenant, from, limit }: { readonly tenant: string; readonly from: Uint8Array; readonly limit: number },
   state: RangeReader,
@@ -143,7 +152,7 @@ async function scanClients<Item>(
     const item = pick(recordsOf(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
     if (item !== null) found.push(item)
     if (client.needsSeek) seeks++
-    if (found.length >= pageSize || ++examined >= itemsMax || seeks >= SEEKS_MAX)
+    if (found.length >= pageSize || ++examined >= itemsMax || seeks >= SEEKS_MAX || client.scannedBytes >= STEP_BYTES)
       return { found, next: prefixEnd(entity) }
   }
   return { found, next: nextRangeStart(state.boundary, end) }

@@ -11,7 +11,7 @@ import { lead, sleep, type StoreNode, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { type ServiceCluster, startService } from '../../serving/test/service-cluster.ts'
-import { executeSweep, sweepAll, sweepStep } from '../../serving/test/sweep.ts'
+import { executeSweep, FIRST_KEY, sweepAll, sweepStep } from '../../serving/test/sweep.ts'
 import { clear } from '../src/garbage-collection.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
 import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
@@ -194,7 +194,7 @@ test('only the leader sweeps, also after a leadership transfer', async () => {
   expect((await inboxes.getSession({ tenant: 't', client: 'later' })).result).toBe(NO_SESSION)
 })
 
-test('a sweep step is bounded in clients and in keys per client, and returns a cursor', async () => {
+test('a sweep step is bounded in clients and in keys, and returns a cursor', async () => {
   const { service, inboxes } = await startInboxes({ queueMax: 2_000 })
   const tenant = 't'
   const messages = Array.from({ length: 1_000 }, () => ({ topic: 'x', packet: Buffer.from('p') }))
@@ -205,15 +205,42 @@ test('a sweep step is bounded in clients and in keys per client, and returns a c
   await inboxes.insert({ tenant, create: true, expirySeconds: 60, messages: messages.slice(0, 1), targets: others })
   service.time.nowMs += 2 * MINUTE_MS
   const first = await sweepStep(service, new Uint8Array(0))
-  // The long queue does not hold back the others.
-  expect(first.commands).toHaveLength(200)
+  expect(first.commands).toHaveLength(1)
   expect(v1.ClearInboxRequest.decode(first.commands[0]!.body!).keys).toHaveLength(1_000)
   await executeSweep(service, first)
   const second = await sweepStep(service, first.next)
   expect(second.commands[0]!.key).toEqual(first.commands[0]!.key)
   await executeSweep(service, second)
-  expect((await sweepStep(service, second.next)).commands).toHaveLength(1)
+  expect((await sweepStep(service, second.next)).commands).toHaveLength(200)
 })
+
+test.each([
+  ['ended', 300, 10, 2_000],
+  ['expired', 300, 10, 2_000],
+  ['ended', 1, 1 << 20, 12],
+  ['expired', 1, 1 << 20, 12],
+])(
+  'the steps for a fleet of %s queues of %i messages of %i bytes remove at most %i keys',
+  async (kind, length, bytes, keysMax) => {
+    const { service, inboxes } = await startInboxes()
+    const expiresMs = kind === 'expired' ? service.time.nowMs + 1 : 0
+    const messages = Array.from({ length }, () => ({ qos: 1, packet: Buffer.alloc(bytes), expiresMs }))
+    const targets = Array.from({ length: 20 }, (_, at) => ({ client: `c${at}`, messages: [...messages.keys()] }))
+    await inboxes.insert({ tenant: 't', create: true, messages, targets })
+    if (kind === 'ended') for (const { client } of targets) await inboxes.delete({ tenant: 't', client })
+    service.time.nowMs += MINUTE_MS
+    let [from, keys] = [FIRST_KEY, (await service.keys()).length]
+    do {
+      const step = await sweepStep(service, from)
+      await executeSweep(service, step)
+      const before = keys
+      keys = (await service.keys()).length
+      expect(before - keys).toBeLessThanOrEqual(keysMax)
+      from = step.next
+    } while (from.length > 0)
+    expect(keys).toBe(targets.length)
+  },
+)
 
 test.each(['ended', 'expired'])('one pass removes a long queue that has %s', async (kind) => {
   const { service, inboxes } = await startInboxes()
