@@ -126,6 +126,20 @@ test.each([
   },
 )
 
+test('a member that left long ago gets jobs only when no other has room', async () => {
+  const { one, two, three, send, join, joinAndLeave, queues } = await start({ queueMax: 10 })
+  await joinAndLeave('gone')
+  await sleep(backlogLimits.absenceMs)
+  await joinAndLeave('restarting')
+  await join(two, 'busy', {}, ['publish'])
+  await send(100)
+  expect(await queues('gone', 'restarting', 'busy')).toEqual([0, 10, 90].map((count) => [count, 0]))
+  await (await one.connect('busy', { clean: true })).disconnect()
+  await (await one.connect('restarting', { clean: true })).disconnect()
+  await sleep(2_000)
+  expect([(await queues('gone'))[0]?.[0], three.errors]).toEqual([10, []])
+})
+
 test('a job that a full queue refuses goes to another member', async () => {
   const { one, two, send, joinAndLeave } = await start({ queueMax: 10 })
   for (const id of ['w1', 'w2']) await joinAndLeave(id)

@@ -5,6 +5,7 @@
 import {
   acceptsBacklog,
   currentIncarnation,
+  isLongAbsent,
   isQueueMaxRaised,
   queueMaxOf,
   INCARNATIONS_PER_MS,
@@ -29,21 +30,23 @@ export const Rank = {
   long: 4,
   /** The same, but it may not be connected. */
   longAndAway: 5,
+  /** Has room, but has been away for so long that it may never return. */
+  longAbsent: 6,
   /** Its session could not be read in time. */
-  unknown: 6,
+  unknown: 7,
   /** Has no queue, and its broker has missed a heartbeat. */
-  suspect: 7,
-  full: 8,
+  suspect: 8,
+  full: 9,
   /** Is offline and would not queue the message, or lacks the subscription. */
-  absent: 9,
+  absent: 10,
   /** Is not connected, and may not receive the message. */
-  denied: 10,
+  denied: 11,
 } as const
 
 export type Rank = (typeof Rank)[keyof typeof Rank]
 
 export interface MemberState {
-  readonly presence: 'connected' | 'uncertain' | 'offline' | 'unknown' | 'absent'
+  readonly presence: 'connected' | 'uncertain' | 'offline' | 'longAbsent' | 'unknown' | 'absent'
   /** Its `queueMax`. Infinite without a queue. */
   readonly capacity: number
   readonly acceptsBacklog?: boolean
@@ -92,7 +95,7 @@ export function rankOf(state: MemberState, qos: number): Rank {
   if (presence === 'unknown' || presence === 'absent') return Rank[presence]
   if (!isQueued) return presence === 'connected' ? Rank.idle : presence === 'uncertain' ? Rank.suspect : Rank.absent
   if (room <= 0) return !state.acceptsBacklog ? Rank.full : presence === 'connected' ? Rank.long : Rank.longAndAway
-  if (room <= reserve) return Rank.offline
+  if (room <= reserve && presence !== 'longAbsent') return Rank.offline
   if (presence !== 'connected') return Rank[presence]
   return isHalfEmpty(state) ? Rank.idle : Rank.busy
 }
@@ -180,7 +183,11 @@ export class MemberStates {
     const capacity = queueMaxOf(found.session)
     const isAttached = !detachedMs || detector.hidesConnections(broker)
     return {
-      presence: isAttached ? this.#presenceAt(broker) : 'offline',
+      presence: isAttached
+        ? this.#presenceAt(broker)
+        : isLongAbsent(found.session, Date.now())
+          ? 'longAbsent'
+          : 'offline',
       capacity,
       acceptsBacklog: acceptsBacklog(found.session, Date.now()) || isQueueMaxRaised(found.session),
       reserve: dropOldest ? Math.floor(capacity * RESERVE_SHARE) : 0,
