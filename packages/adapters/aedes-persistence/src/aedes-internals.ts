@@ -39,6 +39,7 @@ import {
   type PrivateParser,
   PUBLISH_HEADER_BYTES,
   tooLarge,
+  watchSendQueue,
   within,
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
@@ -72,6 +73,8 @@ const ON_CLIENT = Symbol.for('base-kv.aedes.onClient')
 interface PrivateBroker extends AedesBroker, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
   [ON_CLIENT]?: (client: PrivateClient) => void
   readonly version: string
+  /** `drainTimeout` is in milliseconds; 0: none. */
+  readonly opts: AedesBroker['opts'] & { readonly drainTimeout: number }
   /** In seconds; 0: none. */
   readonly keepaliveLimit: number
   counter: number
@@ -397,6 +400,8 @@ class AedesLink implements Link {
   readonly #client: PrivateClient
   /** Completes the SUBSCRIBE in progress, because aedes does not call back once the client has closed. */
   #completeClosed: (() => Promise<void>) | null = null
+  /** Runs while the socket is full. */
+  #progressTimer: NodeJS.Timeout | undefined
 
   constructor(client: AedesClient, version: number, receiveMax: number) {
     this.version = version
@@ -453,12 +458,25 @@ class AedesLink implements Link {
   write(packet: Packet, done: () => void = () => {}): void {
     const client = this.#client
     try {
-      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn))
-        return client.waitForDrain(() => done())
+      if (!client.closed && !mqtt.writeToStream(packet as mqtt.Packet, client.conn)) return this.#waitForDrain(done)
     } catch (thrown) {
       this.fail(thrown)
     }
     queueMicrotask(done)
+  }
+
+  #waitForDrain(done: () => void): void {
+    const client = this.#client
+    const timeoutMs = client.broker.opts.drainTimeout
+    if (timeoutMs > 0) this.#progressTimer ??= watchSendQueue(client.conn, timeoutMs, () => this.refreshDrainTimeout())
+    client.waitForDrain(() => {
+      // The socket can be full again by now.
+      if (!client._drainTimer) {
+        clearInterval(this.#progressTimer)
+        this.#progressTimer = undefined
+      }
+      done()
+    })
   }
 
   changeSubscriptions(packet: Packet, done: Done): void {

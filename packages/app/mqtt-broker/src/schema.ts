@@ -174,7 +174,7 @@ export const brokerSchema: readonly SettingSpec[] = [
     'mqtt.drainTimeoutMs',
     [100, 3_600_000],
     10_000,
-    'The broker disconnects a client that has stopped reading: one whose socket accepts no more data, and that acknowledges no message, for this long.',
+    'The broker disconnects a client that has stopped reading: one whose socket takes no bytes, and that acknowledges no message, for this long.',
   ),
   ...nodeSchema.filter(({ key }) => key === 'log.level'),
 ]

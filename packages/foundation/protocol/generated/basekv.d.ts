@@ -8928,6 +8928,9 @@ export namespace basekv {
             /** FetchRequest withExpired. */
             withExpired: boolean;
 
+            /** FetchRequest messageBytesMax. */
+            messageBytesMax: number;
+
             /**
              * Encodes the specified FetchRequest message. Does not implicitly {@link basekv.v1.FetchRequest.verify|verify} messages.
              * @param message FetchRequest message or plain object to encode
@@ -8979,6 +8982,9 @@ export namespace basekv {
                 /** FetchRequest withExpired */
                 withExpired?: (boolean|null);
 
+                /** FetchRequest messageBytesMax */
+                messageBytesMax?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -9021,6 +9027,9 @@ export namespace basekv {
             /** FetchReply queueEnd. */
             queueEnd?: (number|null);
 
+            /** FetchReply nextMessageBytes. */
+            nextMessageBytes?: (number|null);
+
             /**
              * Encodes the specified FetchReply message. Does not implicitly {@link basekv.v1.FetchReply.verify|verify} messages.
              * @param message FetchReply message or plain object to encode
@@ -9059,6 +9068,9 @@ export namespace basekv {
 
                 /** FetchReply queueEnd */
                 queueEnd?: (number|null);
+
+                /** FetchReply nextMessageBytes */
+                nextMessageBytes?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

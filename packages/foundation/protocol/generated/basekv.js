@@ -13820,6 +13820,7 @@ export const basekv = $root.basekv = (() => {
             FetchRequest.prototype.consistency = 0;
             FetchRequest.prototype.version = null;
             FetchRequest.prototype.withExpired = false;
+            FetchRequest.prototype.messageBytesMax = 0;
 
             let $oneOfFields;
 
@@ -13854,6 +13855,8 @@ export const basekv = $root.basekv = (() => {
                     $root.basekv.v1.SessionVersion.encode(message.version, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.withExpired != null && $Object.hasOwnProperty.call(message, "withExpired") && message.withExpired !== false)
                     writer.uint32(72).bool(message.withExpired);
+                if (message.messageBytesMax != null && $Object.hasOwnProperty.call(message, "messageBytesMax") && message.messageBytesMax !== 0)
+                    writer.uint32(80).uint32(message.messageBytesMax);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13963,6 +13966,15 @@ export const basekv = $root.basekv = (() => {
                                 delete message.withExpired;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.messageBytesMax = value;
+                            else
+                                delete message.messageBytesMax;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13998,12 +14010,19 @@ export const basekv = $root.basekv = (() => {
             FetchReply.prototype.isEnd = false;
             FetchReply.prototype.nowMs = 0;
             FetchReply.prototype.queueEnd = null;
+            FetchReply.prototype.nextMessageBytes = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(FetchReply.prototype, "_queueEnd", {
                 get: $util.oneOfGetter($oneOfFields = ["queueEnd"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(FetchReply.prototype, "_nextMessageBytes", {
+                get: $util.oneOfGetter($oneOfFields = ["nextMessageBytes"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14025,6 +14044,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(32).uint64(message.nowMs);
                 if (message.queueEnd != null && $Object.hasOwnProperty.call(message, "queueEnd"))
                     writer.uint32(40).uint64(message.queueEnd);
+                if (message.nextMessageBytes != null && $Object.hasOwnProperty.call(message, "nextMessageBytes"))
+                    writer.uint32(48).uint32(message.nextMessageBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14098,6 +14119,13 @@ export const basekv = $root.basekv = (() => {
                                 break;
                             message.queueEnd = toNumber(reader.uint64());
                             message._queueEnd = "queueEnd";
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.nextMessageBytes = reader.uint32();
+                            message._nextMessageBytes = "nextMessageBytes";
                             continue;
                         }
                     }

@@ -16,6 +16,7 @@ export interface Fetched {
   readonly isEnd: boolean
   readonly nowMs: number
   readonly queueEnd?: number
+  readonly nextMessageBytes?: number | null
 }
 
 /** Tags of `FetchReply.messages` and `QueuedMessage.sequence`. */

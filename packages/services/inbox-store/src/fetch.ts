@@ -31,11 +31,16 @@ export async function fetch(
   const sentEnd = qos0 ? 0 : session.sentEnd
   const mayExpire = isPastExpiry(expiresMs, nowMs)
   const messages: StoredMessage[] = []
-  const add = (sequence: number, stored: Uint8Array): void => {
-    if (sequence < sentEnd) messages.push({ sequence, stored: asSent(stored, sequence) })
-    else if (!mayExpire || !isPastExpiry(v1.MessageHead.decode(stored).expiresMs, nowMs))
-      messages.push({ sequence, stored })
+  let nextMessageBytes: number | null = null
+  /** @returns false if the page ends before this message */
+  const add = (sequence: number, stored: Uint8Array): boolean => {
+    const isSent = sequence < sentEnd
+    if (!isSent && mayExpire && isPastExpiry(v1.MessageHead.decode(stored).expiresMs, nowMs)) return true
+    if (stored.length > (request.messageBytesMax || Infinity)) nextMessageBytes = stored.length
+    else messages.push({ sequence, stored: isSent ? asSent(stored, sequence) : stored })
+    return nextMessageBytes === null
   }
+  const isEmpty = (): boolean => messages.length === 0 && nextMessageBytes === null
 
   // A scan makes the store flush early and keep old values, which slows down the inserts. But it never blocks, and skips gaps.
   const getsEnd = state.areReadsSlow ? from : Math.min(next, from + pageSize + GAP_MAX)
@@ -43,18 +48,18 @@ export async function fetch(
   for (let count = 0, bytes = 0; sequence < getsEnd && count < pageSize && bytes < limits.scanPageBytes; sequence++) {
     const stored = state.get(contents.message(qos0, sequence))
     if (!stored) continue
-    add(sequence, stored)
+    if (!add(sequence, stored)) break
     count++
     bytes += stored.length
   }
-  if (messages.length === 0 && sequence < next) {
+  if (isEmpty() && sequence < next) {
     const span = contents.messagesFrom(qos0, sequence)
     await using view = state.readView(span)
     await using pages = view.scan('user', { ...span, pagePairs: pageSize })
-    for (let page; messages.length === 0 && (page = await pages.next()).length > 0;)
-      for (const [key, stored] of page) add(numberAtEnd(key), stored)
+    for (let page; isEmpty() && (page = await pages.next()).length > 0;)
+      for (const [key, stored] of page) if (!add(numberAtEnd(key), stored)) break
   }
-  return { ...done, messages, isEnd: messages.length === 0 }
+  return { ...done, messages, nextMessageBytes, isEnd: isEmpty() }
 }
 
 const asSent = (stored: Uint8Array, sequence: number): Uint8Array =>

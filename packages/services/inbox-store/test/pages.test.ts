@@ -70,3 +70,28 @@ test.each([
   )
   expect(sizes).toEqual(expected)
 })
+
+test('a page of a queue ends before a message over the size limit, and reports its size', async () => {
+  const { inboxes } = await startInboxes()
+  const of = { tenant: 'sizes', client: 'c', messageBytesMax: 500 }
+  const messages = [10, 10, 1_000, 10].map((bytes) => ({ qos: 1, packet: Buffer.alloc(bytes) }))
+  await inboxes.insert({ ...of, create: true, messages, targets: [{ client: 'c', messages: [0, 1, 2, 3] }] })
+  const [first, second] = [await inboxes.fetch(of), await inboxes.fetch({ ...of, after: 1 })]
+  expect([first.messages?.length, second.messages?.length, second.isEnd]).toEqual([2, 0, false])
+  expect(second.nextMessageBytes).toBe(first.nextMessageBytes)
+  const third = await inboxes.fetch({ ...of, after: 1, messageBytesMax: second.nextMessageBytes ?? 0 })
+  expect([third.messages?.length, third.nextMessageBytes]).toEqual([2, null])
+})
+
+test('sessions with large messages come in short pages, which bounds the bytes read', async () => {
+  const { inboxes } = await startInboxes()
+  const tenant = 'images'
+  const targets = Array.from({ length: 20 }, (_, at) => ({ client: `${at}`, messages: [0] }))
+  await inboxes.insert({ tenant, create: true, messages: [{ qos: 1, packet: Buffer.alloc(1 << 20) }], targets })
+  const sizes = await pageSizes(
+    (from) => inboxes.listSessions({ tenant, from }),
+    (page) => page.sessions,
+  )
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(4)
+  expect(sizes.reduce((sum, one) => sum + one)).toBe(20)
+})

@@ -57,7 +57,8 @@ export class Engine {
     const dispatcher = new Dispatcher(broker, { tenant, state })
     const screen = new QueueScreen({ broker, sessions, detector })
     const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
-    const jobs = new JobHandover({ broker, tenant, state, groups, isLeaving })
+    const memory = new MemoryBudget(deps.memoryBytes)
+    const jobs = new JobHandover({ broker, tenant, state, groups, memory, isLeaving })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })
     const life = new SessionLife(broker, { state, sessions, detector, jobs })
@@ -76,7 +77,7 @@ export class Engine {
     const connections: Connections = (this.connections = new Connections({
       broker,
       publishGate: new BatchGate(),
-      memory: new MemoryBudget(deps.memoryBytes),
+      memory,
       throttle: new Throttle(),
       retained,
       liveVersions: new RetainedVersions(BROKER_TOPICS),

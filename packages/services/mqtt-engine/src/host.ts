@@ -124,7 +124,7 @@ export interface Link {
   /** Handles and answers SUBSCRIBE or UNSUBSCRIBE. It must store the change and call back on a closed connection too. */
   changeSubscriptions(packet: Packet, done: Done): void
   refreshKeepAlive(): void
-  /** Call it when the client proves that it reads. A socket reports room only after megabytes have left its buffer. */
+  /** Call it when the client proves that it reads, although its socket has reported no room. */
   refreshDrainTimeout(): void
   pause(): void
   /** Reads on. Must not be called while a packet is being parsed. */

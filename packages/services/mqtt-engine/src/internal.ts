@@ -9,6 +9,7 @@ export {
   IN_FLIGHT_DEFAULT,
   MESSAGE_BYTES_MAX,
   PUBLISH_HEADER_BYTES,
+  SHARED_PAYLOAD_BYTES,
   sizeOf,
   tooLarge,
 } from './packets/message-limits.ts'
@@ -21,6 +22,7 @@ export type { ReadProperties } from './packets/properties.ts'
 export * from './packets/reasons.ts'
 export { retainedMessage, RetainedMessages } from './retained/retained-messages.ts'
 export { isPermanent } from './retry.ts'
+export { watchSendQueue } from './send-queue.ts'
 export type { AttachedSession } from './sessions/session-life.ts'
 export {
   type SessionOptions,

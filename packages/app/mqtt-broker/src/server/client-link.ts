@@ -17,7 +17,7 @@ import {
 } from '@base-kv/mqtt-engine/internal'
 import type mqtt from 'mqtt-packet'
 import { ClientSocket } from './client-socket.ts'
-import { MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
+import { type Encoded, MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
 import { PacketReader } from './packet-reader.ts'
 import type { ServerClient, ServerOptions } from './server-types.ts'
 
@@ -73,11 +73,12 @@ export class ClientLink implements Link, ServerClient {
   #hasEarlyPackets = false
   #deferredClose: (() => void) | null = null
 
-  constructor(stream: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
+  /** @param transport the socket that carries the stream */
+  constructor(stream: Duplex, transport: Duplex, options: ServerOptions, deps: ClientLinkDeps) {
     this.stream = stream
     this.#options = options
     this.#deps = deps
-    this.#socket = new ClientSocket(stream, options.drainTimeoutMs, (error) => this.fail(error))
+    this.#socket = new ClientSocket(options, { stream, transport, timedOut: (error) => this.fail(error) })
     this.#reader = new PacketReader({
       packet: (packet) => this.closed || this.#receive(packet),
       malformed: (error, version) => this.#malformed(error, version),
@@ -218,7 +219,7 @@ export class ClientLink implements Link, ServerClient {
     this.stream.on('data', this.#read)
   }
 
-  #write(bytes: Buffer | null, done: (() => void) | undefined): void {
+  #write(bytes: Encoded | null, done: (() => void) | undefined): void {
     if (bytes) this.#socket.write(bytes, done)
     else if (done) queueMicrotask(done)
   }

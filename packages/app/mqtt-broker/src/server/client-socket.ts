@@ -1,9 +1,13 @@
 /** Writes to one client's stream, and closes it. */
 import type { Duplex } from 'node:stream'
-import { Reason, reasonError } from '@base-kv/mqtt-engine/internal'
+import { SlidingList } from '@base-kv/base/internal'
+import { Reason, reasonError, watchSendQueue } from '@base-kv/mqtt-engine/internal'
+import type { Encoded } from './packet-encoder.ts'
 
 /** How long a closed connection is still read. Closing a socket with unread bytes would discard the last packets sent. */
 const LINGER_MS = 1_000
+/** TLS and WebSocket copy what they are given, so a large payload is given to them in pieces. Each one shows progress too. */
+const PIECE_BYTES = 32 * 1024
 
 /**
  * A write fails once the client has closed its socket. Node.js would then destroy the stream, and with it the packets that
@@ -15,40 +19,58 @@ export function ignoreWriteErrors(stream: Duplex): void {
   if (writev) stream._writev = (chunks, done) => writev.call(stream, chunks, () => done())
 }
 
+export interface ClientSocketDeps {
+  readonly stream: Duplex
+  /** The socket that carries the stream. */
+  readonly transport: Duplex
+  timedOut(error: Error): void
+}
+
 export class ClientSocket {
   readonly #stream: Duplex
   readonly #drainTimeoutMs: number
-  readonly #onTimeout: (error: Error) => void
+  readonly #deps: ClientSocketDeps
+  /** What the stream has had no room for. Invariant: it is empty unless the stream needs to drain. */
+  readonly #pieces = new SlidingList<Uint8Array>()
   #whenDrained: (() => void)[] = []
-  /** Runs while the stream is full. */
+  /** Both run while the stream is full. */
   #drainTimer: NodeJS.Timeout | undefined
+  #progressTimer: NodeJS.Timeout | undefined
+  #isClosed = false
 
-  constructor(stream: Duplex, drainTimeoutMs: number, onTimeout: (error: Error) => void) {
+  constructor({ drainTimeoutMs }: { readonly drainTimeoutMs: number }, deps: ClientSocketDeps) {
+    const { stream } = deps
     this.#stream = stream
     this.#drainTimeoutMs = drainTimeoutMs
-    this.#onTimeout = onTimeout
+    this.#deps = deps
     ignoreWriteErrors(stream)
-    stream.on('drain', () => this.#drained())
+    stream.on('drain', () => {
+      this.#writePieces()
+      if (this.isFull) this.refreshDrainTimeout()
+      else this.#drained()
+    })
   }
 
   get isFull(): boolean {
     return this.#stream.writableNeedDrain
   }
 
-  /**
-   * The writes of one tick share a system call.
-   * @param done called when the stream can take more, or is closed
-   */
-  write(bytes: Buffer, done?: () => void): void {
-    const stream = this.#stream
-    if (stream.writableCorked === 0) {
-      stream.cork()
-      process.nextTick(() => stream.uncork())
+  /** @param done called when the stream can take more, or is closed */
+  write(encoded: Encoded, done?: () => void): void {
+    if (!this.#stream.writable) return done && queueMicrotask(done)
+    if (ArrayBuffer.isView(encoded)) this.#pieces.push(encoded)
+    else {
+      const [head, payload] = encoded
+      this.#pieces.push(head)
+      for (let at = 0; at < payload.length; at += PIECE_BYTES) this.#pieces.push(payload.subarray(at, at + PIECE_BYTES))
     }
-    if (!stream.writable || stream.write(bytes)) return done && queueMicrotask(done)
+    this.#writePieces()
+    if (!this.isFull) return done && queueMicrotask(done)
     if (done) this.#whenDrained.push(done)
-    const timeOut = (): void => this.#onTimeout(reasonError(Reason.quotaExceeded, 'drain timeout'))
-    this.#drainTimer ??= setTimeout(timeOut, this.#drainTimeoutMs).unref()
+    if (this.#drainTimer) return
+    const timeOut = (): void => this.#deps.timedOut(reasonError(Reason.quotaExceeded, 'drain timeout'))
+    this.#drainTimer = setTimeout(timeOut, this.#drainTimeoutMs).unref()
+    this.#progressTimer = watchSendQueue(this.#deps.transport, this.#drainTimeoutMs, () => this.refreshDrainTimeout())
   }
 
   refreshDrainTimeout(): void {
@@ -57,16 +79,35 @@ export class ClientSocket {
 
   close(): void {
     const stream = this.#stream
+    this.#isClosed = true
     this.#drained()
-    if (stream.destroyed) return
+    if (stream.destroyed) return this.#pieces.clear()
     const timer = setTimeout(() => stream.destroy(), LINGER_MS).unref()
-    stream.once('close', () => clearTimeout(timer)).resume()
-    stream.end()
+    stream.once('close', () => {
+      clearTimeout(timer)
+      this.#pieces.clear()
+    })
+    stream.resume()
+    this.#writePieces()
+  }
+
+  /** The writes of one tick share a system call. */
+  #writePieces(): void {
+    const stream = this.#stream
+    for (let piece; stream.writable && !this.isFull && (piece = this.#pieces.shift());) {
+      if (stream.writableCorked === 0) {
+        stream.cork()
+        process.nextTick(() => stream.uncork())
+      }
+      stream.write(piece)
+    }
+    if (this.#isClosed && this.#pieces.length === 0) stream.end()
   }
 
   #drained(): void {
     clearTimeout(this.#drainTimer)
-    this.#drainTimer = undefined
+    clearInterval(this.#progressTimer)
+    this.#drainTimer = this.#progressTimer = undefined
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
   }
 }

@@ -2,7 +2,13 @@
  * Encodes packets for one client, within its limits. PUBLISH is encoded here, because mqtt-packet cannot keep the order
  * of user properties.
  */
-import { type LinkPacket, type ReadProperties, Reason, reasonOf } from '@base-kv/mqtt-engine/internal'
+import {
+  type LinkPacket,
+  type ReadProperties,
+  Reason,
+  reasonOf,
+  SHARED_PAYLOAD_BYTES,
+} from '@base-kv/mqtt-engine/internal'
 import mqtt from 'mqtt-packet'
 
 export const MQTT_5 = 5
@@ -19,6 +25,9 @@ const UNPRINTABLE = /[\p{Cc}\p{Noncharacter_Code_Point}]/gu
 
 /** A packet other than PUBLISH. `explanation` becomes its Reason String, if the client takes one. */
 export type Reply = Partial<Exclude<mqtt.Packet, mqtt.IPublishPacket>> & { readonly explanation?: Error | undefined }
+
+/** A packet, or the head of a PUBLISH and its payload, which other clients share. */
+export type Encoded = Uint8Array | readonly [head: Uint8Array, payload: Uint8Array]
 
 export class PacketEncoder {
   readonly version: number
@@ -42,7 +51,7 @@ export class PacketEncoder {
   }
 
   /** @returns null if the packet exceeds the client's Maximum Packet Size [MQTT-3.1.2-25] */
-  encode(packet: LinkPacket): Buffer | null {
+  encode(packet: LinkPacket): Encoded | null {
     const { cmd = '', messageId = 0, refusal } = packet
     if (cmd === 'publish') return this.#publish(packet)
     const header = ACK_HEADERS[cmd]
@@ -74,7 +83,7 @@ export class PacketEncoder {
     )
   }
 
-  #publish(packet: LinkPacket): Buffer {
+  #publish(packet: LinkPacket): Encoded {
     const { qos = 0, dup, retain, messageId = 0, payload = '' } = packet
     let topic = packet.topic ?? ''
     let alias = 0
@@ -85,13 +94,15 @@ export class PacketEncoder {
     }
     const properties = propertyBytes(packet) + (alias > 0 ? 3 : 0)
     const length = this.#lengthOf(packet, topic, properties)
-    const bytes = Buffer.allocUnsafe(1 + varintBytes(length) + length)
+    const isShared = typeof payload !== 'string' && payload.length >= SHARED_PAYLOAD_BYTES
+    const bytes = Buffer.allocUnsafe(1 + varintBytes(length) + length - (isShared ? payload.length : 0))
     bytes[0] = 0x30 | (dup ? 8 : 0) | (qos << 1) | (retain ? 1 : 0)
     let at = bytes.writeUInt16BE(Buffer.byteLength(topic), writeVarint(bytes, length, 1))
     at += bytes.write(topic, at)
     if (qos > 0) at = bytes.writeUInt16BE(messageId, at)
     if (this.version === MQTT_5) at = writeProperties(bytes, packet, writeVarint(bytes, properties, at))
     if (alias > 0) at = bytes.writeUInt16BE(alias, bytes.writeUInt8(TOPIC_ALIAS, at))
+    if (isShared) return [bytes, payload]
     if (typeof payload === 'string') bytes.write(payload, at)
     else bytes.set(payload, at)
     return bytes

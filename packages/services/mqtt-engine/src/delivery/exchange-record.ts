@@ -8,12 +8,14 @@
 import { KvError } from '@base-kv/base/internal'
 import type { Inboxes } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { CoalescingWriter } from '../coalescing-writer.ts'
+import { Coalescer } from '../coalescer.ts'
 import type { Link } from '../host.ts'
+import type { MemoryBudget } from './memory-budget.ts'
 import { bufferedBytes } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import type { LinkPacket } from '../packets/packet.ts'
+import { withSharedPayload } from '../packets/shared-payloads.ts'
 import { isPermanent, retryWhileOpen } from '../retry.ts'
 
 const RECORD_ID = 65_536
@@ -23,6 +25,7 @@ const RECORD_BYTES = 1024 * 1024
 export interface ExchangeRecordDeps {
   readonly inboxes: Inboxes
   readonly link: Link
+  readonly memory: MemoryBudget
 }
 
 export interface Recorded {
@@ -39,7 +42,10 @@ type Entry = LinkPacket & { readonly unmarkedEnd?: number }
 export async function readRecord(owned: OwnedSession, inboxes: Inboxes): Promise<Recorded> {
   const { packet } = checkOwned(owned, await inboxes.getIncoming({ ...owned, messageId: RECORD_ID }))
   const entries = packet?.length ? fromBytes<Entry[]>(packet) : []
-  return { exchanges: entries.filter(({ cmd }) => cmd), unmarkedEnd: entries.at(-1)?.unmarkedEnd ?? 0 }
+  return {
+    exchanges: entries.filter(({ cmd }) => cmd).map(withSharedPayload),
+    unmarkedEnd: entries.at(-1)?.unmarkedEnd ?? 0,
+  }
 }
 
 export class ExchangeRecord {
@@ -49,7 +55,7 @@ export class ExchangeRecord {
   #bytes = 0
   #unmarkedEnd: number
   #hasChanged = false
-  readonly #writer = new CoalescingWriter()
+  readonly #writer = new Coalescer()
   #saved: Promise<void> = Promise.resolve()
 
   constructor(owned: OwnedSession, { exchanges, unmarkedEnd }: Recorded, deps: ExchangeRecordDeps) {
@@ -113,10 +119,11 @@ export class ExchangeRecord {
 
   /** Resolves when the changes so far are stored, or the connection has failed. */
   save(): Promise<void> {
-    const { link } = this.#deps
+    const { link, memory } = this.#deps
     if (this.#hasChanged) {
-      const write = (): Promise<void> => retryWhileOpen(link.client, () => this.#write())
-      this.#saved = this.#writer.write('', write).catch((thrown: unknown) => link.fail(thrown))
+      const write = (): Promise<void> =>
+        retryWhileOpen(link.client, () => memory.whileReserved(this.#bytes, () => this.#write()))
+      this.#saved = this.#writer.run('', write).catch((thrown: unknown) => link.fail(thrown))
     }
     this.#hasChanged = false
     return this.#saved

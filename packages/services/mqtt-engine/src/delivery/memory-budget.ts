@@ -1,10 +1,12 @@
 /**
  * Bounds the messages that wait in a broker's memory. If all clients together exceed the bound, the one that holds the most gives
- * memory back, so that slow clients cost a prompt one nothing.
+ * memory back, so that slow clients cost a prompt one nothing. A message that is being written can be given back only by closing
+ * the connection, so large messages stay in their queues while too many others are being sent.
  */
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { bufferedBytes } from '../packets/message-limits.ts'
+import { SlidingList } from '@base-kv/base/internal'
+import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 
 const MIB = 1024 * 1024
@@ -19,16 +21,28 @@ const MEMORY_SHARE = 1 / 4
 const HEAP_SHARE = 1 / 2
 /** The part of the budget that is divided among the clients for reading ahead in their queues. */
 const READ_AHEAD_SHARE = 1 / 4
+/** The part of the budget for the large queued messages that clients have room for, until they are written. */
+const SENDING_SHARE = 1 / 2
+/** Bounds the large reads and writes in flight, which are copied several times and delay the other calls to their node. */
+const RESERVED_SHARE = 1 / 8
+const RESERVED_BYTES_MAX = 16 * MIB
 /** Clients give back this much more than necessary, so that the next message does not search them all again. */
 const SHED_SHARE = 1 / 16
 /** The subscribers of a message share its payload, so each further one costs only an object. */
 const COPY_BYTES = 160
 
 export interface MemoryHolder {
-  /** As if it shared no payload. */
+  /** As if it shared no payload that it has yet to write. */
   readonly heldBytes: number
   /** Lowers `heldBytes`, if necessary by closing the connection. */
   shed(): void
+}
+
+interface HeldPayload {
+  copies: number
+  readonly bytes: number
+  /** It counts in `#sendingBytes` until no client holds it. */
+  isSending: boolean
 }
 
 export class MemoryBudget {
@@ -37,8 +51,11 @@ export class MemoryBudget {
   /** The accounts that are not empty. */
   accounts = 0
   readonly #bytesMax: number
-  readonly #payloads = new WeakMap<object, { copies: number; readonly bytes: number }>()
+  readonly #payloads = new WeakMap<object, HeldPayload>()
   #bytes = 0
+  #sendingBytes = 0
+  #reservedBytes = 0
+  readonly #reservations = new SlidingList<{ readonly bytes: number; start(): void }>()
 
   /** @param limitBytes the memory limit of the process */
   constructor(limitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity)) {
@@ -64,15 +81,70 @@ export class MemoryBudget {
     }
   }
 
+  /** Whether a live message may be sent to a client now, instead of being read from its queue later. */
+  admits(packet: Packet, bytes: number): boolean {
+    return bytes <= LARGE_MESSAGE_BYTES || this.#payloads.has(keyOf(packet)) || this.#hasRoomToSend(bytes)
+  }
+
+  /** Call it for a queued message that is held, once its client's window has room for it. */
+  noteSending(packet: Packet): void {
+    const held = this.#payloads.get(keyOf(packet))
+    if (!held || held.isSending || held.bytes <= LARGE_MESSAGE_BYTES) return
+    held.isSending = true
+    this.#sendingBytes += held.bytes
+  }
+
+  /** Runs a call that reads or writes this many bytes. Large ones wait for memory, in the order of their arrival. */
+  async whileReserved<Result>(bytes: number, call: () => Promise<Result>): Promise<Result> {
+    if (bytes <= LARGE_MESSAGE_BYTES) return call()
+    await new Promise<void>((start) => {
+      this.#reservations.push({ bytes, start })
+      this.#grant()
+    })
+    try {
+      return await call()
+    } finally {
+      this.#reservedBytes -= bytes
+      this.#grant()
+    }
+  }
+
+  /** The size of a payload, divided among the clients that hold it. */
+  shareOf(payload: object): number {
+    const held = this.#payloads.get(payload)
+    return held ? held.bytes / held.copies : 0
+  }
+
   /** @param bytes the size of the message, which counts if no copy of it is held yet */
   count(payload: object, copies: number, bytes = 0): void {
-    const known = this.#payloads.get(payload) ?? { copies: 0, bytes: bytes - COPY_BYTES }
-    if (known.copies === 0) {
-      this.#payloads.set(payload, known)
-      this.#bytes += known.bytes
+    let held = this.#payloads.get(payload)
+    if (!held) {
+      this.#payloads.set(payload, (held = { copies: 0, bytes: bytes - COPY_BYTES, isSending: false }))
+      this.#bytes += held.bytes
     }
-    known.copies += copies
-    this.#bytes += copies * COPY_BYTES - (known.copies === 0 ? known.bytes : 0)
+    held.copies += copies
+    this.#bytes += copies * COPY_BYTES
+    if (held.copies > 0) return
+    this.#payloads.delete(payload)
+    this.#bytes -= held.bytes
+    if (!held.isSending) return
+    this.#sendingBytes -= held.bytes
+    // The message may only be passing from the read-ahead to the send buffer.
+    queueMicrotask(() => this.#grant())
+  }
+
+  #hasRoomToSend(bytes: number): boolean {
+    const takenBytes = this.#sendingBytes + this.#reservedBytes
+    return takenBytes === 0 || takenBytes + bytes <= SENDING_SHARE * this.#bytesMax
+  }
+
+  #grant(): void {
+    const reservedMax = Math.min(RESERVED_BYTES_MAX, RESERVED_SHARE * this.#bytesMax)
+    for (let next; this.#reservedBytes < reservedMax && (next = this.#reservations.at(0)); this.#reservations.shift()) {
+      if (!this.#hasRoomToSend(next.bytes)) return
+      this.#reservedBytes += next.bytes
+      next.start()
+    }
   }
 }
 
@@ -87,6 +159,13 @@ export class MemoryAccount {
 
   constructor(budget: MemoryBudget) {
     this.#budget = budget
+  }
+
+  /** With each payload divided among the clients that hold it. It takes time in proportion to the number of messages. */
+  get sharedBytes(): number {
+    let bytes = 0
+    for (const key of this.#copies.keys()) bytes += this.#budget.shareOf(key)
+    return bytes
   }
 
   add(packet: Packet): void {

@@ -65,6 +65,8 @@ export class Outbound implements MemoryHolder {
   readonly #incarnation: number | undefined
   /** The messages of the send buffer, and the deferred ones. */
   readonly #unsent: MemoryAccount
+  /** The message that the socket has not taken completely. */
+  readonly #writing: MemoryAccount
   readonly #record: ExchangeRecord | null
   readonly #versions: RetainedVersions
   /** When a retained message first overtook the messages that are waiting in the queue. */
@@ -79,6 +81,7 @@ export class Outbound implements MemoryHolder {
     this.#deps = deps
     this.#link = link
     this.#unsent = new MemoryAccount(memory)
+    this.#writing = new MemoryAccount(memory)
     if (!link.client.closed) memory.holders.add(this)
     this.#incarnation = stored?.attached.incarnation
     this.subscriptions = new SubscriptionIndex(link)
@@ -91,6 +94,7 @@ export class Outbound implements MemoryHolder {
       link,
       record,
       memory: this.#unsent,
+      writing: this.#writing,
       isTaken,
       expired,
       allWritten: () => this.sender?.schedule(),
@@ -105,7 +109,10 @@ export class Outbound implements MemoryHolder {
         ...stored,
         grantedQos,
         prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
-        send: (packet) => buffer.add(packet),
+        send: (packet) => {
+          buffer.add(packet)
+          memory.noteSending(packet)
+        },
         free: (ids) => buffer.free(ids),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),
@@ -170,7 +177,7 @@ export class Outbound implements MemoryHolder {
   }
 
   get heldBytes(): number {
-    return this.#unsent.bytes + (this.sender?.ahead.held.bytes ?? 0)
+    return this.#unsent.bytes + this.#writing.sharedBytes + (this.sender?.ahead.held.bytes ?? 0)
   }
 
   /** Begins with what the client loses least by. */
@@ -320,7 +327,7 @@ export class Outbound implements MemoryHolder {
   }
 
   #disconnectSlow(): void {
-    const message = `the client is too slow: ${this.#unsent.bytes} bytes of messages are waiting for it`
+    const message = `the client is too slow: ${this.#unsent.bytes + this.#writing.bytes} bytes of messages are waiting for it`
     this.#link.fail(reasonError(Reason.quotaExceeded, message))
     this.#releaseMemory()
   }
@@ -328,6 +335,7 @@ export class Outbound implements MemoryHolder {
   #releaseMemory(): void {
     this.#deps.memory.holders.delete(this)
     this.#unsent.clear()
+    this.#writing.clear()
     this.sender?.ahead.clear()
   }
 

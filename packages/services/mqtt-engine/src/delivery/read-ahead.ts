@@ -36,6 +36,8 @@ export class ReadAhead {
   readonly #early = new Map<number, Fetched>()
   #readEnd: number
   #mayHaveGrown = false
+  /** A read of a large message waits for its reservation. */
+  #awaitsMemory = false
   /** The average size of the messages of the last page. */
   #messageBytes = PACKET_BYTES
   #lastRead: { readonly atMs: number; readonly next: number } | null = null
@@ -78,7 +80,8 @@ export class ReadAhead {
     this.end = Math.max(this.end, one.sequence + 1)
     const distance = one.sequence - this.next
     if (one.sequence < this.#readEnd || this.#early.has(one.sequence) || !this.#fits(one, distance, room)) return
-    this.held.add(one.stored)
+    if (!this.#deps.memory.admits(one.stored, one.bytes)) return
+    this.#hold(one, distance < room)
     this.#early.set(one.sequence, one)
     this.#skipTo(this.#readEnd)
   }
@@ -101,11 +104,18 @@ export class ReadAhead {
    * @param room as for `offer`
    */
   fill(room: number): void {
-    if (this.reading || !(this.#mayHaveGrown || this.#readEnd < this.end)) return
+    if (this.reading || this.#awaitsMemory || !(this.#mayHaveGrown || this.#readEnd < this.end)) return
+    const { link, queue, memory } = this.#deps
     const capacity = Math.floor(Math.min(MESSAGES_MAX, this.#bytesMax / this.#messageBytes, this.#paceMessages))
     const { length } = this.#ready
     const limit = length === 0 ? Math.max(room, capacity) : 2 * length <= capacity ? capacity - length : 0
-    if (limit > 0) this.reading = this.#read(limit, room).catch((thrown: unknown) => this.#deps.link.fail(thrown))
+    if (limit === 0 || (queue.largeBytes > 0 && !this.#fits({ bytes: queue.largeBytes }, length, room))) return
+    this.#awaitsMemory = true
+    void memory.whileReserved(queue.largeBytes, async () => {
+      this.#awaitsMemory = false
+      if (!link.client.closed)
+        await (this.reading = this.#read(limit, room).catch((thrown: unknown) => link.fail(thrown)))
+    })
   }
 
   get #paceMessages(): number {
@@ -119,8 +129,13 @@ export class ReadAhead {
   }
 
   /** @param distance the number of messages that will be sent before it */
-  #fits({ bytes }: Fetched, distance: number, room: number): boolean {
+  #fits({ bytes }: Pick<Fetched, 'bytes'>, distance: number, room: number): boolean {
     return distance < room || (distance < MESSAGES_MAX && this.held.bytes + bytes <= this.#bytesMax)
+  }
+
+  #hold({ stored }: Fetched, isDue: boolean): void {
+    this.held.add(stored)
+    if (isDue) this.#deps.memory.noteSending(stored)
   }
 
   async #read(limit: number, room: number): Promise<void> {
@@ -128,7 +143,7 @@ export class ReadAhead {
     const [from, endBefore] = [this.#readEnd, this.end]
     this.#mayHaveGrown = false
     this.#lastRead = { atMs: performance.now(), next: this.next }
-    const { messages, end } = await retryWhileOpen(link.client, () => queue.read(from, limit))
+    const { messages, end, isCut } = await retryWhileOpen(link.client, () => queue.read(from, limit))
     this.reading = null
     if (link.client.closed) return
     // After a recovery from quorum loss, sequence numbers can be used again. The next connection starts from the stored ones.
@@ -138,7 +153,7 @@ export class ReadAhead {
     this.#mayHaveGrown ||= end === null && messages.length > 0
     if (messages.length > 0) this.#messageBytes = messages.reduce((sum, one) => sum + one.bytes, 0) / messages.length
     // After `clear`, the page may no longer follow what is here.
-    if (this.#readEnd >= from) this.#addPage(messages, room, end ?? endBefore)
+    if (this.#readEnd >= from && (messages.length > 0 || !isCut)) this.#addPage(messages, room, end ?? endBefore)
     this.#deps.pageRead()
   }
 
@@ -148,8 +163,8 @@ export class ReadAhead {
       if (one.sequence < this.#readEnd) continue
       // A page that adds nothing would be read again at once.
       if (one !== messages[0] && !this.#fits(one, this.#ready.length, room)) return
+      this.#hold(one, this.#ready.length < room)
       this.#ready.push(one)
-      this.held.add(one.stored)
       this.#skipTo(one.sequence + 1)
     }
   }

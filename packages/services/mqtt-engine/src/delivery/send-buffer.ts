@@ -22,6 +22,8 @@ export interface SendBufferDeps {
   readonly record: ExchangeRecord | null
   /** Gets the messages that are not yet written, and the unacknowledged jobs. The callers bound it. */
   readonly memory: MemoryAccount
+  /** Gets the message that has filled the socket, until the socket has room again. */
+  readonly writing: MemoryAccount
   /** Whether a message from the session's queue has this identifier. */
   isTaken(messageId: number): boolean
   /** The highest QoS of the subscriptions that match the message now, if any does. */
@@ -183,6 +185,7 @@ export class SendBuffer {
 
   #drained(): void {
     this.#isSocketFull = false
+    this.#deps.writing.clear()
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
     this.#flush()
   }
@@ -255,6 +258,7 @@ export class SendBuffer {
     let fillsSocket = false
     link.write(packet, () => fillsSocket && this.#drained())
     this.#isSocketFull = fillsSocket = link.isFull
+    if (fillsSocket && !link.client.closed) this.#deps.writing.add(packet)
     return true
   }
 

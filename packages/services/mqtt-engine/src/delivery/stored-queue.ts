@@ -1,10 +1,11 @@
 /** The calls with which a broker reads a session's queue and stores its progress. */
 import { type Inboxes, isUnsupported, usualIdOf } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { bufferedBytes } from '../packets/message-limits.ts'
+import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import type { LivePacket } from '../packets/packet.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
+import { withSharedPayload } from '../packets/shared-payloads.ts'
 import type { Throttle } from '../throttle.ts'
 
 export interface QueueEntry {
@@ -32,7 +33,8 @@ export const fetchedOf = (sequence: number, stored: LivePacket, messageId?: numb
 })
 
 /** Copies the bytes, because the payload would otherwise keep the whole reply in memory. */
-const storedOf = (packet: Uint8Array | null | undefined): LivePacket => fromBytes(new Uint8Array(packet ?? []))
+const storedOf = (packet: Uint8Array | null | undefined): LivePacket =>
+  withSharedPayload(fromBytes<LivePacket>(new Uint8Array(packet ?? [])))
 
 export interface Round {
   readonly remove: readonly QueueEntry[]
@@ -42,11 +44,23 @@ export interface Round {
   readonly mark?: { readonly known: readonly Fetched[]; readonly limit: number } | undefined
 }
 
+const afterOf = (from: number): number | null => (from > 0 ? from - 1 : null)
+
 const PUBREL = toBytes({ cmd: 'pubrel' })
 /** How long to stay at level 1 before trying level 2 again. Both store the same records. */
 const LEVEL_1_MS = 10_000
 
+export interface Page {
+  readonly messages: Fetched[]
+  /** The sequence number of the next new message. Null if the node does not report it. */
+  readonly end: number | null
+  /** The page has ended before a large message, and can be empty although the queue is not. */
+  readonly isCut: boolean
+}
+
 export class StoredQueue {
+  /** The memory to reserve for the next page, which may hold a message of this size. It is 0 unless one is large. */
+  largeBytes = 0
   readonly #owned: OwnedSession
   readonly #inboxes: Inboxes
   readonly #throttle: Throttle
@@ -58,16 +72,28 @@ export class StoredQueue {
     this.#throttle = throttle
   }
 
-  /**
-   * Reads a page, and the end of the queue if the node reports it.
-   * @throws SessionLost
-   */
-  async read(from: number, limit: number): Promise<{ readonly messages: Fetched[]; readonly end: number | null }> {
-    const { messages, queueEnd } = await this.#throttle.run(() => this.#fetch(from, limit))
+  /** @throws SessionLost */
+  async read(from: number, limit: number): Promise<Page> {
+    const { messages, queueEnd, nextMessageBytes } = this.#check(await this.fetch({ limit, after: afterOf(from) }))
     return {
       messages: (messages ?? []).map((one) => fetchedOf(one.sequence ?? 0, storedOf(one.packet), one.messageId)),
       end: queueEnd ?? null,
+      isCut: Boolean(nextMessageBytes),
     }
+  }
+
+  /** Reads a page that has no larger message than `largeBytes` allows. */
+  async fetch(
+    page: Pick<v1.FetchRequest.$Properties, 'after' | 'limit' | 'withExpired'>,
+  ): Promise<v1.FetchReply.$Properties> {
+    const request = { ...this.#owned, ...page, messageBytesMax: this.largeBytes || LARGE_MESSAGE_BYTES }
+    const reply = await this.#throttle.run(() => this.#inboxes.fetch(request))
+    const last = reply.messages?.at(-1)
+    // One large message is often followed by another, which then needs no read to learn its size.
+    const mayRepeat =
+      (last?.packet?.length ?? 0) > LARGE_MESSAGE_BYTES && (last?.sequence ?? 0) + 1 < (reply.queueEnd ?? 0)
+    this.largeBytes = reply.nextMessageBytes || (mayRepeat ? this.largeBytes : 0)
+    return reply
   }
 
   /**
@@ -93,10 +119,6 @@ export class StoredQueue {
    */
   async replace({ origin, messageId, stored }: Fetched): Promise<void> {
     this.#check(await this.#inboxes.update({ ...this.#owned, ...origin, messageId, packet: toBytes(stored) }))
-  }
-
-  async #fetch(from: number, limit: number): Promise<v1.FetchReply.$Properties> {
-    return this.#check(await this.#inboxes.fetch({ ...this.#owned, limit, after: from > 0 ? from - 1 : null }))
   }
 
   async #deliver(round: Round, span: Span): Promise<v1.DeliverReply.$Properties> {
@@ -129,7 +151,8 @@ export class StoredQueue {
       const request = { ...owned, broker, brokerCounter, messageId: usualIdOf(sequence ?? 0), ownId: true }
       return { sequence, packet, messageId: this.#check(await inboxes.update(request)).message?.messageId ?? 0 }
     }
-    const deliveries = await Promise.all(((await this.#fetch(span.from, span.limit)).messages ?? []).map(identify))
+    const page = this.#check(await inboxes.fetch({ ...owned, limit: span.limit, after: afterOf(span.from) }))
+    const deliveries = await Promise.all((page.messages ?? []).map(identify))
     return { deliveries, next: (deliveries.at(-1)?.sequence ?? span.knownEnd - 1) + 1 }
   }
 

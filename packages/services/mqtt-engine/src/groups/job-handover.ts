@@ -21,6 +21,7 @@ import { hasSameOwner, type OwnedSession, SessionLost } from '../sessions/owned-
 import { fromBytes } from '../packets/packet-bytes.ts'
 import type { Client, LivePacket } from '../packets/packet.ts'
 import { isPermanent, retryUnlessRejected } from '../retry.ts'
+import type { MemoryBudget } from '../delivery/memory-budget.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
 import { type Fetched, fetchedOf, StoredQueue } from '../delivery/stored-queue.ts'
 import { Throttle } from '../throttle.ts'
@@ -38,6 +39,7 @@ export interface JobHandoverDeps {
   readonly tenant: string
   readonly state: BrokerState
   readonly groups: GroupPublisher
+  readonly memory: MemoryBudget
   /** Whether the client's connection to this broker has closed. */
   isLeaving(client: string): boolean
 }
@@ -142,7 +144,9 @@ export class JobHandover {
     const { inboxes } = this.#deps.state
     const queue = new StoredQueue(owned, { inboxes, throttle: this.#throttle })
     for (;;) {
-      const page = await inboxes.fetch({ ...owned, after, limit: PAGE_JOBS, withExpired: true })
+      const page = await this.#deps.memory.whileReserved(queue.largeBytes, () =>
+        queue.fetch({ after, limit: PAGE_JOBS, withExpired: true }),
+      )
       const jobs = removableOf((page.messages ?? []).filter((one) => isJob(one) && picks(one)))
       const gone = new Set<LivePacket>()
       const passed = (job: LivePacket, isAssigned: boolean): unknown => (isAssigned || !mustFit) && gone.add(job)
@@ -158,7 +162,7 @@ export class JobHandover {
         if (remove.length > 0) await queue.advance({ remove, release: [] }).catch(throwUnlessLost)
       }
       if (page.isEnd) return page.result !== CONFLICT
-      after = page.messages?.at(-1)?.sequence ?? 0
+      after = page.messages?.at(-1)?.sequence ?? after
     }
   }
 

@@ -12,6 +12,10 @@ export const PUBLISH_HEADER_BYTES = 4
 export const IN_FLIGHT_DEFAULT = 20
 /** Counted for each buffered message besides its size. */
 export const PACKET_BYTES = 256
+/** From this size on, sharing a payload among clients costs less than copying it for each. */
+export const SHARED_PAYLOAD_BYTES = 4 * 1024
+/** A larger message is read from a queue only with memory that is reserved for it. */
+export const LARGE_MESSAGE_BYTES = 64 * 1024
 /** Size limit of one batch. A larger message forms a batch of its own. */
 const BATCH_BYTES = 512 * 1024
 const BATCH_MESSAGES = 256

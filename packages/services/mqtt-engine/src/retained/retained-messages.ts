@@ -3,7 +3,7 @@ import { allPages, type BrokerState } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Packet } from '../packets/packet.ts'
 import { FilterList } from './filter-list.ts'
-import { CoalescingWriter } from '../coalescing-writer.ts'
+import { Coalescer } from '../coalescer.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
 import { retryUnlessRejected } from '../retry.ts'
 
@@ -19,7 +19,8 @@ export const retainedMessage = (packet: Packet): v1.RetainedMessage.$Properties 
 export class RetainedMessages {
   readonly #tenant: string
   readonly #state: BrokerState
-  readonly #writes = new CoalescingWriter()
+  readonly #writes = new Coalescer()
+  readonly #reads = new Coalescer<v1.MatchRetainedReply.$Properties>()
 
   constructor(tenant: string, state: BrokerState) {
     this.#tenant = tenant
@@ -29,13 +30,15 @@ export class RetainedMessages {
   /** Of concurrent calls for one topic, the last wins. */
   async store(packet: Packet): Promise<void> {
     const message = retainedMessage(packet)
-    await this.#writes.write(packet.topic ?? '', async () => {
+    await this.#writes.run(packet.topic ?? '', async () => {
       await this.#state.retained.retain({ tenant: this.#tenant, messages: [message] })
     })
   }
 
+  /** Clients that subscribe to one filter together share the reply, so do not change it. */
   page(filter: string, from: Uint8Array | null): Promise<v1.MatchRetainedReply.$Properties> {
-    return this.#state.retained.match({ tenant: this.#tenant, filter, from })
+    const key = `${Buffer.from(from ?? []).toString('hex')} ${filter}`
+    return this.#reads.run(key, () => this.#state.retained.match({ tenant: this.#tenant, filter, from }))
   }
 
   /**

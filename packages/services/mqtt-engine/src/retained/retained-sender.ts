@@ -9,6 +9,7 @@ import { MQTT_5 } from '../packets/packet-checks.ts'
 import { FilterList } from './filter-list.ts'
 import { fromBytes, keptPacket } from '../packets/packet-bytes.ts'
 import type { LinkPacket, LivePacket } from '../packets/packet.ts'
+import { withSharedPayload } from '../packets/shared-payloads.ts'
 import type { RetainedMessages } from './retained-messages.ts'
 import { retryUnlessRejected } from '../retry.ts'
 
@@ -169,7 +170,13 @@ export class RetainedSender {
         // The page may be older than a message that was sent while it was read. Version 0 is unknown.
         const other = sent.get(topic ?? '')
         if (other === 0 || (other !== undefined && other >= (version ?? 0))) continue
-        const { qos = 0, payload = '', properties, messageExpiry, clientId } = fromBytes<LivePacket>(packet)
+        const {
+          qos = 0,
+          payload = '',
+          properties,
+          messageExpiry,
+          clientId,
+        } = withSharedPayload(fromBytes<LivePacket>(packet))
         if (excludesOwn && clientId === link.client.id) continue
         const limited = request ? qos : Math.min(qos, 1)
         const copy: LinkPacket = keptPacket({ topic: topic ?? '', payload, qos: limited, retain: true })

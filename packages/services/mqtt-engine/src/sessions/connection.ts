@@ -87,13 +87,13 @@ export class Connection {
   attach(session: AttachedSession): void {
     this.#session = session
     const { owned, isClean, recorded, queue } = session
-    const { inboxes, throttle } = this.#deps
+    const { inboxes, throttle, memory } = this.#deps
     const stored = isClean
       ? null
       : {
           queue: new StoredQueue(owned, { inboxes, throttle }),
           attached: queue,
-          record: new ExchangeRecord(owned, recorded, { inboxes, link: this.link }),
+          record: new ExchangeRecord(owned, recorded, { inboxes, memory, link: this.link }),
         }
     this.#outbound = new Outbound(this.link, stored, this.#deps)
   }

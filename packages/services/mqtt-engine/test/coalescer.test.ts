@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { CoalescingWriter } from '../src/coalescing-writer.ts'
+import { Coalescer } from '../src/coalescer.ts'
 
 test('each key has one write in flight, followed by the newest waiting one', async () => {
-  const writes = new CoalescingWriter()
+  const writes = new Coalescer()
   const started: string[] = []
   const ends = new Map<string, (error?: Error) => void>()
   const write = (key: string, value: string) =>
-    writes.write(key, () => {
+    writes.run(key, () => {
       started.push(value)
       return new Promise((resolve, reject) => ends.set(value, (error) => (error ? reject(error) : resolve())))
     })

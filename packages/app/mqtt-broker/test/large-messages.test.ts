@@ -1,0 +1,174 @@
+/** Large messages for many clients on slow links: they share their payload, stay within the memory budget, and all arrive. */
+import { expect } from '@jest/globals'
+import { inboxCalls } from '@base-kv/broker-state/internal'
+import { sleep, test } from '@base-kv/sim/stores'
+import { until } from '@base-kv/test-kit/internal'
+import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
+import { publish, subscribe } from './servers.ts'
+
+const KIB = 1024
+const IMAGE_BYTES = 256 * KIB
+/** A quarter of it, 16 images, is for messages. */
+const memoryBytes = 64 * IMAGE_BYTES
+const ids = Array.from({ length: 60 }, (_, at) => `device${at}`)
+const imageOf = (name: string) => Buffer.alloc(IMAGE_BYTES, name)
+
+/** The links of clients, each of which takes `bytesPerSecond`. */
+class SlowLinks {
+  /** The most buffers of a whole image that sockets were writing from at once. */
+  imagesMax = 0
+  readonly #writing = new Map<TestClient, ArrayBufferLike>()
+  readonly #bytesPerSecond: number
+
+  constructor(bytesPerSecond: number) {
+    this.#bytesPerSecond = bytesPerSecond
+  }
+
+  add(client: TestClient): TestClient {
+    const { far } = client
+    const write = far._write.bind(far)
+    far._write = (chunk: Buffer, encoding, done) => {
+      if (chunk.buffer.byteLength >= IMAGE_BYTES) this.#writing.set(client, chunk.buffer)
+      this.imagesMax = Math.max(this.imagesMax, new Set(this.#writing.values()).size)
+      const pass = () => {
+        this.#writing.delete(client)
+        write(chunk, encoding, done)
+      }
+      setTimeout(pass, (1_000 * chunk.length) / this.#bytesPerSecond)
+    }
+    return client
+  }
+
+  connect(broker: FailingBroker, clientId: string, clean = false): TestClient {
+    const client = this.add(broker.open())
+    client.send({ cmd: 'connect', clientId, clean })
+    return client
+  }
+}
+
+async function start() {
+  const one = await (await startCluster()).broker({ memoryBytes })
+  const source = await one.connect('source', { clean: true })
+  async function send(topic: string, payload: Buffer | string, more = {}): Promise<void> {
+    source.send(publish(payload, 1, { topic, ...more }))
+    await source.expect('puback', source.all('puback').length + 1)
+  }
+  const join = (qos = 1) => Promise.all(ids.map(async (id) => (await one.connect(id)).subscribe(`${id}/#`, qos)))
+  async function joinFor(filter: string, clean = false): Promise<TestClient[]> {
+    return Promise.all(ids.map(async (id) => (await one.connect(id, { clean })).subscribe(filter, 1)))
+  }
+  return { one, send, join, joinFor, links: new SlowLinks(128 * KIB) }
+}
+
+const leave = (devices: TestClient[]) => Promise.all(devices.map((one) => one.disconnect())).then(() => sleep(100))
+
+async function expectImages(devices: TestClient[], nameOf: (at: number) => string): Promise<void> {
+  const isDone = (one: TestClient) => one.socket.destroyed || one.all('publish').length > 0
+  await until('all have their image', () => devices.every(isDone), 120_000)
+  const intact = devices.filter((one, at) =>
+    imageOf(nameOf(at)).equals((one.all('publish')[0]?.payload as Buffer) ?? Buffer.alloc(0)),
+  )
+  expect(intact).toHaveLength(devices.length)
+}
+
+test.each([true, false])('connected devices (clean: %s) share the payload of a broadcast', async (clean) => {
+  const { one, send, joinFor, links } = await start()
+  const devices = (await joinFor('firmware', clean)).map((device) => links.add(device))
+  await send('firmware', imageOf('all'))
+  await expectImages(devices, () => 'all')
+  expect([links.imagesMax, one.errors]).toEqual([1, []])
+})
+
+test('devices that return together share the payload of their queued copies', async () => {
+  const { one, send, joinFor, links } = await start()
+  await leave(await joinFor('firmware'))
+  await send('firmware', imageOf('all'))
+  await expectImages(
+    ids.map((id) => links.connect(one, id)),
+    () => 'all',
+  )
+  expect([links.imagesMax, one.errors]).toEqual([1, []])
+})
+
+test.each([true, false])('devices (clean: %s) that subscribe together share a retained payload', async (clean) => {
+  const { one, send, links } = await start()
+  await send('firmware', imageOf('all'), { retain: true })
+  const devices = ids.map((id) => links.connect(one, id, clean))
+  for (const device of devices) device.send(subscribe('firmware', 1))
+  await expectImages(devices, () => 'all')
+  expect([links.imagesMax, one.errors]).toEqual([1, []])
+})
+
+test.each([
+  ['connected', 1],
+  ['connected', 2],
+  ['returning', 1],
+  ['returning', 2],
+])('%s devices get different images at QoS %i in turn, and a small message does not wait', async (state, qos) => {
+  const { one, send, join, links } = await start()
+  await (await (await one.connect('archive')).subscribe('meter', 1)).disconnect()
+  await send('meter', 'reading')
+  let devices = await join(qos)
+  if (state === 'returning') await leave(devices)
+  else for (const device of devices) links.add(device)
+  const source = await one.connect('images', { clean: true })
+  source.send(...ids.map((id) => publish(imageOf(id), qos, { topic: `${id}/firmware` })))
+  await source.expect(qos === 1 ? 'puback' : 'pubcomp', ids.length)
+  if (state === 'returning') devices = ids.map((id) => links.connect(one, id))
+  await sleep(500)
+  const archive = await one.connect('archive')
+  await sleep(100)
+  expect(archive.payloads).toEqual(['reading'])
+  await expectImages(devices, (at) => ids[at]!)
+  expect(one.errors).toEqual([])
+  expect(links.imagesMax).toBeLessThanOrEqual(16)
+})
+
+test('clean sessions whose sockets hold different images are disconnected at the bound', async () => {
+  const { one, send, links } = await start()
+  const devices = []
+  for (const id of ids) devices.push(links.add(await (await one.connect(id, { clean: true })).subscribe(id, 1)))
+  for (const id of ids) await send(id, imageOf(id))
+  expect(one.server.clients - 1).toBeGreaterThan(8)
+  expect(one.server.clients - 1).toBeLessThanOrEqual(16)
+})
+
+test('devices that start clean together read few of their large messages at once', async () => {
+  const { one, send, joinFor } = await start()
+  await leave(await joinFor('firmware'))
+  await send('firmware', imageOf('all'))
+  let [bytes, bytesMax] = [0, 0]
+  one.faults.around = async (call, run) => {
+    const reply = await run()
+    if (call.write || call.kind !== inboxCalls.fetch.kind) return reply
+    bytesMax = Math.max(bytesMax, (bytes += reply.length))
+    await sleep(50)
+    bytes -= reply.length
+    return reply
+  }
+  await Promise.all(ids.map((id) => one.connect(id, { clean: true })))
+  expect(bytesMax).toBeGreaterThan(IMAGE_BYTES)
+  expect(bytesMax).toBeLessThan(4 * IMAGE_BYTES)
+})
+
+test('a queue of large and small messages arrives in order', async () => {
+  const { one, send } = await start()
+  await (await (await one.connect('device')).subscribe('a/b', 1)).disconnect()
+  const sizes = [10, 100 * KIB, 100 * KIB, 10, 10, 300 * KIB, 70 * KIB, 900 * KIB, 10, 64 * KIB, 10]
+  for (const size of sizes) await send('a/b', Buffer.alloc(size))
+  const received = await (await one.connect('device')).expect('publish', sizes.length)
+  expect(received.map(({ payload }) => payload?.length)).toEqual(sizes)
+})
+
+test('a message that takes many drain timeouts arrives, and a link that stops is closed', async () => {
+  const { one, send } = await start()
+  const device = new SlowLinks(16 * KIB).add(await (await one.connect('device')).subscribe('a/b', 1))
+  const image = Buffer.alloc(1_024 * KIB)
+  await send('a/b', image)
+  await until('it arrives', () => device.socket.destroyed || device.all('publish').length > 0, 120_000)
+  expect([device.all('publish').length, one.errors]).toEqual([1, []])
+  await send('a/b', image)
+  await sleep(20_000)
+  device.far._write = () => {}
+  await until('it is closed', () => one.errors.includes('drain timeout'), 20_000)
+})
