@@ -30,7 +30,13 @@ export interface KvReplicaDeps extends ReplicaPollsDeps {
   readonly turnQueues: LockQueues
   opened(replica: KvReplica, isFromSnapshot: boolean): void
   closed(replica: KvReplica): void
-  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void
+  lifetimeChanged(
+    replica: KvReplica,
+    key: string,
+    revision: number,
+    lifetime: Lifetime | null,
+    valueBytes: number,
+  ): void
   /** The time until a key's TTL ends; negative if it is overdue. */
   remainingMs(replica: KvReplica, key: string, revision: number, lifetime: Lifetime): number
   committed(decision: Decision): void
@@ -47,7 +53,7 @@ const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
 interface ReplicaExpiry {
   readonly times?: WriteTimes
   learned(isStale: boolean): Promise<void> | null
-  timerOf(key: string, revision: number, lifetime: Lifetime): Timer
+  timerOf(key: string, revision: number, lifetime: Lifetime, valueBytes: number): Timer
 }
 
 export class KvReplica {
@@ -77,7 +83,8 @@ export class KvReplica {
       span: this.span,
       floor: () => reader.floor ?? 0,
       level: () => reader.level ?? featureLevels.serviceRecords,
-      lifetimeChanged: (key, revision, lifetime) => deps.lifetimeChanged(this, key, revision, lifetime),
+      lifetimeChanged: (key, revision, lifetime, valueBytes) =>
+        deps.lifetimeChanged(this, key, revision, lifetime, valueBytes),
       recorded: (event) => this.polls.recorded(event),
       written: (key, exists) => deps.lockQueues.written(key, exists),
     })

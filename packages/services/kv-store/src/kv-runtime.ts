@@ -177,19 +177,26 @@ export class KvRuntime implements KvReplicaDeps {
     this.#replicas.delete(replica)
   }
 
-  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null): void {
+  lifetimeChanged(
+    replica: KvReplica,
+    key: string,
+    revision: number,
+    lifetime: Lifetime | null,
+    valueBytes: number,
+  ): void {
     if (!lifetime) return this.#expirer.queue.delete(key)
     const scan = this.#replicas.get(replica)
-    scan?.track(scan.timerOf(key, revision, lifetime))
+    scan?.track(scan.timerOf(key, revision, lifetime, valueBytes))
   }
 
   remainingMs(replica: KvReplica, key: string, revision: number, lifetime: Lifetime): number {
     const version = expiryVersion(revision, lifetime)
-    const timer = replica.expiry?.timerOf(key, revision, lifetime) ?? {
+    const timer = replica.expiry?.timerOf(key, revision, lifetime, 0) ?? {
       ...lifetime,
       key,
       version,
       sinceMs: this.clock.monotonicMs(),
+      valueBytes: 0,
     }
     return this.#expirer.remainingMs(timer, this.#track(key)?.clock)
   }

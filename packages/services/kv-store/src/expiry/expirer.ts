@@ -13,6 +13,8 @@ import { MONOTONIC_TTL_MAX_MS, type QuorumClock } from './quorum-clock.ts'
 const RECHECK_MS = 1_000
 const TIMERS_PER_TICK = 8192
 const KEYS_PER_COMMAND = 128
+/** Every replica reads the values that a command deletes, while the range's other writes wait. */
+const BYTES_PER_COMMAND = 4 * 1024 * 1024
 /** Overdue keys that wait for their locks at once. Further ones are examined again. */
 const AWAITED_MAX = 256
 
@@ -137,7 +139,7 @@ export class Expirer {
 
   async #propose(caller: Caller, timers: Timer[]): Promise<void> {
     for (let first = timers[0]; first; first = timers[0]) {
-      const batch = timers.splice(0, KEYS_PER_COMMAND)
+      const batch = timers.splice(0, commandLength(timers))
       const keys = batch.map(({ key, version }) => keyAtToWire({ key, revision: version }))
       const reply = await caller.write(first.key, KvCommand.expire, v1.RemoveRequest.encode({ keys }).finish())
       const { handled } = v1.RemoveReply.decode(reply)
@@ -157,6 +159,14 @@ export class Expirer {
     await this.#propose(caller, [timer]).catch(retryLater)
     this.#awaited.delete(timer.key)
   }
+}
+
+/** How many of the first timers one command takes. */
+function commandLength(timers: readonly Timer[]): number {
+  let length = 0
+  for (let bytes = 0; length < KEYS_PER_COMMAND && bytes < BYTES_PER_COMMAND; length++)
+    bytes += timers[length]?.valueBytes ?? 0
+  return length
 }
 
 /** Aligned, so that the keys of one lease are examined together. */

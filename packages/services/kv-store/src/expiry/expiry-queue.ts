@@ -11,6 +11,8 @@ export interface Timer extends Lifetime {
   readonly version: number
   /** Monotonic time by which the request that wrote or renewed the key had been sent. */
   readonly sinceMs: number
+  /** The size of the value, which the expire command has to read. */
+  readonly valueBytes: number
 }
 
 export const SLOT_MS = 100

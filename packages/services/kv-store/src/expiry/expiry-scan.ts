@@ -107,11 +107,13 @@ export class ExpiryScan {
   }
 
   /** The queued timer of a key, unless it is for another version or an earlier start is known by now. */
-  timerOf(key: string, revision: number, lifetime: Lifetime): Timer {
+  timerOf(key: string, revision: number, lifetime: Lifetime, valueBytes: number): Timer {
     const version = expiryVersion(revision, lifetime)
     const sinceMs = this.times.sinceMs(key, version, this.#deps.clock.monotonicMs())
     const queued = this.#deps.expirer.queue.get(key)
-    return queued?.version === version && queued.sinceMs <= sinceMs ? queued : { ...lifetime, key, version, sinceMs }
+    return queued?.version === version && queued.sinceMs <= sinceMs
+      ? queued
+      : { ...lifetime, key, version, sinceMs, valueBytes }
   }
 
   /** Monotonic time of the next scan. */
@@ -163,10 +165,10 @@ export class ExpiryScan {
   }
 
   /** @returns null if the key does not expire, or the queue has as early a timer for it */
-  #unknownTimer([bytes, , meta]: Pair): Timer | null {
+  #unknownTimer([bytes, value, meta]: Pair): Timer | null {
     const lifetime = meta && lifetimeOf(meta)
     if (!meta || !lifetime) return null
-    const timer = this.timerOf(toKey(bytes), meta.revision, lifetime)
+    const timer = this.timerOf(toKey(bytes), meta.revision, lifetime, value.length)
     const queued = this.#deps.expirer.queue.get(timer.key)
     return queued && (queued.version > timer.version || queued === timer) ? null : timer
   }

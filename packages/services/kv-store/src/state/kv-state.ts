@@ -22,7 +22,7 @@ export interface KvStateDeps {
   /** The range's feature level. */
   level(): number
   /** A key was written, renewed or deleted in a range that may hold expiring keys. */
-  lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null): void
+  lifetimeChanged(key: string, revision: number, lifetime: Lifetime | null, valueBytes: number): void
   recorded(event: HistoryEvent): void
   /** A key was put or deleted. */
   written(key: string, exists: boolean): void
@@ -94,14 +94,14 @@ export class KvState {
   store(pairs: PairWriter, key: string, value: Uint8Array, revision: number, lifetime: Lifetime | null): void {
     pairs.put(key, value, toMeta(revision, lifetime))
     if (lifetime) this.#mayExpire = true
-    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, lifetime)
+    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, lifetime, value.length)
   }
 
   delete(pairs: PairWriter, key: string, revision: number, expired = false): void {
     if (this.feeds.watches(key) && pairs.get(key) !== undefined) this.#record(key, null, revision, expired)
     pairs.delete(key)
     this.#deps.written(key, false)
-    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, null)
+    if (this.#mayExpire) this.#deps.lifetimeChanged(key, revision, null, 0)
   }
 
   /** Continues from the counter of a range whose keys this one receives. */
