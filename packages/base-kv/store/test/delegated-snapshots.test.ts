@@ -35,6 +35,8 @@ interface Setup {
   /** The node whose replica reports that it is behind with applying its log. */
   readonly applyingLate?: string
   readonly leaving?: Record<string, string>
+  /** The node to which a node reports a slow link. */
+  readonly slowLinks?: Record<string, string>
   readonly level?: number
   readonly options?: StoreClusterOptions
 }
@@ -48,6 +50,7 @@ async function start(setup: Setup = {}) {
       id,
       ranges: name === applyingLate ? [{ id: cluster!.nodes[0]!.range.id, applyLagMs: 5_000 }] : [],
       leaving: leaving[name] ?? 'no',
+      slowLinks: cluster!.nodes.filter((one) => one.name === setup.slowLinks?.[name]).map((one) => one.id),
       attributes: { zone: zones[name] ?? 'one' },
       statistics: { 'cpu.usage': cpu[name] ?? 0.5 },
     }))
@@ -95,6 +98,9 @@ describe('the source', () => {
     ['the least busy replica, if none is in that zone', { cpu: { c: 0.1 }, zones: { d: 'two' } }, 'c>d'],
     ['not a drained node in that zone', { leaving: { c: 'pauses' }, zones: { c: 'two', d: 'two' } }, 'b>d'],
     ['not a drained node', { cpu: { a: 0.9, c: 0.1 }, leaving: { c: 'pauses' } }, 'b>d'],
+    ['not a node with a slow link to the receiver', { cpu: { a: 0.9, c: 0.1 }, slowLinks: { c: 'd' } }, 'b>d'],
+    ['not a node to which the receiver has a slow link', { cpu: { a: 0.9, c: 0.1 }, slowLinks: { d: 'c' } }, 'b>d'],
+    ['a node whose slow link leads elsewhere', { cpu: { a: 0.9, c: 0.1 }, slowLinks: { c: 'e' } }, 'c>d'],
     ['a decommissioned node', { cpu: { a: 0.9, c: 0.1 }, leaving: { c: 'forGood' } }, 'c>d'],
     ['the leader below feature level 5', { cpu: { a: 0.9 }, level: 4 }, 'a>d'],
   ])('is %s', async (_what, setup, expected) => {
@@ -144,6 +150,28 @@ describe('the source', () => {
     c.filter = ({ to, message }) => to.name !== 'c' || message.type !== MessageType.append
     await moveTo('abd')
     expect(copies).not.toContain('c>d')
+  })
+
+  test("sends no state from before the leader's term", async () => {
+    const { c, copies, nodes } = await start({
+      cpu: { a: 0.1, b: 0.9 },
+      options: { compaction: eagerCompaction.compaction },
+    })
+    const [source, leader, late] = nodes('abc') as [StoreNode, StoreNode, StoreNode]
+    const { id } = late.range
+    c.filter = ({ to }) => to !== late
+    await until('the log is compacted', async () => {
+      await fill(c, 20, 'missed')
+      return leader.range.describe().snapshotIndex > late.storage.log.lastIndex(id)
+    })
+    await converged(c, [source, leader])
+    const earlierTermEnd = leader.range.describe().lastIndex
+    // The source appends the first entry of the new term, but does not learn that it is committed.
+    const hasAppended = () => source.storage.log.lastIndex(id) > earlierTermEnd
+    c.filter = ({ to }) => (to === source ? !hasAppended() : to !== late || hasAppended())
+    await lead(c, '', leader)
+    await until('a copy has begun', () => copies.length > 0)
+    expect([source.range.applied, copies]).toEqual([earlierTermEnd, ['b>c']])
   })
 })
 
