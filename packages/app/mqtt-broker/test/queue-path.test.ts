@@ -3,7 +3,7 @@ import { expect } from '@jest/globals'
 import { backlogLimits, deliveryCalls, inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
-import { type FailingBroker, lasting, startCluster } from './failing-brokers.ts'
+import { type FailingBroker, lasting, startCluster, unavailable } from './failing-brokers.ts'
 import { publish } from './servers.ts'
 
 const numbers = (count: number, from = 0): string[] => Array.from({ length: count }, (_, at) => String(from + at))
@@ -145,4 +145,20 @@ test('with dropOldest, a stalled client gets the newest messages, and none that 
   client.send({ cmd: 'puback', messageId: client.all('publish')[0]?.messageId })
   expect(await client.payloadsUpTo('49')).toEqual(['0', ...numbers(10, 40)])
   expect((await cluster.session('c'))?.qos12?.dropped).toBe(40)
+})
+
+test('a message is repeated with DUP, even if its broker is killed as soon as it has been sent', async () => {
+  const { one, two, client, source } = await start({}, ['publish'])
+  let isKilled = false
+  two.faults.around = async ({ write }, run) => {
+    if (write) await sleep(500)
+    return isKilled ? unavailable() : run()
+  }
+  source.send(publish('0'))
+  await client.payloadsUpTo('0')
+  isKilled = true
+  two.kill()
+  const again = await one.connect('c')
+  await again.payloadsUpTo('0')
+  expect(again.received.filter(({ cmd }) => cmd === 'publish')).toMatchObject([{ dup: true }])
 })
