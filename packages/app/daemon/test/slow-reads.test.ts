@@ -13,7 +13,7 @@ const times = <T>(make: (at: number) => T): T[] => Array.from({ length: COUNT },
 const keys = times((at) => `key/${1_000 + at}`)
 
 const start = (...stores: string[]) =>
-  startNodes(3, { mayDiverge: true, isSteady: true, settings: { ...noBalancers, stores: ['kv.store', ...stores] } })
+  startNodes(3, { isSteady: true, settings: { ...noBalancers, stores: ['kv.store', ...stores] } })
 
 /** Runs `work` once the written data has left every cache. */
 async function onColdData<T>({ nodes }: NodeCluster, work: () => Promise<T>, coolingMs = 3_000): Promise<T> {
