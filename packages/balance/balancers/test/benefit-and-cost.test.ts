@@ -139,7 +139,8 @@ describe('a split', () => {
     const [small, large] = [secondsUntilSplit(1), secondsUntilSplit(60)]
     expect(small).toBeGreaterThan(20)
     expect(small).toBeLessThan(35)
-    expect(large).toBeGreaterThan(60)
+    // Both times are whole seconds, so "twice as long" can be one second short.
+    expect(large).toBeGreaterThanOrEqual(2 * small - 1)
   })
 
   test('is made at the time that its reason announced', () => {
