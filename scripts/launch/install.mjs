@@ -2,11 +2,12 @@
 // installed is kept inside node_modules, so that deleting that folder forgets it too.
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
 import { LaunchError } from './launch-error.mjs'
 import { oneAtATime } from './one-at-a-time.mjs'
+import { lockedBinary } from './pinned-node.mjs'
 import { root } from './root.mjs'
 
 const lockFile = join(root, 'package-lock.json')
@@ -18,6 +19,8 @@ export async function ensureInstalled() {
   await oneAtATime(say, async () => {
     if (installed()) return
     if (!installedByHand()) await install()
+    // npm scripts find this link before the user's Node.js, even where its target cannot run.
+    if (!lockedBinary()) rmSync(join(root, 'node_modules/.bin/node'), { force: true })
     writeFileSync(stamp, lockHash())
   })
 }

@@ -7,7 +7,7 @@ import { ensureBuilt } from './build.mjs'
 import { become } from './become.mjs'
 import { ensureInstalled } from './install.mjs'
 import { LaunchError } from './launch-error.mjs'
-import { pinnedNode } from './pinned-node.mjs'
+import { pinnedNode, refuseWithoutNode } from './pinned-node.mjs'
 import { root } from './root.mjs'
 import { startedBy } from './started-by.mjs'
 
@@ -70,6 +70,7 @@ export async function launch(name, args) {
         2,
       )
     }
+    refuseWithoutNode()
     await ensureInstalled()
     const run = command.run(args)
     const script = run.find((part) => !part.startsWith('-'))

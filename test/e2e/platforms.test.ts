@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { runs, TestCluster } from '../harness/cluster.ts'
+import { preload } from '../harness/preload.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-const preload = (source: string) => `--import=data:text/javascript,${encodeURIComponent(source)}`
 const node = (...args: string[]) => spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
 
 test('without /proc, a local cluster can be paused, resumed and stopped', async () => {
