@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { runCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -98,7 +99,9 @@ test('hints and examples name the program as it was typed', async () => {
   expect((await runCli(['get', '--help'], typed)).stdout).toContain('$ bin/base-kv.mjs get greeting')
 })
 
-test.each(['export', 'get greeting'])('%s to a full disk fails with one line', async (line) => {
+const onLinux = isLinuxFor('a full standard output', '/dev/full') ? test : test.skip
+
+onLinux.each(['export', 'get greeting'])('%s to a full disk fails with one line', async (line) => {
   const through = ['sh', '-c', 'exec "$@" > /dev/full', 'sh']
   const { code, stderr } = await cluster.run(line.split(' '), { through })
   expect([code === 0, stderr]).toEqual([false, expect.stringMatching(/^error NO_SPACE: .*standard output.*\n$/)])

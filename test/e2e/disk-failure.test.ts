@@ -1,5 +1,6 @@
 /** A storage write that fails ends the process with exit code 74 at once, and loses nothing that was acknowledged. */
 import { expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { TestCluster } from '../harness/cluster.ts'
 
 const LIMIT_BYTES = 8 * 1024 * 1024
@@ -31,7 +32,9 @@ test('a file that may not grow: exit code 74; after a restart all acknowledged w
   expect(await restarted.ended).toMatchObject({ code: 0 })
 })
 
-test('a node that cannot write its log output still serves and stops cleanly', async () => {
+const onLinux = isLinuxFor('a full log output', '/dev/full') ? test : test.skip
+
+onLinux('a node that cannot write its log output still serves and stops cleanly', async () => {
   await using cluster = await TestCluster.reserve({ nodes: 1 })
   const node = cluster.startNode('n1', { through: ['sh', '-c', 'exec "$@" >/dev/full', '-'] })
   await cluster.ready()

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 
@@ -35,8 +35,7 @@ async function hold(name: string, script: string, count: number) {
   return { holder, pids }
 }
 
-if (process.platform !== 'linux') console.warn('skipping the tests of lock commands: they read /proc')
-const onLinux = process.platform === 'linux' ? test : test.skip
+const onLinux = isLinuxFor('lock commands', '/proc') ? test : test.skip
 
 onLinux.each(['SIGTERM', 'SIGQUIT', 'SIGKILL', 'SIGSTOP'] as const)(
   'after %s, the command and all its children have ended when the next holder starts',

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { freePorts, until } from '@base-kv/test-kit/internal'
+import { freePorts, isLinuxFor, until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import { hashPassword } from '../../packages/app/mqtt-broker/src/internal.ts'
 import { BackgroundProcess } from '../harness/background-process.ts'
@@ -31,7 +31,7 @@ function testWith(debianPackage: string, isInstalled: boolean) {
 
 const withClients = testWith('mosquitto-clients', !spawnSync('mosquitto_sub', ['--help']).error)
 const withPaho = testWith('python3-paho-mqtt', spawnSync(PYTHON, ['-c', 'import paho.mqtt.client']).status === 0)
-const withMosquitto = testWith('mosquitto', !spawnSync(MOSQUITTO, ['-h']).error)
+const withMosquitto = isLinuxFor('bridges', '`setpriv`') ? testWith('mosquitto', !spawnSync(MOSQUITTO, ['-h']).error) : test.skip
 
 let cluster: TestCluster
 /** It outlives the tests. */

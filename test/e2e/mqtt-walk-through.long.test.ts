@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit/internal'
 import mqtt from 'mqtt'
 import { root } from '../harness/cli.ts'
 import { allStores, TestCluster } from '../harness/cluster.ts'
@@ -82,7 +82,8 @@ const hasMosquitto = spawnSync('mosquitto_sub', ['--help']).error === undefined
 if (!hasMosquitto) {
   process.stderr.write('skipped, docs/mqtt.md as it is printed: no mosquitto_sub; Debian has it in mosquitto-clients\n')
 }
-;(hasMosquitto ? test : test.skip)('docs/mqtt.md does what it says', async () => {
+const canRun = hasMosquitto && isLinuxFor('docs/mqtt.md as it is printed', "util-linux's `script`")
+;(canRun ? test : test.skip)('docs/mqtt.md does what it says', async () => {
   await using cluster = await TestCluster.reserve({ env: { ...allStores, BASE_KV_MQTT_HEARTBEAT_MS: '500' } })
   await using terminal = new Terminal(cluster.environment)
   // Skips the launcher, which could rebuild during the tests. The CLI reads the name by which it was started from `_`.

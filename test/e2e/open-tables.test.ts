@@ -2,12 +2,14 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { LevelDatabase } from '../../packages/base-kv/storage/src/level/level-database.ts'
 import { TestCluster } from '../harness/cluster.ts'
 
 /** On its own, this `storage.memoryBytes` allows 64 open tables. */
 const settings = { stores: 'kv.store', storage: { memoryBytes: '16MiB' } }
 const keys = Array.from({ length: 100 }, (_, i) => `table/${i}`)
+const onLinux = isLinuxFor('open tables', '/proc') ? test : test.skip
 let cluster: TestCluster
 let directory: string
 
@@ -63,11 +65,11 @@ async function descriptorsAfterGets(openFilesMax: number): Promise<number> {
   }
 }
 
-test("the open tables follow the node's memory, and not storage.memoryBytes", async () => {
+onLinux("the open tables follow the node's memory, and not storage.memoryBytes", async () => {
   expect(await descriptorsAfterGets(1_024)).toBeGreaterThanOrEqual(keys.length)
 })
 
-test('they take only a fifth of a low limit on files, and all keys can still be read', async () => {
+onLinux('they take only a fifth of a low limit on files, and all keys can still be read', async () => {
   // A background task may have one more table open.
   expect(await descriptorsAfterGets(200)).toBeLessThanOrEqual(200 / 5 + 1)
 })

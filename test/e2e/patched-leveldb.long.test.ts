@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { levelDbBinary } from '@base-kv/storage/internal'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort, isLinuxFor } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { UserProject } from '../harness/installation.ts'
 
@@ -26,7 +26,8 @@ const BINARY = 'build/Release/base-kv-patched.node'
 const hasCompiler = spawnSync('c++', ['--version']).status === 0
 if (!hasCompiler) process.stderr.write('skipped, the patched LevelDB: there is no C++ compiler\n')
 
-;(hasCompiler ? describe : describe.skip)('the patched LevelDB', () => {
+const canBuild = hasCompiler && isLinuxFor('the patched LevelDB', 'a build of it')
+;(canBuild ? describe : describe.skip)('the patched LevelDB', () => {
   let project: UserProject
   const at = (...names: string[]) => join(project.path, ...names)
   const baseKv = (...args: string[]) => project.run('base-kv', args)

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { findMemoryParent } from '../../packages/testing/bench/src/disk/memory-groups.ts'
 import type { SoakResults } from '../../packages/testing/bench/src/soak/soak-suite.ts'
 
@@ -22,7 +23,9 @@ async function soak(...more: string[]): Promise<SoakResults> {
   return JSON.parse(readFileSync(output, 'utf8')) as SoakResults
 }
 
-test('a short soak kills two nodes and a broker, and measures every process and workload', async () => {
+const onLinux = isLinuxFor('the soak', '/proc') ? test : test.skip
+
+onLinux('a short soak kills two nodes and a broker, and measures every process and workload', async () => {
   const { kills, samples } = await soak()
   expect(kills.map(({ name }) => name)).toEqual(['n2', 'n3', expect.stringMatching(/^broker/)])
   const usages = Object.values(samples.at(-1)!.processes)

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit/internal'
 import { root, startCli } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { codeBlocks, patternOf, stepsOf } from '../harness/listings.ts'
@@ -13,7 +13,7 @@ import { Terminal } from '../harness/terminal.ts'
 
 const hasCurl = spawnSync('curl', ['--version']).status === 0
 if (!hasCurl) process.stderr.write('skipped, the tutorial: curl is not on PATH\n')
-const withCurl = hasCurl ? test : test.skip
+const withCurl = hasCurl && isLinuxFor('the tutorial', "util-linux's `script`") ? test : test.skip
 
 /** A page's code blocks of one language, with the cluster's ports and folder in place of the defaults. */
 function blocksOf(page: string, language: string, cluster: TestCluster): string[] {

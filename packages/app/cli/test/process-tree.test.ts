@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
-import { until } from '@base-kv/test-kit/internal'
+import { isLinuxFor, until } from '@base-kv/test-kit/internal'
 import { ProcessTree } from '../src/lock/process-tree.ts'
 
-if (process.platform !== 'linux') console.warn('skipping the test of process trees: it reads /proc')
-const onLinux = process.platform === 'linux' ? test : test.skip
+const onLinux = isLinuxFor('process trees', '/proc') ? test : test.skip
 
 // The watchdog knows only the marker if `base-kv lock` is killed just after it has started the command.
 onLinux('the marker alone finds an orphan that has cleared its environment', async () => {

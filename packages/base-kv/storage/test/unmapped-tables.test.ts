@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { childEnv, temporaryFolder } from './fixtures.ts'
 
 async function mappedTables(mode: 'keep' | 'map'): Promise<number> {
@@ -13,9 +14,7 @@ async function mappedTables(mode: 'keep' | 'map'): Promise<number> {
   return Number(stdout)
 }
 
-const onLinux = process.platform === 'linux' ? test : test.skip
-if (process.platform !== 'linux')
-  process.stderr.write('skipped, unmapped tables: only Linux lists the mappings of a process\n')
+const onLinux = isLinuxFor('unmapped tables', '/proc') ? test : test.skip
 
 onLinux('tables are read without being mapped, once LevelDB was told so', async () => {
   expect(await mappedTables('map')).toBeGreaterThan(0)
