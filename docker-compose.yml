@@ -21,6 +21,8 @@ x-environment: &environment
   BASE_KV_INSECURE: 'true'
   # The admin ports are published exactly like the gRPC ports.
   BASE_KV_ADMIN_KEYS: 'true'
+  # A demonstration needs only storage.diskFreeBytesMin of free space. Remove this line in production.
+  BASE_KV_STORAGE_DISK_FREE_PERCENT_MIN: '0'
   # For the CLI in a container: `docker-compose exec n1 base-kv status`.
   BASE_KV_ENDPOINTS: n1:7701,n2:7702,n3:7703
 

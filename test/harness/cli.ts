@@ -37,8 +37,13 @@ export interface RunningCli {
 /** Clusters and nodes started with this environment end with the test process. */
 export function ownEnvironment(): Record<string, string> {
   const { startTicks } = identify(process.pid)
-  // Tests enable the other services only when needed, because each slows down startup.
-  return { BASE_KV_SUPERVISOR: `${process.pid}:${startTicks}`, BASE_KV_STORES: 'kv.store' }
+  return {
+    BASE_KV_SUPERVISOR: `${process.pid}:${startTicks}`,
+    // Tests enable the other services only when needed, because each slows down startup.
+    BASE_KV_STORES: 'kv.store',
+    // An earlier release ignores this variable, whereas it would refuse the key in a file.
+    BASE_KV_STORAGE_DISK_FREE_PERCENT_MIN: '0',
+  }
 }
 
 function commandEnvironment(env: CliOptions['env']): Record<string, string> {

@@ -279,9 +279,18 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'bytes', min: 0, max: 1024 * GIB },
     default: limits.diskFreeBytesMin,
     about:
-      'Writes fail with NoSpace when free disk space falls below this value or 5% of the disk, whichever is ' +
+      'Writes fail with NoSpace when free disk space falls below this value or `storage.diskFreePercentMin`, whichever is ' +
       'larger. Reads and deletes continue.',
     tradeOff: 'If set too low, the disk can fill up, which stops the process.',
+  },
+  {
+    key: 'storage.diskFreePercentMin',
+    type: { kind: 'integer', min: 0, max: 50 },
+    default: limits.diskFreePercentMin,
+    about:
+      'Percentage of the disk that must be free. Below it, writes fail with NoSpace and the balancers move replicas away. ' +
+      'With 0, only `storage.diskFreeBytesMin` applies, as in a local cluster.',
+    tradeOff: 'A lower value leaves less room for compaction, and less time to react before the disk is full.',
   },
   {
     key: 'storage.copyBytesPerSecond',

@@ -77,6 +77,7 @@ describe('a valid file', () => {
         replicaCheckMs: 86_400_000,
         flushBytes: 8 << 20,
         diskFreeBytesMin: 256 << 20,
+        diskFreePercentMin: 5,
         ballastBytes: 64 << 20,
         copyBytesPerSecond: 32 * 2 ** 20,
         scanBytesPerSecond: 8 * 2 ** 20,

@@ -11,7 +11,8 @@ import { realNodeIo } from '../src/node-io.ts'
 test('a node runs on I/O dependencies without `poolReads`', async () => {
   const [dataDir, [rpc, admin]] = [await mkdtemp(join(tmpdir(), 'base-kv-released-')), await freePorts(2)]
   const addresses = { 'rpc.bind': `127.0.0.1:${rpc}`, 'admin.bind': `127.0.0.1:${admin}` }
-  const overrides = { 'node.name': 'n1', dataDir, stores: ['kv.store'], 'storage.ballastBytes': 0, ...addresses }
+  const storage = { 'storage.ballastBytes': 0, 'storage.diskFreePercentMin': 0 }
+  const overrides = { 'node.name': 'n1', dataDir, stores: ['kv.store'], ...storage, ...addresses }
   const { poolReads: _added, ...io } = realNodeIo
   const node = await startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison() {} }, io)
   try {

@@ -1,9 +1,9 @@
 /** The worker thread of `startTestNode`. It posts the node's address once that is ready, and stops at the next message. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { KvError, pollUntil, silentLog } from '@base-kv/base/internal'
+import { formatSize, KvError, limits, pollUntil, silentLog } from '@base-kv/base/internal'
 import { realClock, realTimers } from '@base-kv/config/internal'
 import { loadNodeConfig, type RunningNode, startNode } from '@base-kv/daemon/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
@@ -29,6 +29,7 @@ async function startOnFreePorts(folder: string): Promise<RunningNode> {
       'rpc.bind': await freeAddress(),
       'admin.bind': await freeAddress(),
       'storage.ballastBytes': 0,
+      'storage.diskFreePercentMin': 0,
     }
     try {
       return await startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison: failThread })
@@ -45,6 +46,14 @@ function failThread(error: KvError): void {
   })
 }
 
+/** The node's own refusals name settings, which the user of a test node cannot change. */
+function requireDiskSpace({ stores }: RunningNode, folder: string): void {
+  if (!stores.get('kv.store')?.describe().lowSpace) return
+  throw new KvError('NoSpace', `the test node needs ${formatSize(limits.diskFreeBytesMin)} of free space in ${folder}`, {
+    hint: 'free disk space, or set TMPDIR to a directory on another disk',
+  })
+}
+
 /** A new cluster enables its feature level shortly after it begins to serve. */
 async function untilReady({ stores }: RunningNode): Promise<void> {
   const isReady = (): boolean => [...(stores.get('kv.store')?.ranges ?? [])].some(({ level }) => level === LATEST_LEVEL)
@@ -55,6 +64,7 @@ async function untilReady({ stores }: RunningNode): Promise<void> {
 const parent = parentPort as MessagePort
 const node = await startOnFreePorts(workerData as string)
 try {
+  requireDiskSpace(node, dirname(workerData as string))
   await untilReady(node)
   parent.postMessage(node.address)
   await once(parent, 'message')

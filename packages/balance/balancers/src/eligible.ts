@@ -14,15 +14,13 @@ import {
   supportedLevelOf,
   voterImpairment,
 } from '@base-kv/landscape/internal'
-import { durationText, type Finding, FREE_SHARE_TO_TAKE, type View } from '@base-kv/runtime/internal'
+import { durationText, type Finding, freeShareToKeep, freeShareToTake, type View } from '@base-kv/runtime/internal'
 
 /** A member that has been silent for longer may be dead. */
 export const SILENT_MAX_MS = 2_000
 /** A store whose sync takes this long gives up its leaders, and after `HUNG_MS` its replicas. */
 const STALLED_MS = impairmentLimits.stalledMs
 const HUNG_MS = impairmentLimits.hungMs
-/** Below this share of free disk space, a store gives up its replicas. */
-const FREE_SHARE_TO_KEEP = 0.05
 /** A node is slow if its delay exceeds this floor, and this multiple of the other nodes' median. */
 const SLOW_DELAY_MS = 50
 const SLOW_FACTOR = 4
@@ -142,9 +140,9 @@ function warmingUp({ id, node }: StoreDescriptor, view: StoreView): Problem | nu
 type Check = (store: StoreDescriptor, view: StoreView) => Problem | null
 
 const freeBelow =
-  (share: number): Check =>
+  (shareOf: (store: StoreDescriptor) => number): Check =>
   (store, view) =>
-    lowDisk(store, view, share)
+    lowDisk(store, view, shareOf(store))
 const stalledFor =
   (ms: number): Check =>
   (store, view) =>
@@ -171,9 +169,9 @@ const CONDITIONS: readonly (readonly [Check, ...(0 | 1)[]])[] = [
   //                              lead  take  replace  balance  keep  count
   [leaving,                       1,    1,    1,       1,       0,    1],
   [outdated,                      0,    1,    1,       1,       0,    1],
-  [freeBelow(FREE_SHARE_TO_TAKE), 0,    1,    1,       1,       0,    0],
-  [freeBelow(FREE_SHARE_TO_KEEP), 0,    1,    1,       1,       1,    1],
-  [freeBelow(0),                  1,    1,    1,       1,       1,    1],
+  [freeBelow(freeShareToTake),    0,    1,    1,       1,       0,    0],
+  [freeBelow(freeShareToKeep),    0,    1,    1,       1,       1,    1],
+  [freeBelow(() => 0),            1,    1,    1,       1,       1,    1],
   [stalledFor(STALLED_MS),        1,    1,    1,       1,       0,    1],
   [stalledFor(HUNG_MS),           1,    1,    1,       1,       1,    1],
   [slowLinks,                     1,    1,    1,       1,       0,    1],

@@ -11,6 +11,7 @@ interface Hardware {
   machine?: string
   /** The share of the disk that holds other files. */
   other?: number
+  freePercentMin?: number
 }
 
 /** Real controllers on stores whose free space follows their replicas. */
@@ -89,6 +90,28 @@ describe('disk space', () => {
     const cluster = start(stores, 12, onTriples(1))
     cluster.pass(10)
     expect(cluster.fills().map((fill) => Math.round(100 * fill))).toEqual([81, 81, 81, 81])
+  })
+
+  test.each([
+    { freePercentMin: undefined, freePercent: 4.5, replicas: 0 },
+    { freePercentMin: 0, freePercent: 4.5, replicas: 3 },
+    { freePercentMin: 2, freePercent: 3.5, replicas: 0 },
+    { freePercentMin: 2, freePercent: 4.5, replicas: 3 },
+    { freePercentMin: 20, freePercent: 24, replicas: 0 },
+    { freePercentMin: 20, freePercent: 26, replicas: 3 },
+  ])('a new store with $freePercent% free and a minimum of $freePercentMin gets $replicas replicas', (row) => {
+    const { freePercent, freePercentMin, replicas } = row
+    const added = { diskBytes: 1_000 * GIB, other: 1 - freePercent / 100, ...(freePercentMin !== undefined && { freePercentMin }) }
+    expect(start([...disks(3, 1_000), added], 4, onTriples(1)).pass(10)).toBe(replicas)
+  })
+
+  test.each([
+    { freePercentMin: 0, freePercent: 4, moves: 0 },
+    { freePercentMin: 20, freePercent: 19, moves: 1 },
+  ])('a store with $freePercent% free and a minimum of $freePercentMin gives up $moves replicas', (row) => {
+    const { freePercent, freePercentMin, moves } = row
+    const filled = { diskBytes: 1_000 * GIB, other: 1 - freePercent / 100, freePercentMin }
+    expect(start([filled, ...disks(3, 1_000)], 1, onTriples(1)).pass(10)).toBe(moves)
   })
 
   test('small disks give data to larger ones only until they have room, whatever the load', () => {

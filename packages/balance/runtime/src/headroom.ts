@@ -4,14 +4,14 @@
  * A disk above `FILL_HIGH` gives replicas to clearly emptier ones. Other moves fill a disk beyond `FILL_SAFE` only from one that
  * is about as full, so they never undo that.
  */
-import type { StoreId } from '@base-kv/base/internal'
+import { limits, type StoreId } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE, type StoreDescriptor } from '@base-kv/landscape/internal'
 import type { Evidence, View } from './balancer.ts'
 import { copiesInFlight } from './copies.ts'
 import { percentText } from './quantities.ts'
 
-/** No copy may leave less than this share of a disk free. */
-export const FREE_SHARE_TO_TAKE = 0.1
+/** The most that a copy must leave free beyond the share of the disk below which its receiver gives up replicas. */
+const MARGIN_SHARE_MAX = 0.05
 const FILL_HIGH = 0.75
 const FILL_SAFE = 0.7
 /** Free space is gossiped roughly, so disks count as equally full within this share of their size. */
@@ -105,9 +105,20 @@ export class Headroom {
   }
 }
 
+/** Below this share of free disk space, a store rejects writes and gives up its replicas. */
+export const freeShareToKeep = ({ statistics }: StoreDescriptor): number =>
+  (statistics['disk.freePercentMin'] ?? limits.diskFreePercentMin) / 100
+
+/** No copy may leave less than this share of a store's disk free. */
+export function freeShareToTake(store: StoreDescriptor): number {
+  const share = freeShareToKeep(store)
+  return share + Math.min(share, MARGIN_SHARE_MAX)
+}
+
 /** The bytes that a store can take and still be well clear of giving replicas up again. */
-export function spareBytes({ statistics }: StoreDescriptor): number {
+export function spareBytes(store: StoreDescriptor): number {
+  const { statistics } = store
   const total = statistics['disk.total']
   if (total === 0) return Number.POSITIVE_INFINITY
-  return statistics['disk.free'] - Math.max(FREE_SHARE_TO_TAKE * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
+  return statistics['disk.free'] - Math.max(freeShareToTake(store) * total, 1.5 * (statistics['disk.freeMin'] ?? 0))
 }

@@ -1,5 +1,5 @@
 /** The nodes that a what-if scenario removes and adds. */
-import { hostId, KvError, type StoreId, storeId } from '@base-kv/base/internal'
+import { hostId, KvError, limits, type StoreId, storeId } from '@base-kv/base/internal'
 import {
   type Landscape,
   LATEST_LEVEL,
@@ -121,12 +121,16 @@ function statisticsLike(stores: readonly StoreDescriptor[]): StoreStatistics {
     return values[values.length >> 1] ?? 0
   }
   const cores = median('cpu.cores')
+  // The median skips zeros, and 0 is a valid percentage.
+  const percents = stores.map(({ statistics }) => statistics['disk.freePercentMin'] ?? limits.diskFreePercentMin)
+  const freePercentMin = percents.sort((a, b) => a - b)[percents.length >> 1]
   return {
     'cpu.usage': 0,
     ...(cores > 0 && { 'cpu.cores': cores }),
     'disk.total': median('disk.total'),
     'disk.free': median('disk.total'),
     'disk.freeMin': median('disk.freeMin'),
+    ...(freePercentMin !== undefined && { 'disk.freePercentMin': freePercentMin }),
     'disk.stalledMs': 0,
     'disk.syncMs': 0,
     'placement.version': PLACEMENT_VERSION,

@@ -149,6 +149,8 @@ export interface StoreStatistics {
   readonly 'disk.compactedBytes'?: number
   /** Free bytes below which the store refuses writes. This and the following fields are only gossiped. */
   readonly 'disk.freeMin'?: number
+  /** Percentage of the disk below which the store refuses writes; absent if it is 5, as it always is up to release 0.7.0. */
+  readonly 'disk.freePercentMin'?: number
   readonly 'cpu.cores'?: number
   /** The CPU limit of the node's container, in cores; absent if there is none. */
   readonly 'cpu.limit'?: number

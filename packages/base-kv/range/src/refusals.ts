@@ -16,7 +16,7 @@ export const notConfirmed = () =>
 
 export const readsFull = () => new KvError('TryLater', 'too many pending reads', { hint: 'retry with backoff' })
 
-const SPACE_LIMIT = 'writes need storage.diskFreeBytesMin and 5% of the disk to be free'
+const SPACE_LIMIT = 'the settings storage.diskFreeBytesMin and storage.diskFreePercentMin say how much must be free'
 
 export const noSpace = (store: StoreId, node?: string | null) =>
   new KvError('NoSpace', `the disk of ${storeLabel(store, node)} is nearly full: writes are rejected, reads continue`, {

@@ -53,14 +53,14 @@ export class DiskSpaceWatch {
     const totalBytes = bsize * blocks
     const lowBelowBytes = this.#lowBelow(totalBytes)
     const low = freeBytes < lowBelowBytes
-    if (low !== this.newest.low) this.#logChange(low, freeBytes)
+    if (low !== this.newest.low) this.#logChange(low, freeBytes, lowBelowBytes)
     const critical = freeBytes < CRITICAL_SHARE * lowBelowBytes
     this.newest = { freeBytes, totalBytes, lowBelowBytes, low, critical }
     return this.newest
   }
 
   #lowBelow(totalBytes: number): number {
-    const { diskFreeBytesMin = limits.diskFreeBytesMin, diskFreeShareMin = 0.05 } = this.#options
+    const { diskFreeBytesMin = limits.diskFreeBytesMin, diskFreeShareMin = limits.diskFreePercentMin / 100 } = this.#options
     return Math.max(diskFreeBytesMin, diskFreeShareMin * totalBytes)
   }
 
@@ -71,12 +71,13 @@ export class DiskSpaceWatch {
     return Math.max(CHECK_MS, Math.min(fillMs, CHECK_MS_MAX))
   }
 
-  #logChange(low: boolean, freeBytes: number): void {
+  #logChange(low: boolean, freeBytes: number, neededBytes: number): void {
     const { directory } = this.#options
     if (low)
       this.#log.warn('disk space is low; rejecting writes except deletes', {
         directory,
         freeBytes,
+        neededBytes,
         ballast: ballastIn(directory),
       })
     else this.#log.info('disk space has recovered', { directory, freeBytes })

@@ -242,7 +242,7 @@ export interface StorageOptions {
   readonly flushBytesMax?: number
   /** A range with more segments is moved into one fresh slot in the background; default 256. */
   readonly segmentsMax?: number
-  /** Space is low below the larger of these two; defaults limits.diskFreeBytesMin and 0.05. */
+  /** Space is low below the larger of these two; the defaults are in `limits`. */
   readonly diskFreeBytesMin?: number
   readonly diskFreeShareMin?: number
   /** Default 64 MiB; 0 for none. */

@@ -212,7 +212,7 @@ test('tables are linked once they are old, and the large ones of level 0 at ever
   const clock = { ...deps.clock, monotonicMs: () => nowMs }
   const timers = { after: (ms: number, run: () => void) => (pauses++, deps.timers.after(ms, run)) }
   const options = { directory: folder.path, cluster: 'test', ballastBytes: 0, onPoison: () => {}, reclaimCheckMs: 5 }
-  const storage = await openStorage({ ...options, memory }, { ...deps, clock, timers })
+  const storage = await openStorage({ ...options, memory, diskFreeShareMin: 0 }, { ...deps, clock, timers })
   const isAllLinked = async (): Promise<boolean> =>
     (await linkNames(folder.path)).sort().join() === (await liveNames(folder.path)).sort().join()
   const passPeriods = async (count: number): Promise<void> => {
@@ -251,7 +251,7 @@ test('a store that cannot create links runs, and warns once', async () => {
   const log = { ...silentLog, warn: (message: string) => void warnings.push(message) }
   const timers = { after: (ms: number, run: () => void) => (pauses++, deps.timers.after(ms, run)) }
   const options = { directory: folder.path, cluster: 'test', ballastBytes: 0, ...large({ reclaimCheckMs: 1 }) }
-  const storage = await openStorage({ onPoison: () => {}, ...options }, { ...deps, timers, log })
+  const storage = await openStorage({ onPoison: () => {}, diskFreeShareMin: 0, ...options }, { ...deps, timers, log })
   await until('several attempts have failed', () => warnings.length > 0 && pauses > 500)
   await storage.compact()
   expect(storage.data.range(R1).get('user', 'account')).toEqual(VALUE)

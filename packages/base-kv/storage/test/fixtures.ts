@@ -86,7 +86,7 @@ export function open(directory: string, options: Partial<StorageOptions> = {}): 
   const onPoison = (error: KvError) => {
     throw error
   }
-  return openStorage({ directory, cluster: 'test', onPoison, ballastBytes: 0, ...options }, deps)
+  return openStorage({ directory, cluster: 'test', onPoison, ballastBytes: 0, diskFreeShareMin: 0, ...options }, deps)
 }
 
 export function entry(index: number, at: number, data: string): Entry {

@@ -118,6 +118,8 @@ const current = {
   balancingDecisionsMax: 1_000,
   /** Writes are rejected below this much free disk space. */
   diskFreeBytesMin: 256 * MIB,
+  /** Writes are rejected while less than this percentage of the disk is free. */
+  diskFreePercentMin: 5,
 } as const
 
 export const limits = {

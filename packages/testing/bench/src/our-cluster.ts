@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
-import { configPath, updateConfig, writeNodeConfig } from '@base-kv/cli/internal'
+import { configPath, trialEnvironment, updateConfig, writeNodeConfig } from '@base-kv/cli/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
@@ -78,7 +78,7 @@ export async function startOurs(children: Children, clone: string, options: Ours
       process.execPath,
       [cli, 'node', 'start', '--config', configPath(folder, name)],
       folder,
-      environment,
+      { ...trialEnvironment, ...environment },
     )
   const spares = names.slice(running)
   const start = (): OurSystem => ({

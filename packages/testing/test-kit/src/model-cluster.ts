@@ -92,6 +92,8 @@ export interface ModelStore {
   stalledMs: number
   free: number
   diskBytes?: number
+  /** The setting `storage.diskFreePercentMin`, if it is not the default. */
+  freePercentMin?: number
   delayMs?: number
   /** The statistics `calls.load` and `reads.checks`, which an old store does not report. */
   callLoad?: number
@@ -227,6 +229,7 @@ export class ModelCluster {
         'cpu.usage': one.cpu,
         'disk.free': one.free * (one.diskBytes ?? 1e9),
         'disk.total': one.diskBytes ?? 1e9,
+        ...(one.freePercentMin !== undefined && { 'disk.freePercentMin': one.freePercentMin }),
         'node.delayMs': one.delayMs ?? 0,
         'disk.stalledMs': one.stalledMs,
         ...(one.speed && { 'cpu.speed': one.speed }),

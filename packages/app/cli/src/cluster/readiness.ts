@@ -84,7 +84,7 @@ async function lowDiskWarnings(endpoints: readonly string[]): Promise<string[]> 
   const description = await describe(endpoints, DESCRIBE_TIMEOUT_MS).catch(() => undefined)
   return (description?.nodes ?? []).flatMap(({ store }) =>
     store?.lowSpace
-      ? `${store.node} is low on disk space (storage.diskFreeBytesMin), so it rejects writes and large snapshots`
+      ? `${store.node} is low on disk space (storage.diskFreeBytesMin, storage.diskFreePercentMin), so it rejects writes and large snapshots`
       : [],
   )
 }

@@ -7,6 +7,7 @@ import { environmentForBrokers } from './broker-config-file.ts'
 import { configPath, exitPath, isBrokerName, logPath } from './cluster-folder.ts'
 import { environmentForNodes } from './node-config-file.ts'
 import { identify, type ProcessIdentity } from './process-identity.ts'
+import { withTrialDefaults } from './trial-defaults.ts'
 
 /** A larger log is rotated when its node starts. One older file is kept. */
 const LOG_BYTES_MAX = 64 * 1024 * 1024
@@ -33,12 +34,13 @@ export function spawnNode(
     const isBroker = isBrokerName(name)
     const { flags, environment } = nodeProcess()
     const program = [...flags, main, isBroker ? 'mqtt' : 'node', 'start']
-    const command = [...through, process.execPath, ...program, '--config', configPath(folder, name)]
+    const file = configPath(folder, name)
+    const command = [...through, process.execPath, ...program, '--config', file]
     return spawnSupervised(name, command, supervisor ?? inheritedSupervisor(), {
       output,
       env: {
         ...environment,
-        ...(isBroker ? environmentForBrokers(process.env) : environmentForNodes(process.env)),
+        ...(isBroker ? environmentForBrokers(process.env) : withTrialDefaults(file, environmentForNodes(process.env))),
         BASE_KV_EXIT_FILE: exitPath(folder, name),
       },
     })

@@ -2,7 +2,7 @@
  * Connects this node's balancers to their inputs (the landscape and overrides, from gossip) and to the local stores
  * that execute their commands.
  */
-import { type Clock, type Log, pollUntil, toKvError, WorkThrottle } from '@base-kv/base/internal'
+import { type Clock, limits, type Log, pollUntil, toKvError, WorkThrottle } from '@base-kv/base/internal'
 import { realClock, realLoopCpuMs, realProcessCpuMs, realRandom, realTimers } from '@base-kv/config/internal'
 import { type Command, emptyLandscape, type Landscape, PLACEMENT_VERSION } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
@@ -124,12 +124,14 @@ export class Balancing {
   withNodeStatistics(stores: Descriptors): Descriptors {
     const { limitCores } = this.#deps.cpu
     const { speed } = this.#speed
+    const { diskFreeBytesMin, diskFreePercentMin = limits.diskFreePercentMin } = this.#deps.config.storage
     const node = {
       'node.delayMs': this.#delay.delayMs,
       'cpu.cores': this.#cores,
       ...(Number.isFinite(limitCores) && { 'cpu.limit': limitCores }),
       ...(speed && { 'cpu.speed': speed }),
-      'disk.freeMin': this.#deps.config.storage.diskFreeBytesMin,
+      'disk.freeMin': diskFreeBytesMin,
+      ...(diskFreePercentMin !== limits.diskFreePercentMin && { 'disk.freePercentMin': diskFreePercentMin }),
     }
     return stores.map((store) => ({
       ...this.#loadHistories.addTo(store),

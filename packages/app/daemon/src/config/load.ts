@@ -126,6 +126,7 @@ function assemble({ get, origin }: Settings, { limitBytes, processes }: MachineS
       replicaCheckMs: get('storage.replicaCheckMs'),
       flushBytes: get<number | null>('storage.flushBytes') ?? Math.min(shares.flushBytes, limits.flushBytesSoft),
       diskFreeBytesMin: get('storage.diskFreeBytesMin'),
+      diskFreePercentMin: get('storage.diskFreePercentMin'),
       ...copyRates({ get, origin }),
       ballastBytes: get('storage.ballastBytes'),
       logEngine: get('storage.logEngine'),

@@ -48,6 +48,7 @@ export interface NodeConfig {
     readonly replicaCheckMs: number
     readonly flushBytes: number
     readonly diskFreeBytesMin: number
+    readonly diskFreePercentMin?: number
     readonly copyBytesPerSecond?: number
     /**
      * The rate of backups and consistency checks on a busy node. It has no setting of its own.
