@@ -31,7 +31,9 @@ function testWith(debianPackage: string, isInstalled: boolean) {
 
 const withClients = testWith('mosquitto-clients', !spawnSync('mosquitto_sub', ['--help']).error)
 const withPaho = testWith('python3-paho-mqtt', spawnSync(PYTHON, ['-c', 'import paho.mqtt.client']).status === 0)
-const withMosquitto = isLinuxFor('bridges', '`setpriv`') ? testWith('mosquitto', !spawnSync(MOSQUITTO, ['-h']).error) : test.skip
+const withMosquitto = isLinuxFor('bridges', '`setpriv`')
+  ? testWith('mosquitto', !spawnSync(MOSQUITTO, ['-h']).error)
+  : test.skip
 
 let cluster: TestCluster
 /** It outlives the tests. */

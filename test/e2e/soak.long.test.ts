@@ -25,16 +25,20 @@ async function soak(...more: string[]): Promise<SoakResults> {
 
 const onLinux = isLinuxFor('the soak', '/proc') ? test : test.skip
 
-onLinux('a short soak kills two nodes and a broker, and measures every process and workload', async () => {
-  const { kills, samples } = await soak()
-  expect(kills.map(({ name }) => name)).toEqual(['n2', 'n3', expect.stringMatching(/^broker/)])
-  const usages = Object.values(samples.at(-1)!.processes)
-  expect(usages.filter(({ memoryBytes, openFiles }) => memoryBytes > 0 && openFiles > 0)).toHaveLength(5)
-  expect(usages.filter(({ diskBytes }) => diskBytes)).toHaveLength(3)
-  expect(samples.some(({ liveBytes }) => liveBytes)).toBe(true)
-  const names = ['keys', 'TTLs', 'watches', 'locks', 'transactions', 'messages', 'sessions']
-  expect(names.filter((name) => samples.some(({ workloads }) => workloads[name]?.p50Ms))).toEqual(names)
-}, 380_000)
+onLinux(
+  'a short soak kills two nodes and a broker, and measures every process and workload',
+  async () => {
+    const { kills, samples } = await soak()
+    expect(kills.map(({ name }) => name)).toEqual(['n2', 'n3', expect.stringMatching(/^broker/)])
+    const usages = Object.values(samples.at(-1)!.processes)
+    expect(usages.filter(({ memoryBytes, openFiles }) => memoryBytes > 0 && openFiles > 0)).toHaveLength(5)
+    expect(usages.filter(({ diskBytes }) => diskBytes)).toHaveLength(3)
+    expect(samples.some(({ liveBytes }) => liveBytes)).toBe(true)
+    const names = ['keys', 'TTLs', 'watches', 'locks', 'transactions', 'messages', 'sessions']
+    expect(names.filter((name) => samples.some(({ workloads }) => workloads[name]?.p50Ms))).toEqual(names)
+  },
+  380_000,
+)
 
 const parent = findMemoryParent(2 ** 29)
 if ('reason' in parent) process.stderr.write(`skipped, the soak under a memory limit: ${parent.reason}\n`)

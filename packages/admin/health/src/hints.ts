@@ -57,7 +57,8 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
     inOutage.has(node)
       ? 'check its disk, network and CPU, and stop no other node'
       : `check its disk, network and CPU, and ask \`base-kv node can-stop ${node}\` before you stop another node${lastResort(node)}`,
-  LowDisk: 'free disk space, delete keys or add a node; the settings storage.diskFreeBytesMin and storage.diskFreePercentMin say how much must be free',
+  LowDisk:
+    'free disk space, delete keys or add a node; the settings storage.diskFreeBytesMin and storage.diskFreePercentMin say how much must be free',
   ReplicaCorrupt: 'check the disk; the leader replaces it automatically, as long as the range has a quorum',
   UnderReplicated: 'stop no further node until it is repaired; see `base-kv balancer plan`',
   ClockSkew: 'synchronize the clock of its machine with NTP',

@@ -49,9 +49,13 @@ function failThread(error: KvError): void {
 /** The node's own refusals name settings, which the user of a test node cannot change. */
 function requireDiskSpace({ stores }: RunningNode, folder: string): void {
   if (!stores.get('kv.store')?.describe().lowSpace) return
-  throw new KvError('NoSpace', `the test node needs ${formatSize(limits.diskFreeBytesMin)} of free space in ${folder}`, {
-    hint: 'free disk space, or set TMPDIR to a directory on another disk',
-  })
+  throw new KvError(
+    'NoSpace',
+    `the test node needs ${formatSize(limits.diskFreeBytesMin)} of free space in ${folder}`,
+    {
+      hint: 'free disk space, or set TMPDIR to a directory on another disk',
+    },
+  )
 }
 
 /** A new cluster enables its feature level shortly after it begins to serve. */

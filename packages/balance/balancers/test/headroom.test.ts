@@ -101,7 +101,11 @@ describe('disk space', () => {
     { freePercentMin: 20, freePercent: 26, replicas: 3 },
   ])('a new store with $freePercent% free and a minimum of $freePercentMin gets $replicas replicas', (row) => {
     const { freePercent, freePercentMin, replicas } = row
-    const added = { diskBytes: 1_000 * GIB, other: 1 - freePercent / 100, ...(freePercentMin !== undefined && { freePercentMin }) }
+    const added = {
+      diskBytes: 1_000 * GIB,
+      other: 1 - freePercent / 100,
+      ...(freePercentMin !== undefined && { freePercentMin }),
+    }
     expect(start([...disks(3, 1_000), added], 4, onTriples(1)).pass(10)).toBe(replicas)
   })
 

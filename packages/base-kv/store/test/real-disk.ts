@@ -34,7 +34,10 @@ export async function startOnRealDisks(count: number, options: StoreClusterOptio
   async function openFiles(node: StoreNode, deps: StorageDeps): Promise<Storage> {
     const onPoison = (error: KvError): void => node.machine.process?.poisoned(error)
     const open = (): Promise<Storage> =>
-      openStorage({ directory: pathOf(node), cluster: 'sim', onPoison, ballastBytes: 0, diskFreeShareMin: 0, ...options.storage }, deps)
+      openStorage(
+        { directory: pathOf(node), cluster: 'sim', onPoison, ballastBytes: 0, diskFreeShareMin: 0, ...options.storage },
+        deps,
+      )
     const identity = pathOf(node, 'identity.json')
     if (!existsSync(identity)) {
       // A new directory gets a random store ID, but the simulated network routes by `node.id`.

@@ -73,13 +73,10 @@ export async function startOurs(children: Children, clone: string, options: Ours
   }
   // Not the CLI's `spawnNode`: a baseline checkout must start through its own launcher, which chooses its V8 flags.
   const startNode = (name: string): Child =>
-    children.start(
-      name,
-      process.execPath,
-      [cli, 'node', 'start', '--config', configPath(folder, name)],
-      folder,
-      { ...trialEnvironment, ...environment },
-    )
+    children.start(name, process.execPath, [cli, 'node', 'start', '--config', configPath(folder, name)], folder, {
+      ...trialEnvironment,
+      ...environment,
+    })
   const spares = names.slice(running)
   const start = (): OurSystem => ({
     ...connect(names.slice(0, running).map(startNode), addresses, admins.slice(0, running)),
