@@ -91,7 +91,7 @@ export class UserProject implements Disposable {
     const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofThisRun.test(name)))
     const userPath = process.env.PATH!.split(delimiter).filter((folder) => !folder.startsWith(root))
     const PATH = [this.nodeDirectory ?? [], join(this.path, 'node_modules/.bin'), userPath].flat().join(delimiter)
-    const { BASE_KV_SUPERVISOR } = ownEnvironment()
-    return { ...inherited, XDG_CACHE_HOME: join(this.path, '.cache'), ...this.environment, PATH, BASE_KV_SUPERVISOR }
+    const { BASE_KV_STORES: _, ...own } = ownEnvironment()
+    return { ...inherited, XDG_CACHE_HOME: join(this.path, '.cache'), ...this.environment, PATH, ...own }
   }
 }

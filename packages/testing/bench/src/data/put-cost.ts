@@ -57,7 +57,10 @@ async function openStore(directory: string): Promise<Store> {
     { name: 'kv.store', node: 'bench', host: hostId('bench'), address: '', attributes: {}, tickMs: 50, range },
     {
       ...deps,
-      storage: await openStorage({ directory, cluster: 'bench', onPoison: fail, ballastBytes: 0 }, deps),
+      storage: await openStorage(
+        { directory, cluster: 'bench', onPoison: fail, ballastBytes: 0, diskFreeShareMin: 0 },
+        deps,
+      ),
       poolReads,
       random: seededRandom(1),
       transport: { send() {}, reachable: () => [], pullSnapshot: fail },

@@ -80,6 +80,7 @@ export async function startMemoryCluster(clone: string, directory: string): Prom
         'bootstrap.expect': ADDRESSES.length,
         dataDir: join(directory, `n${at + 1}`),
         'rpc.bind': address,
+        'storage.diskFreePercentMin': 0,
         'raft.electionTimeoutMs': ELECTION_TIMEOUT_MS,
         'kvStoreConfig.balanceConfig.balancers': [],
       }
