@@ -26,6 +26,7 @@ const compose = (...args: readonly string[]): string =>
   })
 
 async function whyNot(): Promise<string | null> {
+  if (process.platform !== 'linux') return "only Linux has util-linux's `script`"
   try {
     execFileSync('docker', ['info'], { stdio: 'ignore', timeout: 10_000 })
     execFileSync('docker-compose', ['version'], { stdio: 'ignore', timeout: 10_000 })
