@@ -1,7 +1,10 @@
-/** A node finds the memory limit of its cgroup. */
+/** Nodes and brokers find the memory limit of their cgroup. */
+import { execFileSync } from 'node:child_process'
 import { expect, test } from '@jest/globals'
+import { root } from '../harness/cli.ts'
 import { TestCluster } from '../harness/cluster.ts'
 import { canLimitMemory, MemoryCgroup } from '../harness/memory-cgroup.ts'
+import { preload } from '../harness/preload.ts'
 
 const MIB = 1024 * 1024
 const withCgroup = canLimitMemory() ? test : test.skip
@@ -21,4 +24,20 @@ withCgroup('node check shows the settings that follow from the limit', async () 
   expect(JSON.parse(output)).toMatchObject({
     settings: { 'limits.memoryBytes': 256 * MIB, 'storage.memoryBytes': 36 * MIB },
   })
+})
+
+test("the limit of a parent cgroup bounds a node's clients and a broker's messages", () => {
+  const files = { '/proc/self/cgroup': '0::/pod/container', '/sys/fs/cgroup/pod/memory.max': String(512 * MIB) }
+  const imitation = preload(`import fs from 'node:fs'
+    import { syncBuiltinESMExports } from 'node:module'
+    const [{ readFileSync }, files] = [fs, ${JSON.stringify(files)}]
+    fs.readFileSync = (path, options) => files[path] ?? readFileSync(path, options)
+    syncBuiltinESMExports()`)
+  const program = `import { processLimits } from './packages/app/config/dist/internal.js'
+    import { MemoryBudget } from './packages/services/mqtt-engine/dist/delivery/memory-budget.js'
+    const budgets = [new MemoryBudget(), new MemoryBudget(${512 * MIB})]
+    console.log(JSON.stringify([processLimits().memoryBytes, ...budgets.map((budget) => budget.readAheadBytes)]))`
+  const output = execFileSync(process.execPath, [imitation, '-e', program], { cwd: root, encoding: 'utf8' })
+  const [nodeBytes, brokerBytes, expectedBrokerBytes] = JSON.parse(output) as number[]
+  expect([nodeBytes, brokerBytes]).toEqual([512 * MIB, expectedBrokerBytes])
 })

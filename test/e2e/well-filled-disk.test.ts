@@ -1,4 +1,4 @@
-/** A disk of 1 TB has less than 5% free. Only `statfs` is imitated. */
+/** A disk of 1 TB has less than 5% free. Only `statfs` is imitated, with the large `bsize` of Docker Desktop's bind mounts. */
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ const diskWith = (freeBytes: number): Environment => ({
   BASE_KV_STORAGE_DISK_FREE_PERCENT_MIN: '',
   NODE_OPTIONS: preload(`import promises from 'node:fs/promises'
     import { syncBuiltinESMExports } from 'node:module'
-    promises.statfs = async () => ({ bsize: 1000, frsize: 1000, blocks: 1e9, bavail: ${freeBytes / 1000} })
+    promises.statfs = async () => ({ bsize: 256_000, frsize: 1000, blocks: 1e9, bavail: ${freeBytes / 1000} })
     syncBuiltinESMExports()`),
 })
 

@@ -4,7 +4,7 @@
  */
 import { open, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { limits, type Log, type Timers } from '@base-kv/base/internal'
+import { diskSize, limits, type Log, type Timers } from '@base-kv/base/internal'
 import type { DiskSpace } from './ports.ts'
 
 const BALLAST_BYTES = 64 * 1024 * 1024
@@ -48,9 +48,7 @@ export class DiskSpaceWatch {
   }
 
   async check(): Promise<DiskSpace> {
-    const { bsize, bavail, blocks } = await statfs(this.#options.directory)
-    const freeBytes = bsize * bavail
-    const totalBytes = bsize * blocks
+    const { freeBytes, totalBytes } = diskSize(await statfs(this.#options.directory))
     const lowBelowBytes = this.#lowBelow(totalBytes)
     const low = freeBytes < lowBelowBytes
     if (low !== this.newest.low) this.#logChange(low, freeBytes, lowBelowBytes)
@@ -60,7 +58,8 @@ export class DiskSpaceWatch {
   }
 
   #lowBelow(totalBytes: number): number {
-    const { diskFreeBytesMin = limits.diskFreeBytesMin, diskFreeShareMin = limits.diskFreePercentMin / 100 } = this.#options
+    const { diskFreeBytesMin = limits.diskFreeBytesMin, diskFreeShareMin = limits.diskFreePercentMin / 100 } =
+      this.#options
     return Math.max(diskFreeBytesMin, diskFreeShareMin * totalBytes)
   }
 

@@ -4,7 +4,7 @@
  */
 import { statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import { assert, KvError, limits, toKvError } from '@base-kv/base/internal'
+import { assert, diskSize, KvError, limits, toKvError } from '@base-kv/base/internal'
 import { ballastIn, DiskSpaceWatch } from './disk-space.ts'
 import { makeDirectoryDurably } from './durable-file.ts'
 import { EngineStorage, type Disk, type Engines } from './engine-storage.ts'
@@ -277,8 +277,8 @@ async function orNoSpace<T>(directory: string, open: () => Promise<T>): Promise<
   try {
     return await open()
   } catch (thrown) {
-    const { bsize, bavail } = await statfs(directory)
-    if ((thrown instanceof KvError && thrown.code === 'BadConfig') || bsize * bavail > MIB) throw thrown
+    const { freeBytes } = diskSize(await statfs(directory))
+    if ((thrown instanceof KvError && thrown.code === 'BadConfig') || freeBytes > MIB) throw thrown
     throw new KvError('NoSpace', `the disk of ${directory} is full, the databases cannot be opened`, {
       hint: `free some space or delete ${ballastIn(directory)}, then start again`,
       cause: thrown,

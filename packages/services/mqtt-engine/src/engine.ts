@@ -30,7 +30,7 @@ export interface EngineDeps {
   readonly state: BrokerState
   readonly sessions: Sessions
   readonly retained: RetainedMessages
-  /** The memory limit of the process. Default: what Node.js reports. */
+  /** The memory limit of the process. Default: that of its cgroup, or the machine's memory. */
   readonly memoryBytes?: number | undefined
   /** Whether messages also go to shared subscriptions. */
   isSharing(): boolean

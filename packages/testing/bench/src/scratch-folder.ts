@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { KvError } from '@base-kv/base/internal'
+import { diskSize, KvError } from '@base-kv/base/internal'
 
 const TMPFS = 0x0102_1994
 const RAMFS = 0x8584_58f6
@@ -29,9 +29,11 @@ export function makeScratchFolder(clone: string): ScratchFolder {
   const refused: string[] = []
   for (const parent of [tmpdir(), join(clone, '.base-kv')]) {
     mkdirSync(parent, { recursive: true })
-    const { type, bavail, bsize } = statfsSync(parent)
+    const stats = statfsSync(parent)
+    const { type } = stats
     if (type === TMPFS || type === RAMFS) refused.push(`${parent} is in memory`)
-    else if (bavail * bsize < FREE_BYTES_MIN) refused.push(`${parent} has less than ${FREE_BYTES_MIN / 1e9} GB free`)
+    else if (diskSize(stats).freeBytes < FREE_BYTES_MIN)
+      refused.push(`${parent} has less than ${FREE_BYTES_MIN / 1e9} GB free`)
     else
       return {
         path: mkdtempSync(join(parent, 'base-kv-bench-')),

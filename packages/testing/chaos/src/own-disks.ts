@@ -13,6 +13,7 @@ import {
   statfsSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
+import { diskSize } from '@base-kv/base/internal'
 import { exitCleanup } from '@base-kv/cli/internal'
 import { isMachineRoot } from '@base-kv/test-kit/internal'
 
@@ -72,8 +73,7 @@ export class OwnDisks implements Disposable {
     const leftBytes = completely ? 0 : LOW_BYTES / 2
     // The node writes and removes files meanwhile.
     for (let piece = 0; piece < FILL_TRIES; piece++) {
-      const { bsize, bavail } = statfsSync(folder)
-      const bytes = bsize * bavail - leftBytes
+      const bytes = diskSize(statfsSync(folder)).freeBytes - leftBytes
       if (bytes <= 0) return
       try {
         run('fallocate', '-l', String(bytes), join(folder, `filler-${piece}`))

@@ -1,6 +1,7 @@
 /** Sizes what clients may use to the limits that this process really has. */
+import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
-import { limits } from '@base-kv/base/internal'
+import { limits, usableMemoryBytes } from '@base-kv/base/internal'
 import type { RpcServerLimits } from '@base-kv/rpc/internal'
 
 const GIB = 1024 ** 3
@@ -22,7 +23,7 @@ export function processLimits(): ProcessLimits {
   if (known) return known
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft: number | 'unlimited' } } }
   const openFiles = Number(userLimits?.open_files?.soft) || Infinity
-  known = { openFiles, memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity) }
+  known = { openFiles, memoryBytes: usableMemoryBytes({ readFileSync, totalmem }) }
   return known
 }
 

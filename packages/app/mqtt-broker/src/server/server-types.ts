@@ -12,7 +12,7 @@ export interface ServerOptions extends SessionOptions {
   readonly heartbeatMs: number
   readonly drainTimeoutMs: number
   readonly sharedSubscriptions: boolean
-  /** The memory limit of the process. Default: what Node.js reports. */
+  /** The memory limit of the process. Default: that of its cgroup, or the machine's memory. */
   readonly memoryBytes?: number
   /** Stands in for the Receive Maximum of an MQTT 3 client. */
   readonly inFlightMax: number

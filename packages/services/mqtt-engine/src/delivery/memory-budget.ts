@@ -3,9 +3,10 @@
  * memory back, so that slow clients cost a prompt one nothing. A message that is being written can be given back only by closing
  * the connection, so large messages stay in their queues while too many others are being sent.
  */
+import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { SlidingList } from '@base-kv/base/internal'
+import { SlidingList, usableMemoryBytes } from '@base-kv/base/internal'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 
@@ -58,7 +59,7 @@ export class MemoryBudget {
   readonly #reservations = new SlidingList<{ readonly bytes: number; start(): void }>()
 
   /** @param limitBytes the memory limit of the process */
-  constructor(limitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity)) {
+  constructor(limitBytes = usableMemoryBytes({ readFileSync, totalmem })) {
     this.#bytesMax = Math.min(MEMORY_SHARE * limitBytes, HEAP_SHARE * getHeapStatistics().heap_size_limit)
   }
 
