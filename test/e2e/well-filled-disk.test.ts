@@ -33,7 +33,8 @@ test('a production node refuses writes, and takes them once the setting that it 
 
   cluster.startNode('n1', { settings: { storage: { diskFreePercentMin: 4 } } })
   await cluster.ready()
-  expect(await cluster.ok(['put', 'key', 'value'])).toBe('OK\n')
+  await cluster.ok(['put', 'key', 'value'])
+  expect(await cluster.kv.getText('key')).toBe('value')
 })
 
 test('without a percentage, a node still refuses writes before its disk is full', async () => {
@@ -45,7 +46,8 @@ test('without a percentage, a node still refuses writes before its disk is full'
 test('a local cluster takes writes, and its balancers give replicas to new nodes', async () => {
   await using cluster = await TestCluster.reserve({ env: diskWith(45 * GB) })
   await cluster.ok(['cluster', 'up', '--detach', '--nodes', '1', '--base-port', `${cluster.basePort}`])
-  expect(await cluster.ok(['put', 'key', 'value'])).toBe('OK\n')
+  await cluster.ok(['put', 'key', 'value'])
+  expect(await cluster.kv.getText('key')).toBe('value')
   await cluster.ok(['cluster', 'add'])
   await cluster.ok(['cluster', 'add'])
   await until('the range has three voters', async () => (await cluster.range()).voters.length === 3)
