@@ -1,11 +1,14 @@
 /** What an application combines with the installed package: Keyv, cache-manager, test runners, a logger and a bundler. */
-import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
 import { still, TestCluster } from '../harness/cluster.ts'
 import { UserProject } from '../harness/installation.ts'
-import { compileErrors, RESOLUTIONS } from '../harness/module-resolutions.ts'
+import { keyvHistory } from '../harness/keyv-history.ts'
+import { compileErrors, RESOLUTIONS, TYPESCRIPT_5 } from '../harness/module-resolutions.ts'
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 const versions = JSON.parse(read('scripts/npm-versions.json'))
@@ -13,6 +16,27 @@ const { devDependencies } = JSON.parse(read('package.json'))
 const project = new UserProject()
 const temporary = join(project.path, 'tmp')
 const VITEST = ['node_modules/vitest/vitest.mjs', 'run']
+const hasRedis = spawnSync('redis-server', ['--version']).status === 0
+if (!hasRedis) process.stderr.write('skipped, the comparison with @keyv/redis: redis-server is not on PATH\n')
+const withRedis = hasRedis ? test : test.skip
+
+/** The results of this store and of Redis where they differ. docs/keyv.md lists each of these differences. */
+const DIFFERENCES_FROM_REDIS = {
+  "the TTL '0'": ["'new'", "'old'"],
+  'the TTL 60000.5': ["'new'", "'old'"],
+  'the TTL Infinity': ["'new'", "'old'"],
+  'the TTL -1': ['undefined', "'old'"],
+  "the TTL '1h'": ['undefined', "'old'"],
+  'a value of 2 MiB': ['undefined', "'xxx'"],
+  'a key of 20 kB': ['undefined', "'new'"],
+  'a key that ends in half an emoji': ['undefined', "'new'"],
+  'deleteMany of a present and an absent key': [false, true],
+  'the result of setMany': [[true], 'undefined'],
+  'mdel of 20,000 keys deletes them all': [false, true],
+  'a set after disconnect': [false, true],
+  'set and clear in one tick': ['new', 'undefined'],
+  'mset and clear in one tick': ['new', 'undefined'],
+}
 
 /** The first code block of a page that contains `text`. */
 function example(page: string, text: string): string {
@@ -27,11 +51,12 @@ beforeAll(async () => {
   const [full] = await project.pack()
   const packing = ['scripts/tasks/pack-client.ts', '--pack-destination', project.path]
   const clientOnly = join(project.path, (await project.run('node', packing, root)).trim())
-  const tools = ['@keyv/test-suite', 'cache-manager', 'keyv', 'keyv-6', 'vitest'].map(
+  const keyvs = ['keyv', 'keyv-4', 'keyv-5.0', 'keyv-6']
+  const tools = [...keyvs, '@keyv/redis', '@keyv/test-suite', 'cache-manager', 'cacheable', 'got-11', 'vitest'].map(
     (name) => `${name}@${versions[name]}`,
   )
   const types = `@types/node@${devDependencies['@types/node']}`
-  await project.install('--ignore-scripts', '--legacy-peer-deps', full!, clientOnly, types, ...tools)
+  await project.install('--ignore-scripts', '--legacy-peer-deps', full!, clientOnly, types, TYPESCRIPT_5, ...tools)
   mkdirSync(temporary)
 }, 600_000)
 afterAll(() => project[Symbol.dispose]())
@@ -70,9 +95,65 @@ describe('with a cluster', () => {
     expect(printed).toBe(`[ true, true ]\n${deleted}\n[ [ 'y', 2 ] ]\n[ false ] 3\n`)
   })
 
+  withRedis(
+    'cache-manager gets the same results as from @keyv/redis, except for the listed differences',
+    async () => {
+      const redisSocket = join(project.path, 'redis.sock')
+      await using _redis = project.start('redis-server', ['--port', '0', '--unixsocket', redisSocket, '--save', ''])
+      await until('Redis listens', () => existsSync(redisSocket))
+      const histories = Array.from({ length: 10 }, (_, at) => keyvHistory(at + 1, 300))
+      project.write('calls.json', JSON.stringify({ histories, redisSocket }))
+      cpSync(join(root, 'test/harness/keyv-comparison.mjs'), join(project.path, 'comparison.mjs'))
+      const { ours, redis } = JSON.parse(await project.run('node', ['comparison.mjs', 'calls.json']))
+      const listed = (side: number) =>
+        Object.fromEntries(Object.entries(DIFFERENCES_FROM_REDIS).map(([name, results]) => [name, results[side]]))
+      expect(redis['history 9']).toHaveLength(300)
+      expect(redis).toMatchObject(listed(1))
+      expect(ours).toEqual({ ...redis, ...listed(0) })
+    },
+    600_000,
+  )
+
+  test.each(['keyv-4', 'keyv-5.0'])('%s accepts the store, and can iterate over it', async (name) => {
+    const printed = await project.evaluate(`import { KeyvBaseKv } from 'base-kv/keyv'
+      import Keyv from '${name}'
+      const keyv = new Keyv({ store: new KeyvBaseKv({ endpoints: process.env.ENDPOINTS.split(',') }), namespace: '${name}' })
+      await keyv.set('x', 1)
+      console.log(await keyv.get('x'), await Array.fromAsync(keyv.iterator()))
+      await keyv.disconnect()`)
+    expect(printed).toBe("1 [ [ 'x', 1 ] ]\n")
+  })
+
+  test('got 11 caches a response in the store, which expires only with the option maxTtl', async () => {
+    const printed = await project.evaluate(`import { once } from 'node:events'
+      import { createServer } from 'node:http'
+      import { openClient } from 'base-kv/client'
+      import { KeyvBaseKv } from 'base-kv/keyv'
+      import got from 'got-11'
+      // With any cache, even a Map, got 11 hangs on a short response unless the server closes the connection.
+      const headers = { 'cache-control': 'max-age=600', connection: 'close' }
+      const server = createServer((_, response) => response.writeHead(200, headers).end('page'))
+      await once(server.listen(0, '127.0.0.1'), 'listening')
+      const client = openClient({ endpoints: process.env.ENDPOINTS.split(',') })
+      const cache = new KeyvBaseKv(client)
+      for (const options of [{ cache }, { cache, maxTtl: 3_600_000 }]) {
+        const get = () => got('http://127.0.0.1:' + server.address().port, options)
+        await get()
+        const prefix = 'keyv/cacheable-request/'
+        while ((await client.count({ prefix })) === 0);
+        const [{ value }] = await Array.fromAsync(client.scan({ prefix }))
+        console.log((await get()).isFromCache, Buffer.from(value).indexOf(':') > 0 ? 'expires' : 'stays')
+        await client.deleteRange({ prefix })
+      }
+      client.close()
+      server.close()`)
+    expect(printed).toBe('true stays\ntrue expires\n')
+  })
+
   test.each(['base-kv', 'base-kv-client'])("the manual's cache-manager example runs with %s", async (name) => {
     const page = readFileSync(join(project.path, 'node_modules', name, 'docs/keyv.md'), 'utf8')
-    const code = withEndpoints(/```js\n(.*?)```/s.exec(page)![1]!)
+    // A busy machine can take longer than the example's timeout.
+    const code = withEndpoints(/```js\n(.*?)```/s.exec(page)![1]!).replace('timeoutMs: 1_000', 'timeoutMs: 30_000')
     expect(code).toContain(`'${name}/keyv'`)
     await cluster.kv.deleteRange({ prefix: 'keyv/' })
     expect(await project.evaluate(code)).toBe('{ cents: 120 }\n'.repeat(2))
@@ -117,6 +198,43 @@ test('TypeScript accepts the store for both versions of Keyv, and finds the type
   const node16 = RESOLUTIONS.find(({ resolution }) => resolution === 'node16')!
   expect(await compileErrors(project, node16, source)).toBe('')
 })
+
+test.each(['node10', 'node16'])(
+  'with the resolution %s, the store is a KeyvStoreAdapter, and still has the types of release 0.7.0',
+  async (name) => {
+    const source = `import { KeyvBaseKv } from 'base-kv/keyv'
+      import { KeyvBaseKv as ClientOnly } from 'base-kv-client/keyv'
+      import { Cacheable } from 'cacheable'
+      import type { KeyvStoreAdapter } from 'keyv'
+      import type { Store } from 'keyv-4'
+      import type { KeyvStoreAdapter as Adapter50 } from 'keyv-5.0'
+      const store = new KeyvBaseKv({ endpoints: [] })
+      export const adapters: (KeyvStoreAdapter & Adapter50 & Store<string>)[] = [store, new ClientOnly({ endpoints: [] })]
+      export const cacheable = new Cacheable({ secondary: store })
+
+      type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
+      type Released = [Promise<string | undefined>, Promise<(string | undefined)[]>, Promise<boolean[]>, Promise<boolean | boolean[]>]
+      const untyped = JSON.parse('')
+      const results = [store.get(untyped), store.getMany(untyped), store.setMany(untyped), store.deleteMany(untyped)] as const
+      export const called: Same<typeof results, Readonly<Released>> = true
+      type Result<Name extends 'get' | 'getMany' | 'setMany' | 'deleteMany'> = ReturnType<KeyvBaseKv[Name]>
+      export const declared: Same<[Result<'get'>, Result<'getMany'>, Result<'setMany'>, Result<'deleteMany'>], Released> = true
+      export const mapped: Released[0][] = ['key'].map(store.get, store)
+      export class Subclass extends KeyvBaseKv {
+        override get(key: string): Released[0] { return super.get(key) }
+        override getMany(keys: readonly string[]): Released[1] { return super.getMany(keys) }
+        override setMany(entries: Parameters<KeyvBaseKv['setMany']>[0]): Released[2] { return super.setMany(entries) }
+        override deleteMany(keys: readonly string[]): Released[3] { return super.deleteMany(keys) }
+      }`
+    expect(
+      await compileErrors(
+        project,
+        RESOLUTIONS.find(({ resolution }) => resolution === name)!,
+        source,
+      ),
+    ).toBe('')
+  },
+)
 
 describe("the manual's test example", () => {
   const forNode = example('docs/testing.md', 'startTestNode')

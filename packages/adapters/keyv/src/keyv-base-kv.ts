@@ -1,12 +1,15 @@
 /**
  * The adapter implements the contract of Keyv 5, in which a write has a relative TTL. Keyv 6 wraps such an adapter, and
  * leaves namespaces to it only if it has `namespace` and all of the methods below, declared as `async`.
+ *
+ * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
+ * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
-import { inParallel, limits } from '@base-kv/base/internal'
-import { type AnyClientOptions, type CurrentClient, decodeText, openClient } from '@base-kv/client/internal'
-import { decodeValue, encodeValue, liveCheck } from './stored-value.ts'
-
-type StoreClient = Pick<CurrentClient, 'get' | 'put' | 'txn' | 'scan' | 'deleteRange' | 'close'>
+import { limits } from '@base-kv/base/internal'
+import { type AnyClientOptions, type KvError, openClient } from '@base-kv/client/internal'
+import { CallOrder, type Prerequisite } from './call-order.ts'
+import { ClusterEntries, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
+import { encodeValue, type StoredValue } from './stored-value.ts'
 
 interface NewEntry {
   readonly key: string
@@ -20,14 +23,18 @@ const CONCURRENT_KEYS_MAX = 256
 /** The same for the client's limit on their bytes. A character takes up to three. */
 const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
-/** A store for Keyv 5 or 6. Give each Keyv instance a store of its own; stores can share a client. */
+/**
+ * A store for Keyv 4, 5 or 6. Give each Keyv instance a store of its own; stores can share a client.
+ * A store's calls on one key, and its calls of `clear`, take effect in the order in which they were made.
+ */
 export class KeyvBaseKv {
   /** Keyv sets it. */
   namespace?: string | undefined = undefined
-  /** Keyv 5 offers `iterator` only for a fixed list of dialects, of which this is the closest. */
-  readonly opts: Record<string, unknown> = { dialect: 'etcd' }
-  readonly #client: StoreClient
-  readonly #ownsClient: boolean
+  /** Keyv 4 and 5 offer `iterator` only for a fixed list of dialects, and they search `url` for any dialect that they do not know. */
+  readonly opts: Record<string, unknown> = { dialect: 'redis', url: 'base-kv://' }
+  readonly #ownClient: StoreClient | undefined
+  readonly #entries: ClusterEntries
+  readonly #order: CallOrder
   #isKeyv6 = false
 
   /**
@@ -36,8 +43,8 @@ export class KeyvBaseKv {
    */
   constructor(client: AnyClientOptions | StoreClient) {
     const isOpen = typeof client === 'object' && client !== null && 'txn' in client
-    this.#client = isOpen ? client : openClient(client)
-    this.#ownsClient = !isOpen
+    this.#entries = new ClusterEntries(isOpen ? client : (this.#ownClient = openClient(client)))
+    this.#order = new CallOrder(this.#entries)
   }
 
   /** Only Keyv 6 asks for this, which tells `deleteMany` which result is expected. */
@@ -46,12 +53,21 @@ export class KeyvBaseKv {
     return undefined
   }
 
-  async get(key: string): Promise<string | undefined> {
-    return decodeValue(await this.#client.get(this.#prefix + key))
+  /** Keyv's type requires this method. The store has no events, because each call throws its own error. */
+  on(_event: string, _listener: (...values: never[]) => void): this {
+    return this
   }
 
+  get<Result>(key: never): Promise<Result>
+  get(key: string): Promise<string | undefined>
+  async get(key: string): Promise<string | undefined> {
+    return this.#order.read(this.#keyOf(key))
+  }
+
+  getMany<Result>(keys: never): Promise<Result>
+  getMany(keys: readonly string[]): Promise<(string | undefined)[]>
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
-    return mapKeys(keys, (key) => this.get(key))
+    return callEach(keys, CONCURRENT_KEYS_MAX, (key, after) => this.#order.read(this.#keyOf(key), after))
   }
 
   async has(key: string): Promise<boolean> {
@@ -59,67 +75,84 @@ export class KeyvBaseKv {
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return mapKeys(keys, (key) => this.has(key))
+    return (await this.getMany(keys)).map((value) => value !== undefined)
   }
 
+  /** @throws KvError; after BadRequest or NoSpace, the entry has been deleted */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
-    const { text, ...lifetime } = encodeValue(value, ttlMs)
-    await this.#client.put(this.#prefix + key, text, lifetime)
+    const { refusal } = await this.#set({ key, value, ttl: ttlMs })
+    if (refusal) throw refusal
     return true
   }
 
-  /** Not atomic. */
+  setMany<Result>(entries: never): Promise<Result>
+  /** Not atomic. If a value is refused, its entry is deleted, and the others are stored before the call throws. */
+  setMany(entries: readonly NewEntry[]): Promise<boolean[]>
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
-    // Concurrent writes of one key could be applied in any order, so only the last is sent.
-    const latest = new Map(entries.map((entry) => [entry.key, entry]))
     const longest = entries.reduce((most, { value }) => Math.max(most, typeof value === 'string' ? value.length : 0), 1)
-    const concurrency = Math.min(latest.size, CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
-    await inParallel(latest.values(), concurrency, ({ key, value, ttl }) => this.set(key, value, ttl))
+    const concurrency = Math.min(CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
+    const outcomes = await callEach(entries, concurrency, (entry, after) => this.#set(entry, after))
+    for (const { refusal } of outcomes) if (refusal) throw refusal
     return entries.map(() => true)
   }
 
   /** @returns whether the entry existed and had not expired */
   async delete(key: string): Promise<boolean> {
-    const stored = this.#prefix + key
-    const writes = [{ delete: { key: stored } }]
-    // A check instead of a get, because a response with a large value is not kept for a retry.
-    const { succeeded } = await this.#client.txn({ checks: [liveCheck(stored)], writes, otherwise: writes })
-    return succeeded
+    return this.#delete(key)
   }
 
-  /** @returns for Keyv 6 whether each entry existed, and for Keyv 5 whether all did */
+  deleteMany<Result>(keys: never): Promise<Result>
+  /** @returns for Keyv 6 whether each entry existed, and for earlier versions whether all did */
+  deleteMany(keys: readonly string[]): Promise<boolean | boolean[]>
   async deleteMany(keys: readonly string[]): Promise<boolean | boolean[]> {
-    const existed = await mapKeys(keys, (key) => this.delete(key))
+    const existed = await callEach(keys, CONCURRENT_KEYS_MAX, (key, after) => this.#delete(key, after))
     return this.#isKeyv6 ? existed : existed.every(Boolean)
   }
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    await this.#client.deleteRange({ prefix: this.#prefix })
+    await this.#order.clear(this.#keyOf(''))
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
-    const prefix = this.#prefix
-    for await (const item of this.#client.scan({ prefix })) {
-      const value = decodeValue(item.value)
-      if (value !== undefined) yield [decodeText(item.key).slice(prefix.length), value]
-    }
+    const prefix = this.#keyOf('')
+    await this.#order.writesEnded()
+    yield* this.#entries.list(prefix)
   }
 
+  /** Waits for the earlier calls. */
   async disconnect(): Promise<void> {
-    if (this.#ownsClient) this.#client.close()
+    await this.#order.allEnded()
+    this.#ownClient?.close()
+  }
+
+  async #set({ key, value, ttl }: NewEntry, after?: Prerequisite): Promise<WriteOutcome> {
+    let stored: StoredValue
+    try {
+      stored = encodeValue(value, ttl)
+    } catch (thrown) {
+      return { existed: await this.#delete(key, after), refusal: thrown as KvError }
+    }
+    return this.#order.write(this.#keyOf(key), stored, after)
+  }
+
+  async #delete(key: string, after?: Prerequisite): Promise<boolean> {
+    return (await this.#order.write(this.#keyOf(key), undefined, after)).existed
   }
 
   /** Escaping keeps the namespace `a/b` out of the namespace `a`. */
-  get #prefix(): string {
-    return `keyv/${(this.namespace ?? '').replaceAll(/[%/]/g, encodeURIComponent)}/`
+  #keyOf(key: string): string {
+    return `keyv/${(this.namespace ?? '').replaceAll(/[%/]/g, encodeURIComponent)}/${key}`
   }
 }
 
-async function mapKeys<Item, Result>(items: readonly Item[], call: (item: Item) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = []
-  await inParallel(items.entries(), Math.min(items.length, CONCURRENT_KEYS_MAX), async ([at, item]) => {
-    results[at] = await call(item)
-  })
-  return results
+/** Makes all the calls at once, so that each has its place in the order of its key, but lets only `concurrency` of them run at a time. */
+function callEach<Item, Result>(
+  items: readonly Item[],
+  concurrency: number,
+  call: (item: Item, after: Prerequisite) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Promise<Result>[] = []
+  for (const item of items) results.push(call(item, results[results.length - concurrency]))
+  return Promise.all(results)
 }

@@ -1,7 +1,7 @@
 /** What Keyv's own suite in test/e2e/applications.long.test.ts does not cover, on a simulated node. */
 import { expect, jest } from '@jest/globals'
 import { limits } from '@base-kv/base/internal'
-import { openClient } from '@base-kv/client/internal'
+import { KvError, openClient } from '@base-kv/client/internal'
 import { noBalancers, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import { KeyvBaseKv } from '../src/index.ts'
@@ -86,4 +86,37 @@ test('a value that Keyv has not serialized is refused, and a shared client stays
   await expect(store.set('k', { value: 1 })).rejects.toMatchObject({ code: 'BadRequest' })
   await store.disconnect()
   expect(await client.count()).toBe(0)
+})
+
+test('a refused value deletes the entry that it was to replace, and spares the other entries of the call', async () => {
+  const { client, store } = await start()
+  const keys = Array.from({ length: 600 }, (_, at) => String(at))
+  await store.setMany(keys.map((key) => ({ key, value: 'old' })))
+  const large = 'x'.repeat(limits.valueBytesMax)
+  const refused = { code: 'BadRequest' }
+  await expect(store.set('0', large)).rejects.toMatchObject(refused)
+  await expect(store.set('1', { value: 1 })).rejects.toMatchObject(refused)
+  await expect(store.set('2', 'new', '1h' as never)).rejects.toMatchObject(refused)
+  jest.spyOn(client, 'put').mockRejectedValueOnce(new KvError('NoSpace', 'the disk is full'))
+  await expect(store.set('3', 'new')).rejects.toMatchObject({ code: 'NoSpace' })
+  const entries = keys.slice(4).map((key) => ({ key, value: key === '4' ? large : 'new' }))
+  await expect(store.setMany(entries)).rejects.toMatchObject(refused)
+  expect(await store.getMany(keys)).toEqual(keys.map((_, at) => (at < 5 ? undefined : 'new')))
+})
+
+test('a TTL can be a string, as from an environment variable', async () => {
+  const { store } = await start()
+  using now = jest.spyOn(Date, 'now').mockReturnValue(5_000)
+  for (const ttl of ['60000', '0', '']) await store.set(`k${ttl}`, 'value', ttl as never)
+  now.mockReturnValue(65_001)
+  expect(await store.hasMany(['k60000', 'k0', 'k'])).toEqual([false, true, true])
+})
+
+test('disconnect waits for the earlier calls', async () => {
+  const { store } = await start()
+  const stored: boolean[] = []
+  for (const value of ['a', 'b']) void store.set('k', value).then((result) => stored.push(result))
+  await store.disconnect()
+  await sleep(0)
+  expect(stored).toEqual([true, true])
 })

@@ -1,0 +1,122 @@
+/**
+ * Makes a store's calls on one key take effect in the order in which they were made, which the client does not do for concurrent calls.
+ * A read waits for the writes of its key, a write for all calls on its key, and a clear counts as a write of every key.
+ *
+ * A write that is still waiting takes over the later calls on its key, and only the last value is sent. A key therefore has at
+ * most one waiting write, however fast it is written and however long the cluster is unavailable.
+ */
+import type { ClusterEntries, WriteOutcome } from './cluster-entries.ts'
+import { liveValue, type StoredValue } from './stored-value.ts'
+
+/** A call is sent only after this has resolved, and fails if this fails. */
+export type Prerequisite = Promise<unknown> | undefined
+
+interface WaitingWrite {
+  /** The result of the last call that has joined it. Undefined is a deletion. */
+  latest: { readonly value: StoredValue | undefined }
+  readonly outcome: Promise<WriteOutcome>
+}
+
+interface KeyCalls {
+  readonly unfinished: Set<Promise<unknown>>
+  /** The last write, until it has ended. */
+  write?: Promise<unknown> | undefined
+  /** The last write, until it is sent. */
+  waiting?: WaitingWrite | undefined
+}
+
+export class CallOrder {
+  readonly #entries: ClusterEntries
+  /** The keys that have unfinished calls since the last clear. */
+  #keys = new Map<string, KeyCalls>()
+  /** The last clear, until it has ended. If it fails, so do the calls that wait for it, or they would pile up during an outage. */
+  #clear: Prerequisite
+
+  constructor(entries: ClusterEntries) {
+    this.#entries = entries
+  }
+
+  async read(key: string, after?: Prerequisite): Promise<string | undefined> {
+    const calls = this.#callsOn(key)
+    const { waiting, write } = calls
+    if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : [], after), () => this.#entries.read(key))
+    const { latest } = waiting
+    const { refusal } = await waiting.outcome
+    return refusal && latest === waiting.latest ? undefined : liveValue(latest.value?.text)
+  }
+
+  /** @param value undefined deletes the entry */
+  async write(key: string, value: StoredValue | undefined, after?: Prerequisite): Promise<WriteOutcome> {
+    const calls = this.#callsOn(key)
+    const own = { value }
+    const previous = calls.waiting?.latest
+    const write = calls.waiting ?? this.#addWrite(key, calls, own, after)
+    write.latest = own
+    const { existed, refusal } = await write.outcome
+    return {
+      existed: previous ? liveValue(previous.value?.text) !== undefined : existed,
+      refusal: write.latest === own ? refusal : undefined,
+    }
+  }
+
+  clear(prefix: string): Promise<void> {
+    const clear = this.#turn(this.#unfinished(), undefined)?.then(() => this.#entries.clear(prefix))
+    const done = (this.#clear = clear ?? this.#entries.clear(prefix))
+    this.#keys = new Map()
+    whenSettled(done, () => {
+      if (this.#clear === done) this.#clear = undefined
+    })
+    return done
+  }
+
+  /** Resolves when the calls that have been made so far have ended. */
+  async allEnded(): Promise<void> {
+    await Promise.allSettled([this.#clear, ...this.#unfinished()])
+  }
+
+  /** Resolves when the writes that have been made so far have ended. */
+  async writesEnded(): Promise<void> {
+    await Promise.allSettled([this.#clear, ...Array.from(this.#keys.values(), ({ write }) => write)])
+  }
+
+  #addWrite(key: string, calls: KeyCalls, first: WaitingWrite['latest'], after: Prerequisite): WaitingWrite {
+    const turn = this.#turn([...calls.unfinished], after)?.finally(() => (calls.waiting = undefined))
+    const send = (): Promise<WriteOutcome> =>
+      this.#entries.write(key, (turn ? write.latest : first).value, { checksExistence: first.value === undefined })
+    const write: WaitingWrite = { latest: first, outcome: this.#start(key, calls, turn, send) }
+    calls.write = write.outcome
+    if (turn) calls.waiting = write
+    return write
+  }
+
+  /** @returns undefined if the call has nothing to wait for */
+  #turn(earlier: readonly Promise<unknown>[], after: Prerequisite): Prerequisite {
+    const clear = this.#clear
+    if (earlier.length === 0 && !clear && !after) return undefined
+    return Promise.allSettled(earlier).then(() => Promise.all([clear, after]))
+  }
+
+  #start<Result>(key: string, calls: KeyCalls, turn: Prerequisite, send: () => Promise<Result>): Promise<Result> {
+    const keys = this.#keys
+    const call = turn ? turn.then(send) : send()
+    calls.unfinished.add(call)
+    whenSettled(call, () => {
+      calls.unfinished.delete(call)
+      if (calls.write === call) calls.write = undefined
+      if (calls.unfinished.size === 0) keys.delete(key)
+    })
+    return call
+  }
+
+  #callsOn(key: string): KeyCalls {
+    let calls = this.#keys.get(key)
+    if (!calls) this.#keys.set(key, (calls = { unfinished: new Set() }))
+    return calls
+  }
+
+  #unfinished(): Promise<unknown>[] {
+    return [...this.#keys.values()].flatMap(({ unfinished }) => [...unfinished])
+  }
+}
+
+const whenSettled = (call: Promise<unknown>, run: () => void): void => void call.then(run, run)

@@ -1,0 +1,118 @@
+/** The order of calls that are not awaited, and what they wait for, on a client whose requests take any time. */
+import { expect, test } from '@jest/globals'
+import { KvError } from '@base-kv/client/internal'
+import { seededRandom } from '@base-kv/test-kit/internal'
+import { KeyvBaseKv } from '../src/index.ts'
+
+const nextTurn = (): Promise<void> => new Promise(setImmediate)
+
+/** A request takes effect and is answered only when the test says so. */
+function start() {
+  const data = new Map<string, string>()
+  const requests: { apply(): void; fail(): void }[] = []
+  const request = <Result>(effect: () => Result): Promise<Result> =>
+    new Promise((resolve, reject) =>
+      requests.push({
+        apply: () => resolve(effect()),
+        fail: () => reject(new KvError('DeadlineExceeded', 'no quorum')),
+      }),
+    )
+  type Write = { put: { key: string; value: string } } | { delete: { key: string } }
+  const client = {
+    get: (key: string) => request(() => (data.has(key) ? Buffer.from(data.get(key)!) : undefined)),
+    put: (key: string, value: string) => request(() => data.set(key, value)),
+    txn: ({ writes: [write] }: { writes: [Write] }) =>
+      request(() => {
+        if ('delete' in write) return { succeeded: data.delete(write.delete.key) }
+        const succeeded = data.has(write.put.key)
+        data.set(write.put.key, write.put.value)
+        return { succeeded }
+      }),
+    deleteRange: () => request(() => data.clear()),
+  }
+  /** Ends all requests that are in flight, until no more follow. @returns how often it had to */
+  async function rounds(end: 'apply' | 'fail'): Promise<number> {
+    for (let count = 0; ; count++) {
+      await nextTurn()
+      if (requests.length === 0) return count
+      for (const one of requests.splice(0)) one[end]()
+    }
+  }
+  return { store: new KeyvBaseKv(client as never), requests, rounds }
+}
+
+test.each([1, 2, 3, 4, 5])(
+  'calls give the results that they would give one after another, with seed %i',
+  async (seed) => {
+    const { store, requests, rounds } = start()
+    const random = seededRandom(seed)
+    const model = new Map<string, string>()
+    const key = (): string => `k${random.below(3)}`
+    const calls: ((value: string, key: string, keys: string[]) => [actual: Promise<unknown>, expected: unknown])[] = [
+      (_, key) => [store.get(key), model.get(key)],
+      (_, key) => [store.has(key), model.has(key)],
+      (_, key) => [store.delete(key), model.delete(key)],
+      (value, key) => [store.set(key, value), model.set(key, value).has(key)],
+      (_, __, keys) => [store.getMany(keys), keys.map((key) => model.get(key))],
+      (_, __, keys) => [store.deleteMany(keys), keys.map((key) => model.delete(key)).every(Boolean)],
+      (value, _, keys) => [
+        store.setMany(keys.map((key, at) => ({ key, value: value + at }))),
+        keys.map((key, at) => model.set(key, value + at).has(key)),
+      ],
+    ]
+    const results: [Promise<unknown>, unknown][] = []
+    for (let step = 0; step < 1_000; step++) {
+      const keys = Array.from({ length: random.below(50) === 0 ? 300 : 2 }, key)
+      if (random.below(40) === 0) results.push([store.clear(), model.clear()])
+      else results.push(calls[random.below(calls.length)]!(`v${step}-`, key(), keys))
+      while (requests.length > 0 && random.below(3) > 0) {
+        requests.splice(random.below(requests.length), 1)[0]!.apply()
+        // The next call can come at any point of the store's reaction.
+        for (let ticks = random.below(12); ticks > 0; ticks--) await Promise.resolve()
+      }
+      if (random.below(4) === 0) await nextTurn()
+    }
+    await rounds('apply')
+    expect(await Promise.all(results.map(([actual]) => actual))).toEqual(results.map(([, expected]) => expected))
+  },
+)
+
+test('a call on a key that nobody is writing is sent at once', async () => {
+  const { store, requests, rounds } = start()
+  const cleared = store.clear()
+  await rounds('apply')
+  await cleared
+  void store.set('busy', 'a')
+  void store.set('busy', 'b')
+  expect(requests).toHaveLength(1)
+  for (const call of [store.get('read'), store.get('read'), store.set('set', ''), store.delete('deleted')]) void call
+  expect(requests).toHaveLength(5)
+})
+
+test.each(['apply', 'fail'] as const)('the calls on a hot key do not pile up when requests %s', async (end) => {
+  const { store, rounds } = start()
+  const calls = Array.from({ length: 1_000 }, (_, at) => (at % 2 === 0 ? store.set('hot', '') : store.get('hot')))
+  const results = Promise.allSettled(calls)
+  expect(await rounds(end)).toBe(3)
+  expect(new Set((await results).map(({ status }) => status))).toEqual(
+    new Set([end === 'fail' ? 'rejected' : 'fulfilled']),
+  )
+})
+
+test('a write is sent although the call before it has failed', async () => {
+  const { store, requests, rounds } = start()
+  const results = Promise.allSettled([store.set('k', ''), store.delete('k')])
+  requests.pop()!.fail()
+  await rounds('apply')
+  expect((await results).map(({ status }) => status)).toEqual(['rejected', 'fulfilled'])
+})
+
+test('the calls after a failed clear, and the rest of a call with many keys, fail without a timeout of their own', async () => {
+  const { store, rounds } = start()
+  const keys = Array.from({ length: 1_000 }, (_, at) => String(at))
+  const many = Promise.allSettled([store.getMany(keys)])
+  expect(await rounds('fail')).toBe(1)
+  const afterClear = Promise.allSettled(keys.flatMap((key) => [store.clear(), store.get(key)]))
+  expect(await rounds('fail')).toBe(1)
+  expect([...(await many), ...(await afterClear)].filter(({ status }) => status !== 'rejected')).toEqual([])
+})
