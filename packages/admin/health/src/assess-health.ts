@@ -2,7 +2,7 @@
 import { type Boundary, showBytes } from '@base-kv/base/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import { type JudgedRange, judgeRange } from './availability.ts'
-import { isShortOfNodes } from './cluster-size.ts'
+import { countMachines, shortageOf } from './cluster-size.ts'
 import { copiesIn } from './copy-progress.ts'
 import {
   type ClusterHealth,
@@ -10,6 +10,7 @@ import {
   healthSeverities,
   type NodeHealth,
   type ServiceHealth,
+  type Shortage,
 } from './health-types.ts'
 import { degradations, impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { type Machines, machinesOf, sharedMachine, spareMachines } from './machine-tolerance.ts'
@@ -90,9 +91,9 @@ function assessService(
 ): { service: ServiceHealth; problems: Finding[] } {
   const { name, epoch, ranges, stores } = survey
   const votersPerRange = observation.votersPerRange?.get(name) ?? null
-  const lacksNodes = isShortOfNodes(observation, survey)
-  const target = lacksNodes ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
-  const { epochs } = observation
+  const shortage = shortageOf(observation, survey)
+  const target = shortage ? (votersPerRange ?? 0) : targetVoters(survey, votersPerRange)
+  const { epochs, machines } = observation
   const isBootstrapped = epochs ? epochs.has(name) || stores.some((store) => store.epochConfirmed) : epoch !== ''
   const isNew = !isBootstrapped && stores.length > 0
   const found = [
@@ -104,7 +105,7 @@ function assessService(
     ...survey.foreign.map((store) =>
       finding('IdentityConflict', `node ${store.node} has epoch ${store.epoch}, the cluster ${epoch}`),
     ),
-    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, lacksNodes, isNew, nameOf })),
+    ...ranges.flatMap((range) => rangeProblems(range, survey, { target, shortage, machines, isNew, nameOf })),
     ...ranges.flatMap((range) => {
       if (!isAvailable(range) || spareVoters(range) < 0 || spareVoters(withoutLowDisks(range, survey)) >= 0) return []
       const message = `${showRange(survey, range)} rejects writes: its quorum needs a voter that is low on disk space`
@@ -122,7 +123,8 @@ function assessService(
         .length,
       underReplicatedRanges: count('UnderReplicated'),
       unservedSpans: survey.gaps.length,
-      ...(lacksNodes && { lacksNodes }),
+      ...(shortage === 'nodes' && { lacksNodes: true }),
+      ...(shortage === 'machines' && { lacksMachines: true }),
     },
     problems: found.map((problem) => ({ ...problem, service: name, message: `${name}: ${problem.message}` })),
   }
@@ -130,7 +132,8 @@ function assessService(
 
 interface RangeContext {
   readonly target: number
-  readonly lacksNodes: boolean
+  readonly shortage: Shortage | undefined
+  readonly machines: ClusterObservation['machines']
   readonly isNew: boolean
   nameOf(store: string): string
 }
@@ -138,7 +141,7 @@ interface RangeContext {
 function rangeProblems(
   range: JudgedRange,
   survey: ServiceSurvey,
-  { target, lacksNodes, isNew, nameOf }: RangeContext,
+  { target, shortage, machines, isNew, nameOf }: RangeContext,
 ): Finding[] {
   const problems: Finding[] = []
   const add = (code: Finding['code'], text: string, details?: Partial<Finding>) => {
@@ -172,8 +175,14 @@ function rangeProblems(
     const names = stalled.length > 0 ? `; stalled: ${stalled.join(', ')}` : ''
     add('RangeUnavailable', `cannot commit writes${names}${absent}`, { cause: 'stalled' })
   }
-  if (working < required)
-    add('UnderReplicated', `has ${working} of ${required} voters${absent}`, lacksNodes ? { cause: 'tooFewNodes' } : {})
+  if (working < required) {
+    const details: Partial<Finding> = shortage === 'nodes' ? { cause: 'tooFewNodes' } : {}
+    add('UnderReplicated', `has ${working} of ${required} voters${absent}`, details)
+  } else if (shortage === 'machines') {
+    const used = countMachines(voters.map(nameOf), machines)
+    if (used < target)
+      add('UnderReplicated', `has voters on ${used} of ${target} machines`, { cause: 'tooFewMachines' })
+  }
   if ([...range.replicas.values()].some((one) => one.replicasDiffer)) add('ReplicasDiffer', 'has diverged replicas')
   for (const [store, { damage }] of range.replicas) {
     if (damage) add('ReplicaCorrupt', `has an unusable replica on ${nameOf(store)}: ${damage}`, { node: nameOf(store) })

@@ -1,5 +1,5 @@
-/** The rule for a cluster that has shrunk: a service lacks nodes if it has fewer than it had, and fewer than its rule asks for. */
-import { type ClusterObservation, isRemoved } from './health-types.ts'
+/** The rule for a cluster that has shrunk: a service lacks nodes or machines if it has fewer than it had, and fewer than its rule asks for. */
+import { type ClusterObservation, isRemoved, type Shortage } from './health-types.ts'
 import { allMembers, type ServiceSurvey } from './survey.ts'
 
 /**
@@ -19,8 +19,16 @@ export function remainingNodes(
   return [...new Set(remaining.map(({ node }) => node))].sort()
 }
 
-export function isShortOfNodes(observation: ClusterObservation, survey: ServiceSurvey): boolean {
-  const { shrunkServices, expectedNodes, votersPerRange } = observation
-  const expected = shrunkServices?.has(survey.name) ? Infinity : (expectedNodes?.get(survey.name) ?? 0)
-  return remainingNodes(observation, survey).length < Math.min(expected, votersPerRange?.get(survey.name) ?? 0)
+/** @param machines by node name. A node without one counts as a machine of its own. */
+export const countMachines = (nodes: readonly string[], machines: ClusterObservation['machines']): number =>
+  new Set(nodes.map((node) => machines?.get(node) ?? `node ${node}`)).size
+
+/** What the service lacks. One that lacks nodes usually lacks machines too, and gets them with the nodes. */
+export function shortageOf(observation: ClusterObservation, survey: ServiceSurvey): Shortage | undefined {
+  const { shrunkServices, expectedNodes, expectedMachines, machines, votersPerRange } = observation
+  const { name } = survey
+  const isShort = (count: number, expected = 0): boolean => count < Math.min(expected, votersPerRange?.get(name) ?? 0)
+  const nodes = remainingNodes(observation, survey)
+  if (isShort(nodes.length, shrunkServices?.has(name) ? Infinity : expectedNodes?.get(name))) return 'nodes'
+  return isShort(countMachines(nodes, machines), expectedMachines?.get(name)) ? 'machines' : undefined
 }

@@ -48,6 +48,8 @@ export type ProblemCause =
   | 'stalled'
   /** The node has just started. */
   | 'starting'
+  /** The range's service has enough nodes, but lacks machines. */
+  | 'tooFewMachines'
   /** The range's service lacks nodes. */
   | 'tooFewNodes'
 
@@ -82,7 +84,12 @@ export interface ServiceHealth {
   readonly unservedSpans: number
   /** Present if it has fewer nodes than it had and than `votersPerRange`, and no operator has accepted that. */
   readonly lacksNodes?: boolean
+  /** The same for machines, if it does not lack nodes. Releases up to 0.7.0 do not report it. */
+  readonly lacksMachines?: boolean
 }
+
+/** What a service can have too few of. */
+export type Shortage = 'nodes' | 'machines'
 
 export type NodeLifecycle = 'active' | 'drained' | 'decommissioning' | 'decommissioned'
 
@@ -159,6 +166,8 @@ export interface ClusterObservation {
   readonly expectedNodes?: ReadonlyMap<string, number>
   /** The services that lack nodes according to a node's report, which the CLI uses in place of `expectedNodes`. */
   readonly shrunkServices?: ReadonlySet<string>
+  /** As `expectedNodes`, for machines. The CLI uses Infinity for a service that lacks machines according to a node's report. */
+  readonly expectedMachines?: ReadonlyMap<string, number>
   /** By node name. Supplies the machines of unreachable nodes. */
   readonly machines?: ReadonlyMap<string, string>
   /** By service. */

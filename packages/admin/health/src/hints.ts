@@ -8,6 +8,7 @@ import {
   type NodeHealth,
   type ProblemCause,
   type ServiceHealth,
+  type Shortage,
 } from './health-types.ts'
 import { planServices } from './recovery/recover-plan.ts'
 import { allMembers, type ServiceSurvey } from './survey.ts'
@@ -89,7 +90,8 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
   stalled: 'repair the disk or the network of its voters, start those that are missing, or wait while they catch up',
   starting:
     'this is normal for a few seconds after a node starts; ask `base-kv node can-stop NAME` before you stop another',
-  tooFewNodes: (_, { nodes }) => tooFewNodesHint(nodes),
+  tooFewMachines: (_, { nodes }) => shortageHint('machines', nodes),
+  tooFewNodes: (_, { nodes }) => shortageHint('nodes', nodes),
 }
 
 const previewCommand = (lost: readonly string[]): string =>
@@ -151,11 +153,11 @@ function isReplaceable(node: string, { nodes, surveys }: AssessedCluster): boole
   })
 }
 
-/** What to do if services lack nodes. It names only running nodes, because the others may have been gone for years. */
-export function tooFewNodesHint(nodes: readonly NodeHealth[]): string {
+/** What to do if services lack nodes or machines. It names only running nodes, because the others may have been gone for years. */
+export function shortageHint(unit: Shortage, nodes: readonly NodeHealth[]): string {
   const idle = nodes.flatMap(({ name, state, lifecycle, isLost }) =>
     state === 'up' && isRemoved(lifecycle) && !isLost ? name : [],
   )
   const undo = idle.length > 0 ? `, or run \`base-kv node undrain ${idle.join(' ')}\`` : ''
-  return `the cluster has fewer nodes than it had; add a node${undo}; to stay at this size, run \`base-kv cluster accept-size\``
+  return `the cluster has fewer ${unit} than it had; add a ${unit === 'nodes' ? 'node' : 'machine'}${undo}; to stay at this size, run \`base-kv cluster accept-size\``
 }

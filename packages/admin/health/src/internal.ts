@@ -4,7 +4,7 @@ export { clusterView, shortStore, showRef } from './cluster-view.ts'
 export { assessHealth } from './assess-health.ts'
 export { isUnavailable, judgeRange } from './availability.ts'
 export { brokerProblems } from './broker-problems.ts'
-export { isShortOfNodes, remainingNodes } from './cluster-size.ts'
+export { countMachines, remainingNodes, shortageOf } from './cluster-size.ts'
 export {
   type ClusterHealth,
   type ClusterMember,
@@ -17,7 +17,7 @@ export {
   type NodeLifecycle,
   type ServiceHealth,
 } from './health-types.ts'
-export { healthProblem, NODE_DOWN_HINT, tooFewNodesHint } from './hints.ts'
+export { healthProblem, NODE_DOWN_HINT, shortageHint } from './hints.ts'
 export {
   drainObstacles,
   incomingVoters,

@@ -43,6 +43,7 @@ export function observeCluster(
     lifecycles: new Map(context?.nodes.map(({ name, lifecycle }) => [name, lifecycle])),
     lostNodes: new Set(context?.nodes.flatMap(({ name, isLost }) => (isLost ? name : []))),
     shrunkServices: new Set(context?.services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : []))),
+    expectedMachines: new Map(context?.services.map(({ name, lacksMachines }) => [name, lacksMachines ? Infinity : 0])),
     machines: new Map(context?.nodes.flatMap(({ name, machine }) => (machine ? [[name, machine]] : []))),
     votersPerRange: new Map(context?.services.map(({ name, votersPerRange }) => [name, votersPerRange])),
     ...(context && { epochs: epochsOf(context) }),

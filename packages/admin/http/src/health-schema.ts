@@ -29,6 +29,7 @@ const service = record({
   lacksNodes: Type.Optional(
     Type.Boolean({ description: 'It has fewer nodes than it had and than votersPerRange, and that is not accepted' }),
   ),
+  lacksMachines: Type.Optional(Type.Boolean({ description: 'The same for machines, if it does not lack nodes' })),
 })
 
 const node = record({

@@ -130,7 +130,7 @@ export const lifecycleEndpoints = [
     path: '/cluster/accept-size',
     operationId: 'acceptClusterSize',
     about:
-      'Accept that the cluster has fewer voters than it had, so that it counts as healthy. Adding a node ends this.',
+      'Accept that the cluster has fewer voters or machines than it had, so that it counts as healthy. Adding a node ends this.',
     answers: named(
       'AcceptedSize',
       record({

@@ -17,7 +17,7 @@ export interface Lifecycle {
   undrain(node: string): Promise<LifecycleProgress | void>
   /** Several nodes are judged together. */
   decommission(...nodes: NodeNames): Promise<void>
-  /** Lets the services that lack nodes count as healthy, until they gain or lose another. @returns every accepted size */
+  /** Lets the services that lack nodes or machines count as healthy, until they gain or lose another. @returns every accepted size */
   acceptSize(): Promise<AcceptedSize[]>
   progress(node: string): LifecycleProgress
   /** Empty if every range keeps its quorum without the node. */

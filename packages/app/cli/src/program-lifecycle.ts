@@ -46,7 +46,7 @@ export function addLifecycleCommands(
 
   const acceptSize = command(
     'accept-size',
-    'Let a cluster that has lost voters count as healthy, until a node is added',
+    'Let a cluster that has lost voters or machines count as healthy, until a node is added',
   ).action(async (flags) => (await import('./commands/accept-size.ts')).acceptSize(flags))
   withExamples(acceptSize, 'cluster accept-size')
   groups.cluster.addCommand(addClientOptions(acceptSize, { withStore: false, timeout: '30s' }))

@@ -1,6 +1,6 @@
-/** A cluster with fewer voters than it had is degraded until `cluster accept-size`, however it lost them. */
+/** A cluster with fewer voters or machines than it had is degraded until `cluster accept-size`, however it lost them. */
 import { expect } from '@jest/globals'
-import { type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
+import { NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
 import { ok, run } from './simulated-cli.ts'
 
@@ -146,4 +146,84 @@ test('a node that was declared lost is not offered for an undrain', async () => 
   await ok(c, 'cluster recover --lost n2,n3 --accept-data-loss')
   await c.named('n3').start()
   expect(await status(c, /node n3 is decommissioned.*empty its data directory/)).not.toContain('undrain')
+})
+
+/** @param machines the `node.machine` of each node, separated by spaces */
+async function startOn(machines: string): Promise<NodeCluster> {
+  const names = machines.split(' ')
+  const c = new NodeCluster(names.length, { mayDiverge: true })
+  for (const [at, node] of c.nodes.entries()) node.settings = { 'node.machine': names[at] }
+  await Promise.all(c.nodes.map((node) => node.start()))
+  return c
+}
+
+async function addOn(c: NodeCluster, machine: string): Promise<void> {
+  const node = c.add()
+  node.settings = { 'node.machine': machine }
+  await node.start()
+}
+
+const MACHINE_TOLERANT = /^healthy.*any one machine may fail/
+const onMachines = (count: number): RegExp =>
+  new RegExp(`^degraded[^]*has voters on ${count} of 3 machines[^]*add a machine.*run \`base-kv cluster accept-size\``)
+
+test('three nodes that are left on one machine after a recovery are degraded until that is accepted', async () => {
+  const c = await startOn('m1 m1 m1 m2 m3')
+  await status(c, MACHINE_TOLERANT)
+  for (const name of ['n4', 'n5']) c.named(name).crash()
+  await sleep(15_000)
+  await ok(c, 'cluster recover --lost-machine m2,m3 --accept-data-loss')
+  await status(c, onMachines(1), ['n1', 'n2', 'n3'])
+  await ok(c, 'cluster accept-size')
+  await status(c, /^healthy: 3 of 3/, ['n1', 'n2', 'n3'])
+  await addOn(c, 'm4')
+  await status(c, onMachines(2))
+  await addOn(c, 'm5')
+  await status(c, MACHINE_TOLERANT)
+})
+
+test('accepted machines may lose a node, but not a further machine', async () => {
+  const c = await startOn('m1 m1 m1 m2 m2 m3')
+  await status(c, MACHINE_TOLERANT)
+  expect((await run(c, 'node decommission --machine m3')).stderr).toContain('fewer machines than it had')
+  await c.named('n6').stop()
+  await status(c, onMachines(2))
+  await ok(c, 'cluster accept-size')
+  await remove(c, 'n5')
+  await status(c, /^healthy: 4 of 4/)
+  await remove(c, 'n4')
+  await status(c, onMachines(1))
+})
+
+test('a node that moves to a new machine ends the acceptance', async () => {
+  const c = await startOn('m1 m1 m2 m3')
+  await status(c, MACHINE_TOLERANT)
+  await remove(c, 'n4')
+  await ok(c, 'cluster accept-size')
+  await c.named('n2').stop()
+  c.named('n2').settings = { 'node.machine': 'm4' }
+  await c.named('n2').start()
+  await status(c, MACHINE_TOLERANT)
+  expect(JSON.parse(await ok(c, 'cluster accept-size'))).toEqual({ accepted: [] })
+})
+
+test.each([
+  ['has always been on one machine', 'm1 m1 m1 m1'],
+  ['keeps three machines', 'm1 m2 m3 m4'],
+])('a cluster that %s stays healthy when a node is removed', async (_, machines) => {
+  const c = await startOn(machines)
+  await status(c, /^healthy: 4 of 4/)
+  await remove(c, 'n4')
+  await status(c, /^healthy: 3 of 3/)
+})
+
+test('nodes that name their common machine only after a decommission stay healthy', async () => {
+  const c = await startNodes(4)
+  await remove(c, 'n4')
+  for (const node of c.nodes.slice(0, 3)) {
+    await node.stop()
+    node.settings = { 'node.machine': 'm1' }
+    await node.start()
+  }
+  await status(c, /^healthy: 3 of 3.*no machine may/)
 })

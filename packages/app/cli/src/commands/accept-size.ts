@@ -1,6 +1,6 @@
-/** cluster accept-size, and the warning of the commands that leave a cluster with fewer voters. */
+/** cluster accept-size, and the warning of the commands that leave a cluster with fewer voters or machines. */
 import { KvError, toKvError } from '@base-kv/base/internal'
-import { isRemoved, tooFewNodesHint } from '@base-kv/health/internal'
+import { isRemoved, shortageHint } from '@base-kv/health/internal'
 import type { AdminResponses } from '@base-kv/http/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
@@ -46,9 +46,10 @@ async function warnOfDeadNodes(coordinator: ClientFlags): Promise<void> {
 
 export async function warnOfTooFewNodes(coordinator: Partial<ClientFlags>): Promise<void> {
   const { services = [], nodes = [] } = (await healthAt(coordinator)) ?? {}
-  const short = services.flatMap(({ name, lacksNodes }) => (lacksNodes ? name : []))
+  const short = services.flatMap(({ name, lacksNodes, lacksMachines }) => (lacksNodes || lacksMachines ? name : []))
   if (short.length === 0) return
+  const unit = services.some(({ lacksNodes }) => lacksNodes) ? 'nodes' : 'machines'
   printWarning(
-    `${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${tooFewNodesHint(nodes)}`,
+    `${short.join(', ')} will tolerate fewer failures than votersPerRange requires: ${shortageHint(unit, nodes)}`,
   )
 }

@@ -29,10 +29,19 @@ export interface LifecycleRequest {
   readonly services?: readonly string[]
   /** By service: the most nodes that it had had before a decommission. Releases up to 0.6.0 do not record this. */
   readonly formerNodes?: Readonly<Record<string, number>>
+  /** The same for machines, for the services in which a node names its machine. Releases up to 0.7.0 do not record this. */
+  readonly formerMachines?: Readonly<Record<string, number>>
   /** The node's `node.machine`. A removed node is in no member list, and those of release 0.4.0 have no machines. */
   readonly machine?: string | undefined
   /** A recovery has declared the stores lost, so they must not run again. Releases up to 0.4.0 do not record this. */
   readonly lost?: true
+}
+
+/** The size at which an operator lets a service stay. */
+export interface Acceptance {
+  readonly nodes: string[]
+  /** The number of their machines. Release 0.7.0 does not record it. */
+  readonly machines?: number
 }
 
 /** The stores that a retired service had. They are no longer members. */
@@ -134,17 +143,21 @@ export const lifecycleRequests = (registers: ReadonlyMap<string, Uint8Array>): M
 export const lostStores = (registers: ReadonlyMap<string, Uint8Array>): Set<string> =>
   new Set([...lifecycleRequests(registers).values()].flatMap(({ lost, stores }) => (lost ? stores : [])))
 
-/** @param nodes the names of the nodes with which an operator lets the service stay; null ends the acceptance */
-export const acceptanceRegister = (service: string, nodes: readonly string[] | null): [string, Uint8Array] => [
+/** @param acceptance null ends it */
+export const acceptanceRegister = (service: string, acceptance: Acceptance | null): [string, Uint8Array] => [
   ACCEPTANCE_PREFIX + service,
-  Buffer.from(nodes ? JSON.stringify({ nodes }) : ''),
+  Buffer.from(acceptance ? JSON.stringify(acceptance) : ''),
 ]
 
-/** The accepted nodes, by service. */
-export function acceptances(registers: ReadonlyMap<string, Uint8Array>): Map<string, string[]> {
+/** By service. */
+export function acceptances(registers: ReadonlyMap<string, Uint8Array>): Map<string, Acceptance> {
   const own = [...registers].filter(([key, value]) => key.startsWith(ACCEPTANCE_PREFIX) && value.length > 0)
   return new Map(
-    own.map(([key, value]) => [key.slice(ACCEPTANCE_PREFIX.length), listOf(parseObject(value).nodes).filter(isText)]),
+    own.map(([key, value]) => {
+      const { nodes, machines } = parseObject(value)
+      const acceptance = { nodes: listOf(nodes).filter(isText), ...countsOf({ machines }) }
+      return [key.slice(ACCEPTANCE_PREFIX.length), acceptance]
+    }),
   )
 }
 
@@ -185,7 +198,7 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
   const own = [...registers].filter(([key]) => key.startsWith(REGISTER_PREFIX)).sort(([a], [b]) => (a < b ? -1 : 1))
   return own.map(([key, value]) => {
-    const { kind, stores, services, formerNodes, node, machine, lost } =
+    const { kind, stores, services, formerNodes, formerMachines, node, machine, lost } =
       value.length > 0 ? parseObject(value) : ({} as Record<string, unknown>)
     const request: LifecycleRequest | null =
       kind === 'drain' || kind === 'decommission'
@@ -194,6 +207,7 @@ function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {
             stores: listOf(stores).filter(isText),
             ...(services !== undefined && { services: listOf(services).filter(isText) }),
             ...(formerNodes !== undefined && { formerNodes: countsOf(formerNodes) }),
+            ...(formerMachines !== undefined && { formerMachines: countsOf(formerMachines) }),
             ...(isText(machine) && { machine }),
             ...(lost === true && { lost }),
           }

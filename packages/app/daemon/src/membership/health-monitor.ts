@@ -76,7 +76,7 @@ export class HealthMonitor {
       members,
       lifecycles,
       lostNodes: roster.lostNodes(lifecycles),
-      expectedNodes: roster.expectedNodes(members, lifecycles),
+      ...roster.expectedSize(members, lifecycles),
       machines: roster.machines(members),
       epochs: this.#epochs(services),
       leftStores: roster.leftStores(),

@@ -4,13 +4,14 @@ import type { KvClient } from '@base-kv/client/internal'
 import {
   allMembers,
   assessHealth,
+  type ClusterMember,
   type ClusterObservation,
+  countMachines,
   decommissionObstacles,
   drainObstacles,
   incomingVoters,
   isFullyServed,
   isOutage,
-  isShortOfNodes,
   type NodeLifecycle,
   observeCluster,
   recoverCluster,
@@ -18,6 +19,7 @@ import {
   type RecoveryRequest,
   remainingNodes,
   repairHint,
+  shortageOf,
   spareVoters,
   surveyServices,
 } from '@base-kv/health/internal'
@@ -53,6 +55,8 @@ const DECOMMISSIONED_STORES_MAX = 64
 const PROBE_MS = impairmentLimits.stalledMs + 100
 /** A node that needs longer than this after its probes counts as unreachable. */
 const DESCRIBE_MS = 2_000
+
+type FormerSize = Pick<LifecycleRequest, 'formerNodes' | 'formerMachines'>
 
 interface LifecycleControlDeps {
   readonly overlay: Overlay
@@ -147,14 +151,16 @@ export class LifecycleControl implements Lifecycle {
     const earlier = acceptances(this.#deps.overlay.choices())
     const accepted = surveyServices(observation).flatMap((survey): AcceptedSize[] => {
       const service = survey.name
-      if (isShortOfNodes(observation, survey))
+      if (shortageOf(observation, survey))
         return [{ service, nodes: remainingNodes(observation, survey), changed: true }]
-      const nodes = earlier.get(service)
+      const nodes = earlier.get(service)?.nodes
       return nodes ? [{ service, nodes, changed: false }] : []
     })
     const writes = accepted
       .filter(({ changed }) => changed)
-      .map(({ service, nodes }) => acceptanceRegister(service, nodes))
+      .map(({ service, nodes }) =>
+        acceptanceRegister(service, { nodes, machines: countMachines(nodes, observation.machines) }),
+      )
     if (writes.length > 0) await this.#store(new Map(writes))
     return accepted
   }
@@ -219,12 +225,12 @@ export class LifecycleControl implements Lifecycle {
       const retire = (request.retire ?? []).filter((service) => !isDone(service))
       // A node that was started as a replacement has not been a voter yet.
       const empty = new Set(monitor.observe().stores.flatMap(({ id, ranges }) => (ranges?.length ? [] : id)))
-      const formerNodes = Object.fromEntries(roster.formerNodes(members.filter(({ id }) => !empty.has(id))))
+      const formerSize = this.#formerSize(members.filter(({ id }) => !empty.has(id)))
       const epochOf = (service: string) => roster.epochOf(service)
       const deps = { clients, members, lifecycles: roster.lifecycles(), epochOf }
       const report = { ...(await recoverCluster({ ...request, retire }, deps)), retired: request.retire ?? [] }
       if (request.dryRun) return report
-      const registers = this.#decommissionLost(report, formerNodes)
+      const registers = this.#decommissionLost(report, formerSize)
       for (const service of retire) {
         const own = members.flatMap((member) => (member.service === service ? member.id : []))
         const stores = [...new Set([...own, ...(retired.get(service)?.stores ?? [])])]
@@ -240,10 +246,7 @@ export class LifecycleControl implements Lifecycle {
    * Without this, ranges that kept their quorum would wait for the lost stores. Those of an incomplete service stay
    * members, because its keys can only come back with them.
    */
-  #decommissionLost(
-    { lost, incomplete = [] }: RecoveryReport,
-    formerNodes: Record<string, number>,
-  ): Map<string, Uint8Array> {
+  #decommissionLost({ lost, incomplete = [] }: RecoveryReport, formerSize: FormerSize): Map<string, Uint8Array> {
     const { overlay, roster } = this.#deps
     const members = roster.members()
     const needed = new Set(members.flatMap(({ id, service }) => (incomplete.includes(service) ? id : [])))
@@ -261,7 +264,7 @@ export class LifecycleControl implements Lifecycle {
           {
             kind: 'decommission',
             stores: stores.slice(0, DECOMMISSIONED_STORES_MAX),
-            formerNodes,
+            ...formerSize,
             machine,
             lost: true,
           },
@@ -344,18 +347,27 @@ export class LifecycleControl implements Lifecycle {
     observation: ClusterObservation,
   ): Promise<void> {
     const machines = this.#deps.roster.machines()
-    const formerNodes = Object.fromEntries(this.#deps.roster.formerNodes())
+    const formerSize = this.#formerSize(this.#deps.roster.members())
     const requestOf = (node: string): LifecycleRequest => {
       const own = allMembers(observation).filter((one) => one.node === node)
       return {
         kind,
         stores: own.map(({ id }) => id),
         services: own.map(({ service }) => service),
-        ...(kind === 'decommission' && { formerNodes }),
+        ...(kind === 'decommission' && formerSize),
         machine: machines.get(node),
       }
     }
     return this.#request(new Map(nodes.map((node) => [node, requestOf(node)])))
+  }
+
+  #formerSize(members: ClusterMember[]): FormerSize {
+    const { roster } = this.#deps
+    const machines = roster.formerMachines(members)
+    return {
+      formerNodes: Object.fromEntries(roster.formerNodes(members)),
+      ...(machines.size > 0 && { formerMachines: Object.fromEntries(machines) }),
+    }
   }
 
   #request(requests: ReadonlyMap<string, LifecycleRequest | null>): Promise<void> {

@@ -3,7 +3,13 @@
  * node, with the durable member lists of this node and the others.
  */
 import { type HostId, parseStoreId, type StoreId } from '@base-kv/base/internal'
-import { type ClusterMember, type HealthProblem, healthProblem, type NodeLifecycle } from '@base-kv/health/internal'
+import {
+  type ClusterMember,
+  countMachines,
+  type HealthProblem,
+  healthProblem,
+  type NodeLifecycle,
+} from '@base-kv/health/internal'
 import type { NodeIdentity } from '@base-kv/identity/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay, LandscapeStore } from '@base-kv/overlay/internal'
@@ -112,14 +118,40 @@ export class Roster {
     return new Map([...new Set(members.map(({ service }) => service))].map((service) => [service, countOf(service)]))
   }
 
-  /** As `formerNodes`, but with the lower numbers that an operator has accepted. */
-  expectedNodes(members: ClusterMember[], lifecycles: Map<string, NodeLifecycle>): Map<string, number> {
-    const expected = this.formerNodes(members, lifecycles)
-    for (const [service, nodes] of acceptances(this.#overlay.choices())) expected.set(service, nodes.length)
-    return expected
+  /**
+   * By service, the most machines that it has had, which is recorded like the number of nodes. It omits a service in which no node has
+   * named its machine, because those nodes may turn out to share one.
+   */
+  formerMachines(members = this.members(), lifecycles = this.lifecycles()): Map<string, number> {
+    const machines = this.machines(members)
+    const recorded = new Map(
+      [...lifecycleRequests(this.#overlay.choices())].flatMap(([node, { formerMachines = {} }]) =>
+        lifecycles.get(node) === 'decommissioning' ? [[node, formerMachines]] : [],
+      ),
+    )
+    const counts = [...new Set(members.map(({ service }) => service))].map((service): [string, number] => {
+      const nodes = members.flatMap((one) => (one.service === service && !recorded.has(one.node) ? one.node : []))
+      const present = nodes.some((node) => machines.has(node)) ? countMachines(nodes, machines) : 0
+      return [service, Math.max(present, ...Array.from(recorded.values(), (former) => former[service] ?? 0))]
+    })
+    return new Map(counts.filter(([, count]) => count > 0))
   }
 
-  /** The services to which a node has been added since an operator accepted their size. */
+  /** As `formerNodes` and `formerMachines`, but with the lower numbers that an operator has accepted. */
+  expectedSize(
+    members: ClusterMember[],
+    lifecycles: Map<string, NodeLifecycle>,
+  ): Record<'expectedNodes' | 'expectedMachines', Map<string, number>> {
+    const expectedNodes = this.formerNodes(members, lifecycles)
+    const expectedMachines = this.formerMachines(members, lifecycles)
+    for (const [service, { nodes, machines = 0 }] of acceptances(this.#overlay.choices())) {
+      expectedNodes.set(service, nodes.length)
+      expectedMachines.set(service, machines)
+    }
+    return { expectedNodes, expectedMachines }
+  }
+
+  /** The services to which a node or a machine has been added since an operator accepted their size. */
   grownServices(): string[] {
     const accepted = [...acceptances(this.#overlay.choices())]
     if (accepted.length === 0) return []
@@ -127,9 +159,12 @@ export class Roster {
     const staying = liveMembers(
       this.#overlay.landscape().stores.filter(({ descriptor }) => descriptor.leaving !== 'forGood'),
     ).filter(({ node }) => lifecycles.get(node) !== 'decommissioning')
-    return accepted.flatMap(([service, nodes]) =>
-      staying.some((one) => one.service === service && !nodes.includes(one.node)) ? service : [],
-    )
+    return accepted.flatMap(([service, { nodes, machines = Infinity }]) => {
+      const present = staying.flatMap((one) => (one.service === service ? one.node : []))
+      return present.some((node) => !nodes.includes(node)) || countMachines(present, this.machines()) > machines
+        ? service
+        : []
+    })
   }
 
   /** The machine of each node that names one, whether or not it runs. */

@@ -23,7 +23,8 @@ async function refusalOf({ rig, tools }: EpisodeDeps): Promise<string | null> {
   if (!health) return 'status gets no answer'
   const problem = health.problems.find(({ code, severity }) => severity !== 'info' && !REMAINING.has(code))
   // Only a cluster that the operator has shrunk may need this.
-  if (problem?.cause === 'tooFewNodes' && rig.machines.length < rig.world.machines.length) await tools.acceptSize()
+  const hasShrunk = problem?.cause === 'tooFewNodes' || problem?.cause === 'tooFewMachines'
+  if (hasShrunk && rig.machines.length < rig.world.machines.length) await tools.acceptSize()
   if (problem) return `status: ${problem.message}`
   if (rig.machines.length < 3) return null
   const node = rig.prng.pick(rig.machines)
