@@ -41,10 +41,18 @@ withCurl('the quick start of the README works as written', async () => {
   await using cluster = await TestCluster.up()
   await using terminal = new Terminal(cluster.environment)
   const steps = blocksOf('README.md', 'console', cluster).flatMap(stepsOf)
+  // The example's file has the default ports, so the page's copy of it runs instead.
+  const example = 'examples/quick-start/stock.mjs'
+  const read = (path: string): string => readFileSync(join(root, path), 'utf8')
+  expect(codeBlocks(read('README.md'), 'js')).toEqual([read(example)])
+  expect(steps.map(({ command }) => command)).toContain(`node ${example}`)
+  using programs = temporaryFolder()
+  writeFileSync(join(programs.path, 'example'), blocksOf('README.md', 'js', cluster)[0]!)
+  const fromPage = `--input-type=module < ${programs.path}/example`
   // The page supposes that n1 leads, and that n2 takes over.
   let killed = 'n1'
   const type = async (command: string) => {
-    const printed = await run(terminal, command.replace('start n1', `start ${killed}`))
+    const printed = await run(terminal, command.replace('start n1', `start ${killed}`).replace(example, fromPage))
     killed = /^killed (n\d)/m.exec(printed)?.[1] ?? killed
     return printed
   }
