@@ -1,6 +1,7 @@
 /** Whether a node is ready, and whether nodes can be stopped or drained. Each check returns its obstacles. */
 import { poorlyLinked } from '@base-kv/landscape/internal'
 import { assessHealth, targetVoters } from './assess-health.ts'
+import { remainingNodes } from './cluster-size.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { impairedVoters, withoutImpaired } from './impaired-voters.ts'
 import { areLinked, hasQuorum } from './links.ts'
@@ -110,6 +111,9 @@ export function stopHint(
   const step =
     (isOnlyMoving(reasons) ? MOVE_STEP : null) ??
     repairHint(observation, nodes) ??
+    (servicesOf(observation, nodes).some((survey) => remainingNodes(observation, survey).length < 3)
+      ? OUTAGE_STEP
+      : null) ??
     'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas --range ID --voters LIST`'
   const outages = new Set(servicesOf(observation, nodes).flatMap(unserved))
   const isHarmless = reasons.every((reason) => outages.has(reason) || reason.endsWith(NO_QUORUM))
@@ -160,6 +164,8 @@ export function drainObstacles(observation: ClusterObservation, nodes: Nodes): s
 
 const AFTER_MOVE = ' once its move in progress has ended'
 const MOVE_STEP = 'wait until the move has ended, or cancel it by draining the node that is receiving the replica'
+const OUTAGE_STEP =
+  'with fewer than three nodes, no node can stop without an outage, so waiting does not help; add nodes, or accept the outage as in docs/operations.md#one-or-two-nodes'
 const NO_QUORUM = 'already has no quorum'
 export const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
 export const CUT_OFF = ': the remaining voters cannot reach each other'

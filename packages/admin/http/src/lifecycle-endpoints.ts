@@ -18,14 +18,17 @@ const nodeRequest = named(
 )
 const progress = named(
   'NodeProgress',
-  record({
-    node: nodeNames,
-    lifecycle: word<LifecycleProgress['lifecycle']>('active, drained, decommissioning or decommissioned'),
-    leaders: integer('Ranges that the node leads, in all services'),
-    replicas: integer('Ranges that have the node as a member, in all services'),
-    done: flag('Whether the latest request has taken full effect'),
-    waitingFor: text('What remains; empty when done'),
-  }),
+  record(
+    {
+      node: nodeNames,
+      lifecycle: word<LifecycleProgress['lifecycle']>('active, drained, decommissioning or decommissioned'),
+      leaders: integer('Ranges that the node leads, in all services'),
+      replicas: integer('Ranges that have the node as a member, in all services'),
+      done: flag('Whether the latest request has taken full effect'),
+      waitingFor: text('What remains; empty when done'),
+    },
+    { lost: listOf(text('Only from an undrain: a node that a recovery had declared lost')) },
+  ),
 )
 
 /** @throws KvError */
@@ -41,6 +44,7 @@ function selected(lifecycle: Lifecycle, { node, machine }: { node?: string; mach
 function together(each: readonly LifecycleProgress[]): LifecycleProgress {
   const waiting = each.find(({ done }) => !done)
   const lifecycle = LIFECYCLES.find((state) => each.some((one) => one.lifecycle === state)) ?? 'active'
+  const lost = each.flatMap((one) => one.lost ?? [])
   return {
     node: each.map(({ node }) => node).join(),
     lifecycle,
@@ -48,6 +52,7 @@ function together(each: readonly LifecycleProgress[]): LifecycleProgress {
     replicas: each.reduce((sum, { replicas }) => sum + replicas, 0),
     done: !waiting,
     waitingFor: waiting ? waiting.waitingFor + (each.length > 1 ? ` (${waiting.node})` : '') : '',
+    ...(lost.length > 0 && { lost }),
   }
 }
 

@@ -12,7 +12,7 @@ export interface Lifecycle {
   drain(...nodes: NodeNames): Promise<void>
   /**
    * Also cancels a decommission.
-   * @returns the progress, if the cluster no longer knows the node afterwards
+   * @returns the progress, if the node had been declared lost, or if the cluster no longer knows it afterwards
    */
   undrain(node: string): Promise<LifecycleProgress | void>
   /** Several nodes are judged together. */
@@ -39,6 +39,8 @@ export interface LifecycleProgress {
   readonly done: boolean
   /** Empty when done. */
   readonly waitingFor: string
+  /** Only from `undrain`: those of the nodes that a recovery had declared lost, if there are any. */
+  readonly lost?: string[]
 }
 
 export interface AcceptedSize {

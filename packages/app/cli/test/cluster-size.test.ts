@@ -227,3 +227,44 @@ test('nodes that name their common machine only after a decommission stay health
   }
   await status(c, /^healthy: 3 of 3.*no machine may/)
 })
+
+test.each(['running', 'gone'])(
+  'the undrain of a lost node that is %s says to empty its data directory',
+  async (state) => {
+    const c = await startNodes(3, { mayDiverge: true })
+    await loseTwo(c)
+    await ok(c, 'cluster recover --lost n2,n3 --accept-data-loss')
+    if (state === 'running') await c.named('n3').start()
+    await sleep(15_000)
+    const { code, stderr } = await run(c, 'node undrain n3')
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/declared n3 lost.*empty its data directory/)])
+    expect(stderr).not.toContain('until you start it')
+  },
+)
+
+test('accept-size advises a recovery if there is no quorum for a decommission', async () => {
+  const c = await startNodes(3)
+  await loseTwo(c)
+  const { stderr } = await run(c, 'cluster accept-size')
+  expect(stderr).toContain('`base-kv cluster recover --dry-run --lost n2,n3`')
+  expect(stderr).not.toContain('decommission')
+})
+
+test('accept-size names a node whose release ignores it', async () => {
+  const c = new NodeCluster(3)
+  c.named('n2').supportedLevel = 4
+  await Promise.all(c.nodes.map((node) => node.start()))
+  await status(c, TOLERANT)
+  await remove(c, 'n3')
+  expect((await run(c, 'cluster accept-size')).stderr).toContain('ignores the accepted size: n2;')
+})
+
+test('can-stop does not advise waiting in a cluster of two nodes', async () => {
+  const c = await startNodes(2)
+  await status(c, /^healthy: 2 of 2/)
+  await ok(c, 'node drain n1')
+  expect(JSON.parse((await run(c, 'node can-stop n1')).stdout)).toMatchObject({
+    canStop: false,
+    hint: expect.stringContaining('no node can stop without an outage'),
+  })
+})

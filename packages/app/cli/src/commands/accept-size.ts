@@ -2,11 +2,15 @@
 import { KvError, toKvError } from '@base-kv/base/internal'
 import { isRemoved, shortageHint } from '@base-kv/health/internal'
 import type { AdminResponses } from '@base-kv/http/internal'
+import { supportedLevelOf } from '@base-kv/landscape/internal'
 import { callAdmin } from '../call-admin.ts'
 import { chooseCoordinator, healthAt, withRepeatHint } from '../choose-coordinator.ts'
-import type { ClientFlags } from '../client-options.ts'
+import { type ClientFlags, describeRanges } from '../client-options.ts'
 import { parseFormat, print } from '../output/print.ts'
 import { printWarning } from '../output/print-warning.ts'
+
+/** The first release that knows accepted sizes, 0.7.0, is also the first that supports this feature level. */
+const ACCEPTING_LEVEL = 5
 
 export async function acceptSize(flags: ClientFlags): Promise<void> {
   const format = parseFormat(flags.output)
@@ -31,16 +35,32 @@ export async function acceptSize(flags: ClientFlags): Promise<void> {
     raw: () => answer.accepted.map(({ service }) => `${service}\n`).join(''),
   })
   await warnOfDeadNodes(coordinator)
+  await warnOfOldNodes(
+    coordinator,
+    answer.accepted.map(({ service }) => service),
+  )
 }
 
 async function warnOfDeadNodes(coordinator: ClientFlags): Promise<void> {
-  const { nodes = [] } = (await healthAt(coordinator)) ?? {}
+  const { nodes = [], problems = [] } = (await healthAt(coordinator)) ?? {}
   const dead = nodes.flatMap(({ name, state, lifecycle, replicas }) =>
     state === 'down' && replicas > 0 && !isRemoved(lifecycle) ? name : [],
   )
   if (dead.length === 0) return
+  // A decommission needs a quorum. The hint of a range without one leads to a recovery.
+  const outage = problems.find(({ code, cause }) => (code === 'RangeUnavailable' || code === 'KeysUnserved') && !cause)
+  const step =
+    outage?.hint ?? `start them, or run \`base-kv node decommission ${dead.join(' ')}\` and repeat this command`
+  printWarning(`this does not cover unreachable nodes that still have replicas: ${dead.join(', ')}; ${step}`)
+}
+
+async function warnOfOldNodes(coordinator: ClientFlags, services: readonly string[]): Promise<void> {
+  const descriptions = await Promise.all(services.map((service) => describeRanges(coordinator, service, [])))
+  const stores = descriptions.flatMap((description) => description?.nodes ?? []).flatMap(({ store }) => store ?? [])
+  const old = new Set(stores.flatMap((store) => (supportedLevelOf(store) < ACCEPTING_LEVEL ? (store.node ?? []) : [])))
+  if (old.size === 0) return
   printWarning(
-    `this does not cover unreachable nodes that still have replicas: ${dead.join(', ')}; start them, or run \`base-kv node decommission ${dead.join(' ')}\` and repeat this command`,
+    `these nodes run a release that ignores the accepted size: ${[...old].sort().join(', ')}; \`base-kv status\` can stay degraded until you upgrade them`,
   )
 }
 

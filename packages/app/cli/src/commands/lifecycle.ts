@@ -32,6 +32,8 @@ interface Progress {
   readonly replicas: number
   readonly done: boolean
   readonly waitingFor: string
+  /** The nodes of an undrain that a recovery had declared lost. */
+  readonly lost?: readonly string[]
 }
 
 const actions = {
@@ -81,7 +83,11 @@ export async function changeLifecycle(
   const timer = new ProgressTimer(timeout, () => performance.now())
   const { onWork } = showProgress()
   let { coordinator, progress } = await request(action, selectionOf(names, flags), flags)
-  const { node: selected } = progress
+  const { node: selected, lost = [] } = progress
+  for (const name of lost)
+    printWarning(
+      `a recovery has declared ${name} lost, so its data is outdated; stop it and empty its data directory before you use it again`,
+    )
   const node = showNames(selected)
   const areSeveral = selected.includes(',')
   for (let shown = '', polls = 1, copiesAskedMs = performance.now(); flags.wait && !progress.done; polls++) {
@@ -125,7 +131,11 @@ export async function changeLifecycle(
     raw: () => `${progress.lifecycle}\n`,
   })
   if (action === 'decommission') await warnOfTooFewNodes(coordinator)
-  if (action === 'undrain') await warnOfStoppedNodes(selected.split(','), coordinator)
+  if (action === 'undrain')
+    await warnOfStoppedNodes(
+      selected.split(',').filter((name) => !lost.includes(name)),
+      coordinator,
+    )
 }
 
 /** The copies of the ranges that one of these nodes holds, whichever replica sends them. */

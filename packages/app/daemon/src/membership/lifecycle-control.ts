@@ -101,13 +101,17 @@ export class LifecycleControl implements Lifecycle {
 
   async undrain(node: string): Promise<LifecycleProgress | void> {
     this.#requireKnown(node)
+    const { roster } = this.#deps
+    const wasLost = roster.lostNodes(roster.lifecycles()).has(node)
     const cancellation = new Map([[node, null]])
     await this.#request(cancellation)
     // A node can cancel only the requests that it knows. The confirming node may just have told it of one.
     if (lifecycleRequests(this.#deps.overlay.choices()).has(node)) await this.#request(cancellation)
-    if (this.#deps.roster.members().some((member) => member.node === node)) return
+    const lost = wasLost && { lost: [node] }
+    if (roster.members().some((member) => member.node === node))
+      return lost ? { ...this.progress(node), ...lost } : undefined
     // The request was all that the cluster remembered of a removed node.
-    return { node, lifecycle: 'active', leaders: 0, replicas: 0, done: true, waitingFor: '' }
+    return { node, lifecycle: 'active', leaders: 0, replicas: 0, done: true, waitingFor: '', ...lost }
   }
 
   async decommission(...asked: NodeNames): Promise<void> {
