@@ -41,6 +41,7 @@ import {
   type TransferOptions,
   transferLeadership,
 } from './admin/management.ts'
+import { checkNodeVersion } from './node-version.ts'
 import {
   type Bytes,
   type CallOptions,
@@ -97,12 +98,13 @@ import { openWatch, type Watch, type WatchOptions, type WatchSpan } from './watc
 
 /**
  * Creates a client, which connects on first use.
- * @throws KvError BadConfig if an option is invalid
+ * @throws KvError BadConfig if an option is invalid, or if the client cannot work on this version of Node.js
  */
 export function openClient(options: AnyClientOptions, deps?: ClientDeps): SnapshotClient
 /** The released signature comes last, because `Parameters<typeof openClient>` takes that one. */
 export function openClient(options: ClientOptions, deps?: ClientDeps): SnapshotClient
 export function openClient(options: AnyClientOptions, deps: ClientDeps = realDeps): SnapshotClient {
+  checkNodeVersion()
   return new ClusterClient(readSettings(options), deps)
 }
 
