@@ -298,7 +298,7 @@ export const schema: readonly SettingSpec[] = [
     default: 32 * MIB,
     about:
       'Rate at which each store of a busy node sends and receives replicas that move for balance or for a decommission. ' +
-      'Backups and consistency checks share it, but keep to 8 MiB/s unless you set it. An idle node copies at up to 128 MiB/s.',
+      'An idle node copies at up to 128 MiB/s. If you set this rate, backups and consistency checks use it too; otherwise they run at 8 MiB/s.',
     tradeOff: 'A higher rate fills a new node sooner, but slows requests meanwhile.',
   },
   {
@@ -306,8 +306,9 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'bytes', min: 4 * MIB, max: 128 * MIB },
     default: 40 * MIB,
     about:
-      'Rate at which each store of a busy node sends and receives the replicas of ranges that lack a working voter. ' +
-      'If you set a higher `storage.copyBytesPerSecond`, that rate applies. Otherwise this one also limits moves, down to 8 MiB/s.',
+      'Rate at which each store of a busy node sends and receives repairs, which are the replicas of ranges that lack a working voter. ' +
+      'Repairs are never slower than other copies. If you have set a higher `storage.copyBytesPerSecond`, repairs therefore use that rate. ' +
+      'If you have not set it, a low repair rate slows the other copies too, but not below 8 MiB/s.',
     tradeOff: 'A higher rate restores fault tolerance sooner, but slows requests meanwhile.',
   },
   {

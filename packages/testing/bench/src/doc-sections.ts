@@ -160,7 +160,10 @@ const resultSections: Readonly<Record<string, Section>> = {
   backup: section<BackupResults>('backup', (results) => backupTables(results).map(withoutTargets)),
   balance: section<BalanceResults>('balance', (results) => balanceTables(results).map(withoutTargets)),
   // The effects of MQTT 5 and of idle clients are smaller than the machine's noise, so their comparisons are left out.
-  mqtt: section<MqttResults>('mqtt', ({ mqtt5: _mqtt5, idle: _idle, ...results }) => mqttTables(results)),
+  // So is the comparison with another release, because the manual describes only this one.
+  mqtt: section<MqttResults>('mqtt', ({ mqtt5: _mqtt5, idle: _idle, baseline: _baseline, ...results }) =>
+    mqttTables(results),
+  ),
 }
 
 export const sections: Readonly<Record<string, () => string>> = {
