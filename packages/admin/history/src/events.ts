@@ -30,7 +30,7 @@ export interface ClusterEvent {
 
 type Change = Omit<ClusterEvent, 'atMs'>
 
-/** @param departing the stores that were leaving permanently at the time of `before` */
+/** @param departing the stores that are known to leave permanently */
 export function eventsBetween(
   before: Placement,
   after: Placement,
@@ -62,9 +62,11 @@ const upNodes = ({ nodes }: Placement) => new Set(nodes.flatMap(({ name, up }) =
 function* nodeChanges(before: Placement, after: Placement, departing: ReadonlySet<string>): Iterable<Change> {
   const was = upNodes(before)
   const is = upNodes(after)
-  for (const { name: node, up, store, replicas } of before.nodes) {
+  for (const { name: node, up, store } of before.nodes) {
     if (!up || is.has(node)) continue
-    if (replicas === 0 && departing.has(store))
+    // A node can give up its last replica and stop between two samples.
+    const hasReplicas = after.nodes.some((one) => one.store === store && one.replicas > 0)
+    if (!hasReplicas && departing.has(store))
       yield { kind: 'removed', node, message: `${node} was removed from the cluster` }
     else yield { kind: 'down', node, message: `${node} is unreachable` }
   }

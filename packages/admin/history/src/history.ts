@@ -72,10 +72,11 @@ export class History {
     if (refreshes) this.#refresh()
     for (const [service, history] of this.#services) {
       const { placement, stretches, leaders, outages, heat, traffic } = history
-      if (leaders.isPending) this.#recordEvents(history, placement, nowMs)
+      if (leaders.isPending) this.#recordEvents(service, history, placement, nowMs)
       traffic.record(nowMs, this.#deps.requests(service))
       if (startsColumn) heat.record(columnMs, stretches)
-      if (refreshes) heat.markUnavailable(outages.observe(stretches))
+      if (refreshes)
+        heat.markUnavailable(outages.observe(stretches, () => this.#deps.stores().some(({ starting }) => starting)))
     }
   }
 
@@ -153,7 +154,7 @@ export class History {
         heat: old?.heat ?? new HeatLog(),
         traffic: old?.traffic ?? new TrafficLog(this.#host, nowMs),
       }
-      this.#recordEvents(history, old?.placement ?? placement, nowMs, source)
+      this.#recordEvents(survey.name, history, old?.placement ?? placement, nowMs, source)
       services.set(survey.name, history)
     }
     this.#services = services
@@ -161,12 +162,19 @@ export class History {
     this.#version++
   }
 
-  #recordEvents(history: ServiceHistory, before: Placement, nowMs: number, source = this.#source): void {
+  #recordEvents(
+    service: string,
+    history: ServiceHistory,
+    before: Placement,
+    nowMs: number,
+    source = this.#source,
+  ): void {
     const { placement, leaders, events } = history
     const changes = leaders.observe(placement, source ?? { stores: [] }, nowMs)
-    const departing = new Set(
-      this.#source?.stores.flatMap(({ id, leaving }) => (id && leaving === 'forGood' ? id : [])),
-    )
+    const departing = new Set([
+      ...(this.#source?.stores.flatMap(({ id, leaving }) => (id && leaving === 'forGood' ? id : [])) ?? []),
+      ...(source?.landscapes.get(service)?.retired ?? []),
+    ])
     history.events = [...events, ...eventsBetween(before, placement, changes, nowMs, departing)].slice(-EVENTS_MAX)
   }
 

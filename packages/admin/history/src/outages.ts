@@ -16,14 +16,18 @@ export function withGaps(ranges: readonly PlacedRange[]): Stretch[] {
 
 export class Outages {
   #previous = new Set<string>()
+  #wasServed = false
 
   /**
    * The reports of a split or merge can leave a gap for a moment, so a gap takes two calls in a row.
    *
+   * @param areNodesStarting while they are, keys that have not been served yet are no outage
    * @returns the start keys of the unavailable stretches, in key order
    */
-  observe(stretches: readonly Stretch[]): string[] {
+  observe(stretches: readonly Stretch[], areNodesStarting: () => boolean): string[] {
     const unavailable = stretches.filter(({ available }) => !available)
+    this.#wasServed ||= stretches.length > 0 && unavailable.length === 0
+    if (!this.#wasServed && areNodesStarting()) return []
     const previous = this.#previous
     this.#previous = new Set(unavailable.map(({ startKey }) => startKey ?? ''))
     return unavailable

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { LatencyHistogram } from '@base-kv/base/internal'
+import { emptyLandscape } from '@base-kv/landscape/internal'
 import { HeatLog } from '../src/heat.ts'
 import { History as ReleasedHistory } from '../src/index.ts'
 import { History, type PlacedRange, type PlacementSource } from '../src/internal.ts'
@@ -56,7 +57,7 @@ function observe(sources: PlacementSource[], replicas: object[] = []): History {
     {
       clock,
       source: () => sources[at] ?? sources.at(-1)!,
-      stores: () => [],
+      stores: () => (sources[at] ?? sources.at(-1)!).stores,
       usage: () => ({ uptimeMs: 0, memoryBytes: 0 }),
       requests: () => undefined,
       replicas: () => replicas as never,
@@ -184,6 +185,16 @@ describe('events', () => {
     expect(kinds(moved, cluster(), moved)).toEqual([])
   })
 
+  test('call a decommissioned node removed, also if it loses its replicas and stops between two samples', () => {
+    const up = ['n1', 'n2']
+    const landscapes = new Map([[KV, { ...emptyLandscape, retired: ['n3'] as never }]])
+    expect(messages(cluster(), { ...cluster({ up, voters: up }), landscapes })[0]).toBe(
+      'n3 was removed from the cluster',
+    )
+    expect(messages(cluster(), { ...cluster({ up }), landscapes })[0]).toBe('n3 is unreachable')
+    expect(messages(cluster(), cluster({ up, voters: up }))[0]).toBe('n3 is unreachable')
+  })
+
   test('cover splits, merges and moves', () => {
     expect(
       messages(cluster(), cluster({ splits: ['m'] }), cluster(), cluster({ voters: ['n2'], learners: ['n1'] })),
@@ -267,6 +278,17 @@ describe('a range whose reports show no leader or quorum', () => {
     ['Range r0 cannot commit writes', 'n2'],
   ])('has the event "%s" once it is stalled', (message, leader) => {
     expect(messages(cluster(), cluster({ leader, isStuck: true }))).toEqual([message])
+  })
+
+  test('is not unavailable while the nodes start, unless it has been served', () => {
+    const starting = (source: PlacementSource) => ({
+      ...source,
+      stores: source.stores.map((store) => ({ ...store, starting: true })),
+    })
+    const alone = cluster({ up: ['n2'] })
+    expect(isMarked(starting(alone), starting(cluster()))).toBe(false)
+    expect(isMarked(starting(alone), alone)).toBe(true)
+    expect(isMarked(starting(cluster()), starting(alone))).toBe(true)
   })
 
   test('is unavailable at once without a majority', () => {
