@@ -22,6 +22,7 @@
  *
  * `checkAedes` verifies at start that these members exist.
  */
+import type { IncomingMessage } from 'node:http'
 import { PassThrough } from 'node:stream'
 import { KvError } from '@base-kv/base/internal'
 import {
@@ -468,7 +469,9 @@ class AedesLink implements Link {
   #waitForDrain(done: () => void): void {
     const client = this.#client
     const timeoutMs = client.broker.opts.drainTimeout
-    if (timeoutMs > 0) this.#progressTimer ??= watchSendQueue(client.conn, timeoutMs, () => this.refreshDrainTimeout())
+    // A WebSocket connection has a request, if the application has passed it to `handle`.
+    const socket = (client.req as IncomingMessage | undefined)?.socket ?? client.conn
+    if (timeoutMs > 0) this.#progressTimer ??= watchSendQueue(socket, timeoutMs, () => this.refreshDrainTimeout())
     client.waitForDrain(() => {
       // The socket can be full again by now.
       if (!client._drainTimer) {
