@@ -124,6 +124,86 @@ test.each([
   expect(links.imagesMax).toBeLessThanOrEqual(16)
 })
 
+/** How long a bystander takes to get an image, 200 retained values, and CONNACK for a clean start that discards an image. */
+async function bystanderWaitMs({ one, send }: Awaited<ReturnType<typeof start>>, disturb: () => Promise<void>) {
+  const bystander = await (await one.connect('bystander')).subscribe('own', 1)
+  await (await (await one.connect('restarts')).subscribe('old', 1)).disconnect()
+  await send('old', imageOf('old'))
+  await retainConfiguration(send)
+  await disturb()
+  const startMs = performance.now()
+  await send('own', imageOf('own'))
+  bystander.send(subscribe('configuration/#', 1))
+  await one.connect('restarts', { clean: true })
+  await until('the bystander has everything', () => bystander.all('publish').length === 201, 120_000)
+  return performance.now() - startMs
+}
+
+async function retainConfiguration(send: Awaited<ReturnType<typeof start>>['send']): Promise<void> {
+  for (let at = 0; at < 200; at++) await send(`configuration/${at}`, Buffer.alloc(500), { retain: true })
+}
+
+test('a slow viewer that holds most of the memory delays no bystander', async () => {
+  const site = await start()
+  const { one, send } = site
+  const waitMs = await bystanderWaitMs(site, async () => {
+    await (await one.connect('recorder')).subscribe('camera', 1)
+    new SlowLinks(32 * KIB).add(await (await one.connect('viewer', { clean: true })).subscribe('camera', 1))
+    for (let at = 0; at < 14; at++) await send('camera', imageOf(`frame ${at}`))
+  })
+  expect(waitMs).toBeLessThan(1_000)
+  expect(one.errors).toEqual([])
+})
+
+test.each([1, 2])('slow devices whose sockets leave room delay no bystander (QoS %i)', async (qos) => {
+  const site = await start()
+  const { one, join } = site
+  const slow = ids.slice(0, 10)
+  let devices: TestClient[] = []
+  const waitMs = await bystanderWaitMs(site, async () => {
+    await leave(await join(qos))
+    const source = await one.connect('images', { clean: true })
+    const images = slow.flatMap((id) => [1, 2, 3].map((part) => publish(imageOf(id + part), qos, { topic: `${id}/x` })))
+    source.send(...images)
+    await source.expect(qos === 1 ? 'puback' : 'pubcomp', images.length)
+    const links = new SlowLinks(32 * KIB)
+    devices = slow.map((id) => links.connect(one, id))
+    await sleep(1_000)
+  })
+  expect(waitMs).toBeLessThan(1_000)
+  await until('all have their images', () => devices.every((device) => device.all('publish').length === 3), 120_000)
+  expect(one.errors).toEqual([])
+})
+
+test('returning devices get their different images while they subscribe to retained values', async () => {
+  const { one, send, join } = await start()
+  await leave(await join())
+  await retainConfiguration(send)
+  const returning = ids.slice(0, 20)
+  for (const id of returning) await send(`${id}/firmware`, imageOf(id))
+  one.faults.around = async (_call, run) => (await sleep(20), run())
+  const devices = returning.map(() => one.open())
+  for (const [at, device] of devices.entries())
+    device.send({ cmd: 'connect', clientId: ids[at], clean: false }, subscribe('configuration/#', 1))
+  await until('all have everything', () => devices.every((device) => device.all('publish').length === 201), 60_000)
+  expect(one.errors).toEqual([])
+})
+
+test('devices that subscribe together record few large retained messages at once', async () => {
+  const { one, send, joinFor } = await start()
+  await send('firmware', imageOf('all'), { retain: true })
+  let [bytes, bytesMax] = [0, 0]
+  one.faults.around = async ({ body }, run) => {
+    bytesMax = Math.max(bytesMax, (bytes += body.length))
+    await sleep(50)
+    bytes -= body.length
+    return run()
+  }
+  await expectImages(await joinFor('firmware'), () => 'all')
+  expect(bytesMax).toBeGreaterThan(IMAGE_BYTES)
+  expect(bytesMax).toBeLessThan(4 * IMAGE_BYTES)
+})
+
 test('clean sessions whose sockets hold different images are disconnected at the bound', async () => {
   const { one, send, links } = await start()
   const devices = []

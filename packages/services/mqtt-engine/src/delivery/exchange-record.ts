@@ -122,7 +122,7 @@ export class ExchangeRecord {
     const { link, memory } = this.#deps
     if (this.#hasChanged) {
       const write = (): Promise<void> =>
-        retryWhileOpen(link.client, () => memory.whileReserved(this.#bytes, () => this.#write()))
+        retryWhileOpen(link.client, () => memory.calls.run(this.#bytes, () => this.#write()))
       this.#saved = this.#writer.run('', write).catch((thrown: unknown) => link.fail(thrown))
     }
     this.#hasChanged = false

@@ -1,14 +1,15 @@
 /**
  * Bounds the messages that wait in a broker's memory. If all clients together exceed the bound, the one that holds the most gives
  * memory back, so that slow clients cost a prompt one nothing. A message that is being written can be given back only by closing
- * the connection, so large messages stay in their queues while too many others are being sent.
+ * the connection, so large messages stay in their queues while sockets hold most of the budget.
  */
 import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { SlidingList, usableMemoryBytes } from '@base-kv/base/internal'
+import { usableMemoryBytes } from '@base-kv/base/internal'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
+import { Reservations } from './reservations.ts'
 
 const MIB = 1024 * 1024
 /** What may wait for one client when a QoS 0 message is added. */
@@ -22,8 +23,8 @@ const MEMORY_SHARE = 1 / 4
 const HEAP_SHARE = 1 / 2
 /** The part of the budget that is divided among the clients for reading ahead in their queues. */
 const READ_AHEAD_SHARE = 1 / 4
-/** The part of the budget for the large queued messages that clients have room for, until they are written. */
-const SENDING_SHARE = 1 / 2
+/** The rest, which sockets may hold before large messages stay in their queues. */
+const SOCKET_SHARE = 1 - READ_AHEAD_SHARE
 /** Bounds the large reads and writes in flight, which are copied several times and delay the other calls to their node. */
 const RESERVED_SHARE = 1 / 8
 const RESERVED_BYTES_MAX = 16 * MIB
@@ -42,8 +43,8 @@ export interface MemoryHolder {
 interface HeldPayload {
   copies: number
   readonly bytes: number
-  /** It counts in `#sendingBytes` until no client holds it. */
-  isSending: boolean
+  /** The number of sockets that are writing it, if it is large. */
+  writers: number
 }
 
 export class MemoryBudget {
@@ -51,12 +52,16 @@ export class MemoryBudget {
   readonly holders = new Set<MemoryHolder>()
   /** The accounts that are not empty. */
   accounts = 0
+  /** For calls that end whatever any client does. They must never wait for `deliveries`, which can wait for them. */
+  readonly calls = new Reservations(() => this.#reservedBytesMax)
+  /** For reading a queued message and handing it to its socket. */
+  readonly deliveries = new Reservations(() =>
+    Math.min(this.#reservedBytesMax, SOCKET_SHARE * this.#bytesMax - this.#writingBytes),
+  )
   readonly #bytesMax: number
   readonly #payloads = new WeakMap<object, HeldPayload>()
   #bytes = 0
-  #sendingBytes = 0
-  #reservedBytes = 0
-  readonly #reservations = new SlidingList<{ readonly bytes: number; start(): void }>()
+  #writingBytes = 0
 
   /** @param limitBytes the memory limit of the process */
   constructor(limitBytes = usableMemoryBytes({ readFileSync, totalmem })) {
@@ -82,32 +87,10 @@ export class MemoryBudget {
     }
   }
 
-  /** Whether a live message may be sent to a client now, instead of being read from its queue later. */
+  /** Whether a live message may be held for a client, instead of being read from its queue later. */
   admits(packet: Packet, bytes: number): boolean {
-    return bytes <= LARGE_MESSAGE_BYTES || this.#payloads.has(keyOf(packet)) || this.#hasRoomToSend(bytes)
-  }
-
-  /** Call it for a queued message that is held, once its client's window has room for it. */
-  noteSending(packet: Packet): void {
-    const held = this.#payloads.get(keyOf(packet))
-    if (!held || held.isSending || held.bytes <= LARGE_MESSAGE_BYTES) return
-    held.isSending = true
-    this.#sendingBytes += held.bytes
-  }
-
-  /** Runs a call that reads or writes this many bytes. Large ones wait for memory, in the order of their arrival. */
-  async whileReserved<Result>(bytes: number, call: () => Promise<Result>): Promise<Result> {
-    if (bytes <= LARGE_MESSAGE_BYTES) return call()
-    await new Promise<void>((start) => {
-      this.#reservations.push({ bytes, start })
-      this.#grant()
-    })
-    try {
-      return await call()
-    } finally {
-      this.#reservedBytes -= bytes
-      this.#grant()
-    }
+    if (bytes <= LARGE_MESSAGE_BYTES || this.#payloads.has(keyOf(packet))) return true
+    return this.#bytes + bytes <= SOCKET_SHARE * this.#bytesMax
   }
 
   /** The size of a payload, divided among the clients that hold it. */
@@ -117,35 +100,30 @@ export class MemoryBudget {
   }
 
   /** @param bytes the size of the message, which counts if no copy of it is held yet */
-  count(payload: object, copies: number, bytes = 0): void {
+  count(payload: object, copies: number, isWriting: boolean, bytes = 0): void {
     let held = this.#payloads.get(payload)
     if (!held) {
-      this.#payloads.set(payload, (held = { copies: 0, bytes: bytes - COPY_BYTES, isSending: false }))
+      this.#payloads.set(payload, (held = { copies: 0, bytes: bytes - COPY_BYTES, writers: 0 }))
       this.#bytes += held.bytes
     }
     held.copies += copies
     this.#bytes += copies * COPY_BYTES
+    if (isWriting && held.bytes > LARGE_MESSAGE_BYTES) this.#countWriters(held, copies)
     if (held.copies > 0) return
     this.#payloads.delete(payload)
     this.#bytes -= held.bytes
-    if (!held.isSending) return
-    this.#sendingBytes -= held.bytes
-    // The message may only be passing from the read-ahead to the send buffer.
-    queueMicrotask(() => this.#grant())
   }
 
-  #hasRoomToSend(bytes: number): boolean {
-    const takenBytes = this.#sendingBytes + this.#reservedBytes
-    return takenBytes === 0 || takenBytes + bytes <= SENDING_SHARE * this.#bytesMax
+  get #reservedBytesMax(): number {
+    return Math.min(RESERVED_BYTES_MAX, RESERVED_SHARE * this.#bytesMax)
   }
 
-  #grant(): void {
-    const reservedMax = Math.min(RESERVED_BYTES_MAX, RESERVED_SHARE * this.#bytesMax)
-    for (let next; this.#reservedBytes < reservedMax && (next = this.#reservations.at(0)); this.#reservations.shift()) {
-      if (!this.#hasRoomToSend(next.bytes)) return
-      this.#reservedBytes += next.bytes
-      next.start()
-    }
+  #countWriters(held: HeldPayload, change: number): void {
+    if (held.writers === 0) this.#writingBytes += held.bytes
+    held.writers += change
+    if (held.writers > 0) return
+    this.#writingBytes -= held.bytes
+    this.deliveries.grant()
   }
 }
 
@@ -156,10 +134,13 @@ export class MemoryAccount {
   /** As if it shared no payload. */
   bytes = 0
   readonly #budget: MemoryBudget
+  readonly #isWriting: boolean
   readonly #copies = new Map<object, number>()
 
-  constructor(budget: MemoryBudget) {
+  /** @param isWriting whether the messages are those that a socket is writing */
+  constructor(budget: MemoryBudget, { isWriting = false } = {}) {
     this.#budget = budget
+    this.#isWriting = isWriting
   }
 
   /** With each payload divided among the clients that hold it. It takes time in proportion to the number of messages. */
@@ -173,7 +154,7 @@ export class MemoryAccount {
     const [key, bytes] = [keyOf(packet), bufferedBytes(packet)]
     if (this.#copies.size === 0) this.#budget.accounts++
     this.#copies.set(key, (this.#copies.get(key) ?? 0) + 1)
-    this.#budget.count(key, 1, bytes)
+    this.#budget.count(key, 1, this.#isWriting, bytes)
     this.bytes += bytes
   }
 
@@ -185,13 +166,13 @@ export class MemoryAccount {
     if (copies > 1) this.#copies.set(key, copies - 1)
     else this.#copies.delete(key)
     if (this.#copies.size === 0) this.#budget.accounts--
-    this.#budget.count(key, -1)
+    this.#budget.count(key, -1, this.#isWriting)
     this.bytes -= bufferedBytes(packet)
   }
 
   clear(): void {
     if (this.#copies.size > 0) this.#budget.accounts--
-    for (const [key, copies] of this.#copies) this.#budget.count(key, -copies)
+    for (const [key, copies] of this.#copies) this.#budget.count(key, -copies, this.#isWriting)
     this.#copies.clear()
     this.bytes = 0
   }

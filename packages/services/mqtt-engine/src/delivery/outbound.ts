@@ -81,7 +81,7 @@ export class Outbound implements MemoryHolder {
     this.#deps = deps
     this.#link = link
     this.#unsent = new MemoryAccount(memory)
-    this.#writing = new MemoryAccount(memory)
+    this.#writing = new MemoryAccount(memory, { isWriting: true })
     if (!link.client.closed) memory.holders.add(this)
     this.#incarnation = stored?.attached.incarnation
     this.subscriptions = new SubscriptionIndex(link)
@@ -109,10 +109,7 @@ export class Outbound implements MemoryHolder {
         ...stored,
         grantedQos,
         prepare: (packet, isResent) => this.#prepareQueued(packet, isResent),
-        send: (packet) => {
-          buffer.add(packet)
-          memory.noteSending(packet)
-        },
+        send: (packet) => buffer.add(packet),
         free: (ids) => buffer.free(ids),
         isUnwritten: (id) => buffer.isUnwritten(id),
         receiveMax: () => (buffer.hasUnwritten ? 0 : link.receiveMax - buffer.unqueuedInFlight),

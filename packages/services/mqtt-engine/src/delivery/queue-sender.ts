@@ -87,7 +87,11 @@ export class QueueSender {
 
   constructor(deps: QueueSenderDeps) {
     this.#deps = deps
-    this.ahead = new ReadAhead(deps.attached, { ...deps, pageRead: () => this.schedule() })
+    this.ahead = new ReadAhead(deps.attached, {
+      ...deps,
+      pageRead: () => this.schedule(),
+      handedOver: () => this.settled(),
+    })
     this.#cursor = deps.record.unmarkedEnd
   }
 

@@ -21,6 +21,8 @@ export interface ReadAheadDeps {
   readonly memory: MemoryBudget
   /** A read has ended. */
   pageRead(): void
+  /** Resolves when the socket has been given as much of the page as it has room for. It does not wait for the client. */
+  handedOver(): Promise<void>
 }
 
 export class ReadAhead {
@@ -81,7 +83,7 @@ export class ReadAhead {
     const distance = one.sequence - this.next
     if (one.sequence < this.#readEnd || this.#early.has(one.sequence) || !this.#fits(one, distance, room)) return
     if (!this.#deps.memory.admits(one.stored, one.bytes)) return
-    this.#hold(one, distance < room)
+    this.held.add(one.stored)
     this.#early.set(one.sequence, one)
     this.#skipTo(this.#readEnd)
   }
@@ -111,10 +113,12 @@ export class ReadAhead {
     const limit = length === 0 ? Math.max(room, capacity) : 2 * length <= capacity ? capacity - length : 0
     if (limit === 0 || (queue.largeBytes > 0 && !this.#fits({ bytes: queue.largeBytes }, length, room))) return
     this.#awaitsMemory = true
-    void memory.whileReserved(queue.largeBytes, async () => {
+    const bytes = queue.largeBytes
+    void memory.deliveries.run(bytes, async () => {
       this.#awaitsMemory = false
-      if (!link.client.closed)
-        await (this.reading = this.#read(limit, room).catch((thrown: unknown) => link.fail(thrown)))
+      if (link.client.closed) return
+      await (this.reading = this.#read(limit, room).catch((thrown: unknown) => link.fail(thrown)))
+      if (bytes > 0) await this.#deps.handedOver()
     })
   }
 
@@ -131,11 +135,6 @@ export class ReadAhead {
   /** @param distance the number of messages that will be sent before it */
   #fits({ bytes }: Pick<Fetched, 'bytes'>, distance: number, room: number): boolean {
     return distance < room || (distance < MESSAGES_MAX && this.held.bytes + bytes <= this.#bytesMax)
-  }
-
-  #hold({ stored }: Fetched, isDue: boolean): void {
-    this.held.add(stored)
-    if (isDue) this.#deps.memory.noteSending(stored)
   }
 
   async #read(limit: number, room: number): Promise<void> {
@@ -163,8 +162,8 @@ export class ReadAhead {
       if (one.sequence < this.#readEnd) continue
       // A page that adds nothing would be read again at once.
       if (one !== messages[0] && !this.#fits(one, this.#ready.length, room)) return
-      this.#hold(one, this.#ready.length < room)
       this.#ready.push(one)
+      this.held.add(one.stored)
       this.#skipTo(one.sequence + 1)
     }
   }

@@ -91,9 +91,9 @@ export class SendBuffer {
     return this.#exchanges.size
   }
 
-  /** Whether any packet waits that already has its identifier. */
+  /** Whether the socket is full, or any packet waits that already has its identifier. */
   get hasUnwritten(): boolean {
-    return this.#unwritten.size > 0
+    return this.#isSocketFull || this.#unwritten.size > 0
   }
 
   /** Whether the packet with this identifier has yet to be sent on this connection. */
@@ -188,6 +188,7 @@ export class SendBuffer {
     this.#deps.writing.clear()
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
     this.#flush()
+    if (!this.hasUnwritten) this.#deps.allWritten()
   }
 
   get #hasRoom(): boolean {

@@ -144,7 +144,7 @@ export class JobHandover {
     const { inboxes } = this.#deps.state
     const queue = new StoredQueue(owned, { inboxes, throttle: this.#throttle })
     for (;;) {
-      const page = await this.#deps.memory.whileReserved(queue.largeBytes, () =>
+      const page = await this.#deps.memory.calls.run(queue.largeBytes, () =>
         queue.fetch({ after, limit: PAGE_JOBS, withExpired: true }),
       )
       const jobs = removableOf((page.messages ?? []).filter((one) => isJob(one) && picks(one)))
