@@ -20,10 +20,12 @@ import { ClientSocket } from './client-socket.ts'
 import { type Encoded, MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
 import { PacketReader } from './packet-reader.ts'
 import type { ServerClient, ServerOptions } from './server-types.ts'
+import type { WriteTurns } from './write-turns.ts'
 
 const NEVER = 0xffff_ffff
 
 export interface ClientLinkDeps {
+  readonly turns: WriteTurns
   /** Runs while CONNECT is parsed, and must call `intercept` or refuse the client. */
   connect(link: ClientLink, packet: mqtt.IConnectPacket): void
   /** An invalid first packet. */
@@ -78,7 +80,12 @@ export class ClientLink implements Link, ServerClient {
     this.stream = stream
     this.#options = options
     this.#deps = deps
-    this.#socket = new ClientSocket(options, { stream, transport, timedOut: (error) => this.fail(error) })
+    this.#socket = new ClientSocket(options, {
+      stream,
+      transport,
+      turns: deps.turns,
+      timedOut: (error) => this.fail(error),
+    })
     this.#reader = new PacketReader({
       packet: (packet) => this.closed || this.#receive(packet),
       malformed: (error, version) => this.#malformed(error, version),

@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream'
 import { SlidingList } from '@base-kv/base/internal'
 import { Reason, reasonError, watchSendQueue } from '@base-kv/mqtt-engine/internal'
 import type { Encoded } from './packet-encoder.ts'
+import type { WriteTurns } from './write-turns.ts'
 
 /** How long a closed connection is still read. Closing a socket with unread bytes would discard the last packets sent. */
 const LINGER_MS = 1_000
@@ -23,6 +24,7 @@ export interface ClientSocketDeps {
   readonly stream: Duplex
   /** The socket that carries the stream. */
   readonly transport: Duplex
+  readonly turns: WriteTurns
   timedOut(error: Error): void
 }
 
@@ -30,7 +32,7 @@ export class ClientSocket {
   readonly #stream: Duplex
   readonly #drainTimeoutMs: number
   readonly #deps: ClientSocketDeps
-  /** What the stream has had no room for. Invariant: it is empty unless the stream needs to drain. */
+  /** What the stream has had no room for. It is written after the stream has drained. */
   readonly #pieces = new SlidingList<Uint8Array>()
   #whenDrained: (() => void)[] = []
   /** Both run while the stream is full. */
@@ -45,14 +47,13 @@ export class ClientSocket {
     this.#deps = deps
     ignoreWriteErrors(stream)
     stream.on('drain', () => {
-      this.#writePieces()
-      if (this.isFull) this.refreshDrainTimeout()
-      else this.#drained()
+      if (this.#pieces.length === 0 || deps.turns.admit(stream.writableHighWaterMark)) this.#resume()
+      else setImmediate(() => this.#resume())
     })
   }
 
   get isFull(): boolean {
-    return this.#stream.writableNeedDrain
+    return this.#stream.writableNeedDrain || (this.#pieces.length > 0 && this.#stream.writable)
   }
 
   /** @param done called when the stream can take more, or is closed */
@@ -91,10 +92,16 @@ export class ClientSocket {
     this.#writePieces()
   }
 
+  #resume(): void {
+    this.#writePieces()
+    if (this.isFull) this.refreshDrainTimeout()
+    else this.#drained()
+  }
+
   /** The writes of one tick share a system call. */
   #writePieces(): void {
     const stream = this.#stream
-    for (let piece; stream.writable && !this.isFull && (piece = this.#pieces.shift());) {
+    for (let piece; stream.writable && !stream.writableNeedDrain && (piece = this.#pieces.shift());) {
       if (stream.writableCorked === 0) {
         stream.cork()
         process.nextTick(() => stream.uncork())

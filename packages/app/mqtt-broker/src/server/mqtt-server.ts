@@ -31,6 +31,7 @@ import {
   TOPIC_LEVELS_MAX,
 } from './server-types.ts'
 import { Subscriptions, type SubscriptionsDeps } from './subscriptions.ts'
+import { WriteTurns } from './write-turns.ts'
 
 /** More than a broker can publish. */
 const NUMBERS_PER_MS = 1_000
@@ -106,6 +107,7 @@ export class MqttServer {
       },
     })
     this.#linkDeps = {
+      turns: new WriteTurns(),
       connect: (link, packet) => handshake.begin(link, packet),
       refuse: (link, error) => handshake.refuse(link, error),
       changeSubscriptions: (link, packet) => this.#changeSubscriptions(link, packet),

@@ -1,0 +1,50 @@
+/** How a client's socket writes a large payload. */
+import { Duplex } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { expect, jest, test } from '@jest/globals'
+import { until } from '@base-kv/test-kit/internal'
+import { ClientSocket } from '../src/server/client-socket.ts'
+import { WriteTurns } from '../src/server/write-turns.ts'
+
+const MIB = 1024 * 1024
+const image = [Buffer.from('head'), Buffer.alloc(MIB, 'image')] as const
+
+function open(write: Duplex['_write'], { turns = new WriteTurns(), transport = undefined as Duplex | undefined } = {}) {
+  const stream = new Duplex({ read() {}, write })
+  return new ClientSocket({ drainTimeoutMs: 60_000 }, { stream, transport: transport ?? stream, turns, timedOut() {} })
+}
+
+test('a broadcast to sockets that take everything at once leaves the event loop its turns', async () => {
+  const turns = new WriteTurns()
+  let [bytes, done] = [0, 0]
+  const take = (chunk: Buffer, _encoding: unknown, taken: () => void) => void ((bytes += chunk.length), taken())
+  for (let at = 0; at < 100; at++) open(take, { turns }).write(image, () => done++)
+  let turnBytesMax = 0
+  for (let before = 0; done < 100; before = bytes) {
+    await nextTurn()
+    turnBytesMax = Math.max(turnBytesMax, bytes - before)
+  }
+  expect(bytes).toBe(100 * (MIB + 4))
+  expect(turnBytesMax).toBeLessThan(32 * MIB)
+})
+
+test('a packet follows a large payload that is waiting for its turn', async () => {
+  const turns = new WriteTurns()
+  turns.admit(64 * MIB)
+  const chunks: Buffer[] = []
+  const socket = open((chunk, _encoding, taken) => void (chunks.push(chunk), taken()), { turns })
+  socket.write(image)
+  await until('the first pieces are written', () => chunks.length > 0)
+  await new Promise<void>((resolve) => socket.write(Buffer.from('tail'), resolve))
+  await nextTurn()
+  expect(Buffer.concat(chunks).equals(Buffer.concat([...image, Buffer.from('tail')]))).toBe(true)
+})
+
+test('a full stream has the send queue of its transport watched', () => {
+  const handle = jest.fn(() => null)
+  const transport = Object.defineProperty(new Duplex(), '_handle', { get: handle })
+  const socket = open(() => {}, { transport })
+  socket.write(image)
+  expect(handle).toHaveBeenCalled()
+  socket.close()
+})
