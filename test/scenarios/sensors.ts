@@ -1,18 +1,12 @@
 /** Sensors and a bridge publish over MQTT. The bystander is an archive that answers at once, and must get every message and will. */
-import { openBrokerState } from '@base-kv/broker-state/internal'
-import { ClusterEmitter } from '@base-kv/mqemitter/internal'
-import { loadBrokerConfig } from '@base-kv/mqtt-broker/internal'
-import { IN_FLIGHT_DEFAULT } from '@base-kv/mqtt-engine/internal'
 import { until } from '@base-kv/test-kit/internal'
-import { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
-import { allowEverything, ignoreEvents } from '../../packages/app/mqtt-broker/test/server-defaults.ts'
+import type { MqttServer } from '../../packages/app/mqtt-broker/src/server/mqtt-server.ts'
 import { ClientProcess } from '../../packages/testing/sim/src/scripted/client-process.ts'
 import type { NodeCluster } from '../../packages/testing/sim/src/scripted/node-cluster.ts'
+import { MQTT_STORES, startBroker } from './mqtt-broker.ts'
 import { MqttClient, type MqttOptions } from './mqtt-client.ts'
 import { Calls, type Case, type Measured, rateOf, simulated, sleep, startCluster, times } from './scenario.ts'
-import { connectTo } from './simulated-rpc.ts'
 
-const STORES = ['kv.store', 'dist.worker', 'inbox.store', 'retain.store']
 const SENSORS = 50
 const SENSOR_INTERVAL_MS = 5_000
 /** The default `max_queued_messages` of a mosquitto bridge. */
@@ -21,24 +15,6 @@ const BRIDGE_PER_SECOND = 80
 const TICK_MS = 250
 /** A message that has not arrived after this long without any arrival is lost. */
 const SILENCE_MS = 6_000
-
-async function startBroker(cluster: NodeCluster, id: string, deps = cluster.clientDeps): Promise<MqttServer> {
-  const endpoints = cluster.nodes.map(({ address }) => address)
-  const config = loadBrokerConfig({ env: {}, overrides: { endpoints, 'mqtt.id': id } })
-  connectTo((address) => deps.openChannel(address, {}))
-  const unset = { inFlightMax: IN_FLIGHT_DEFAULT, expirySeconds: 0, keepAliveMaxSeconds: 0, disconnectOnRefusal: false }
-  const server = new MqttServer(
-    { ...unset, ...config },
-    {
-      state: openBrokerState({ endpoints }, deps),
-      emitter: new ClusterEmitter({ endpoints, tenant: config.tenant }),
-      permissions: allowEverything(),
-      events: ignoreEvents(),
-    },
-  )
-  await server.start()
-  return server
-}
 
 /** Publishers connect to one broker, and subscribers to another. */
 class Site {
@@ -59,7 +35,7 @@ class Site {
   }
 
   static async start(): Promise<Site> {
-    const cluster = await startCluster(3, { settings: { stores: STORES } })
+    const cluster = await startCluster(3, { settings: { stores: MQTT_STORES } })
     const site = new Site(cluster, [await startBroker(cluster, 'b1'), await startBroker(cluster, 'b2')])
     site.#archive = await site.subscriber('archive', 'site/#')
     site.#bridge = await site.#publisher('bridge', { queueMax: BRIDGE_QUEUE })
@@ -176,7 +152,7 @@ async function slowGroupMember(): Promise<Measured> {
 /** A broker in a process of its own. */
 async function startOwnBroker({ cluster }: Site) {
   const process = new ClientProcess(cluster)
-  const server = await startBroker(cluster, 'b3', process.deps)
+  const server = await startBroker(cluster, 'b3', { deps: process.deps })
   // The script must not go on as that process, or a kill would end it too.
   await sleep(0)
   return { process, server }
