@@ -18,6 +18,7 @@ export async function loadCases(): Promise<readonly Case[]> {
     ...(await import('./jobs.ts')).jobs,
     ...(await import('./coordination.ts')).coordination,
     ...(await import('./sensors.ts')).sensors,
+    ...(await import('./fleet.ts')).fleet,
     ...(await import('./growth.ts')).growth,
     ...(await import('./planned.ts')).planned,
     ...(await import('./failover.ts')).failover,

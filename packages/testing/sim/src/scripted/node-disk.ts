@@ -87,6 +87,11 @@ export class NodeDisk {
     this.#machine.tableBytes = bytes
   }
 
+  /** The store reports this capacity, of which half is free. Undoes `spare`. */
+  resize(bytes: number): void {
+    Object.assign(this.#machine, { diskBytes: bytes, spareBytes: bytes / 4 })
+  }
+
   /** The store reports this much free space above its low-space threshold. */
   spare(bytes: number): void {
     this.#machine.spareBytes = bytes

@@ -101,6 +101,8 @@ export class Machine implements StoreFiles, ReadDisk {
   /** Free space is so low that the store must reject writes. */
   isLow = false
   isCritical = false
+  /** The capacity that its stores report. Half of it is free. */
+  diskBytes = DISK_BYTES
   /** Free space above the low-space threshold. */
   spareBytes = DISK_BYTES / 4
   /** The rate that compaction allows, in bytes per second. */
@@ -476,9 +478,9 @@ export class Process implements Actor {
     // Report a realistic capacity, because balancers' decisions on an infinite disk would prove nothing.
     Object.defineProperty(opened, 'space', {
       get: () => ({
-        freeBytes: machine.isLow ? DISK_BYTES / 25 : DISK_BYTES / 2,
-        totalBytes: DISK_BYTES,
-        lowBelowBytes: DISK_BYTES / 2 - machine.spareBytes,
+        freeBytes: machine.isLow ? machine.diskBytes / 25 : machine.diskBytes / 2,
+        totalBytes: machine.diskBytes,
+        lowBelowBytes: machine.diskBytes / 2 - machine.spareBytes,
         low: machine.isLow,
         critical: machine.isCritical,
       }),
