@@ -17,6 +17,8 @@ import { entryReport } from './entry/entry-report.ts'
 import { runEntryBench } from './entry/entry-suite.ts'
 import { failoverTable, runFailoverBench } from './failover-suite.ts'
 import { fillTable, runFillBench } from './fill-suite.ts'
+import { fleetReport, hasServedFleet } from './fleet/fleet-report.ts'
+import { runFleetBench } from './fleet/fleet-suite.ts'
 import { growthTables, runGrowthBench } from './growth-suite.ts'
 import { mqttReport, runMqttBench } from './mqtt/mqtt-suite.ts'
 import { type BenchOptions, help, parseOptions, rangesParts } from './options.ts'
@@ -130,6 +132,10 @@ async function measure(
       return pair(await runOverloadBench(options, deps), overloadReport)
     case 'mqtt':
       return pair(await runMqttBench(options, deps), mqttReport)
+    case 'fleet': {
+      const results = await runFleetBench(options, deps)
+      return [results, fleetReport(results), hasServedFleet(results)]
+    }
     case 'services':
       return pair(await runServicesBench(options, deps), servicesReport)
     default:

@@ -48,6 +48,10 @@ export async function scrapeWork(admins: readonly string[]): Promise<Counters> {
 export const scrapeElectionTimeouts = async (admins: readonly string[]): Promise<number> =>
   sumMetric(await scrapeAll(admins), 'base_kv_election_timeouts_total') ?? Number.NaN
 
+/** Commands that have purged expired MQTT data or that of ended sessions. */
+export const scrapeSwept = async (admins: readonly string[]): Promise<number> =>
+  sumMetric(await scrapeAll(admins), 'base_kv_swept_total') ?? 0
+
 async function scrapeAll(admins: readonly string[]): Promise<string> {
   const pages = await Promise.all(admins.map((admin) => until('a scrape', SCRAPE_WITHIN_MS, () => scrape(admin))))
   return pages.join('\n')

@@ -8,6 +8,7 @@ import {
   defaultSuites,
   defaultWorkloads,
   diskTarget,
+  FLEET_DEVICES,
   type SuiteName,
   suiteNames,
   WARM_UP_SECONDS,
@@ -57,7 +58,7 @@ export interface BenchOptions {
   readonly parts: readonly RangesPart[]
   /** Of the suite `mqtt`: the cases to measure; default all. The others keep their results in the file. */
   readonly mqttCases?: readonly MqttCase[]
-  /** Of the suite `mqtt`: the sessions that reconnect; default 5,000. */
+  /** Of the suite `mqtt`: the sessions that reconnect; default 5,000. Of the suite `fleet`: the devices. */
   readonly sessions?: number
 }
 
@@ -119,7 +120,8 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --workload NAME  of --suite sharding: ${workloadNames.join(', ')}; several with commas
                    (default: ${defaultWorkloads.join(', ')})
   --baseline DIR   --suite sharding, entry, failover, disk and mqtt also measure this built checkout, alternately, and print
-                   the ratios; --suite elastic measures it instead; --fill fills it too, up to 8 GB
+                   the ratios; --suite fleet prints a second table; --suite elastic measures it instead; --fill fills it too,
+                   up to 8 GB
   --cpu-cap N      percent of a core for each node's JavaScript thread in --suite scale and --suite elastic (default ${CPU_CAP_PERCENT.default})
   --cap-process    these suites cap all threads of a node together (writes bench/SUITE-process.json)
   --one-range      --suite growth keeps the data in one range (writes bench/growth-one-range.json)
@@ -136,7 +138,8 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
   --part NAME      of --suite ranges only this: ${rangesParts.join(', ')}; the others' results stay in the file
   --case NAME      of --suite mqtt only this: ${mqttCases.join(', ')}; may be given several times;
                    the others' results stay in the file
-  --sessions N     that reconnect in --suite mqtt (default 5000); the fan-out has two fifths as many subscribers
+  --sessions N     that reconnect in --suite mqtt (default 5000); the fan-out has two fifths as many subscribers;
+                   or the devices of --suite fleet (default ${FLEET_DEVICES})
   -h, --help       this
 
 Examples
@@ -159,6 +162,7 @@ Examples
   npm run bench -- --only ours --suite overload --seconds 60
   npm run bench -- --only ours --suite services
   npm run bench -- --suite mqtt                      (against aedes on Redis; needs redis-server unless --only ours)
+  npm run bench -- --suite fleet                     (memory and stalls while MQTT devices act together)
   npm run bench -- --only ours --suite backup        (500 MB of data for each of --seconds)
   npm run bench -- --only ours --suite gossip        (some six minutes, half of it simulations of up to 1,000 members)
 
@@ -168,9 +172,9 @@ Exit codes: 0 measured (targets reached or missed) or skipped, 1 something faile
 /** Flags that only some suites read. Ignoring them elsewhere would measure something other than what was requested. */
 const SUITE_FLAGS = [
   ['workload', 'sharding'],
-  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk'],
+  ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet'],
   ['case', 'mqtt'],
-  ['sessions', 'mqtt'],
+  ['sessions', 'mqtt', 'fleet'],
   ['fill', 'growth'],
   ['megabytes', 'defaults', 'elastic', 'disk', 'soak'],
   ['memory-limit', 'disk', 'soak'],
@@ -302,6 +306,7 @@ const runsAlone = (suite: SuiteName): boolean =>
     'backup',
     'services',
     'mqtt',
+    'fleet',
     'failover',
     'soak',
   ].includes(suite)

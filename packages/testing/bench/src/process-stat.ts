@@ -1,5 +1,5 @@
 /** Which processes there are, and their CPU time and memory, from /proc. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 
 /** USER_HZ: what /proc counts in, on every Linux for x64 and arm64. */
 const ticksPerSecond = 100
@@ -50,6 +50,11 @@ export function anonymousBytes(pid: number): number {
 /** The most it ever was. */
 export function peakRssBytes(pid: number): number {
   return statusBytes(pid, 'VmHWM')
+}
+
+/** Makes `peakRssBytes` start again from the current size. */
+export function resetPeakRss(pid: number): void {
+  writeFileSync(`/proc/${pid}/clear_refs`, '5')
 }
 
 function statusBytes(pid: number, name: string): number {

@@ -70,6 +70,9 @@ export const defaultsPoints: readonly Point[] = [
 /** How long the balancers see each of them before it is measured. */
 export const BALANCING_SECONDS = 120
 
+/** The devices of the suite `fleet`. */
+export const FLEET_DEVICES = 2_000
+
 /** The range count of the sharded cluster where there is only one. */
 export const SHARDED_RANGES = 32
 /** The data set of the suites `sharding` and `scale`. */
@@ -155,6 +158,7 @@ export const suiteNames = [
   'admin',
   'overload',
   'mqtt',
+  'fleet',
   'backup',
   'soak',
   'services',
