@@ -134,7 +134,7 @@ async function measure(
       return pair(await runMqttBench(options, deps), mqttReport)
     case 'fleet': {
       const results = await runFleetBench(options, deps)
-      return [results, fleetReport(results), hasServedFleet(results)]
+      return [results, fleetReport(results), hasServedFleet(results.phases)]
     }
     case 'services':
       return pair(await runServicesBench(options, deps), servicesReport)

@@ -9,6 +9,7 @@ import {
   defaultWorkloads,
   diskTarget,
   FLEET_DEVICES,
+  FLEET_QUEUES,
   type SuiteName,
   suiteNames,
   WARM_UP_SECONDS,
@@ -60,6 +61,8 @@ export interface BenchOptions {
   readonly mqttCases?: readonly MqttCase[]
   /** Of the suite `mqtt`: the sessions that reconnect; default 5,000. Of the suite `fleet`: the devices. */
   readonly sessions?: number
+  /** Of the suite `fleet`: the devices whose queues get messages. */
+  readonly queues?: number
 }
 
 const SHARDING_RANGE_COUNTS = '1,4,32,256'
@@ -140,6 +143,7 @@ on this machine, with fsync on. Prints the results and writes them to bench/late
                    the others' results stay in the file
   --sessions N     that reconnect in --suite mqtt (default 5000); the fan-out has two fifths as many subscribers;
                    or the devices of --suite fleet (default ${FLEET_DEVICES})
+  --queues N       of those devices get messages in their queues (default ${FLEET_QUEUES})
   -h, --help       this
 
 Examples
@@ -175,6 +179,7 @@ const SUITE_FLAGS = [
   ['baseline', 'sharding', 'entry', 'elastic', 'growth', 'failover', 'mqtt', 'disk', 'fleet'],
   ['case', 'mqtt'],
   ['sessions', 'mqtt', 'fleet'],
+  ['queues', 'fleet'],
   ['fill', 'growth'],
   ['megabytes', 'defaults', 'elastic', 'disk', 'soak'],
   ['memory-limit', 'disk', 'soak'],
@@ -239,6 +244,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     ...(oneRange && { oneRange }),
     ...(fill && { fill }),
     ...(disk && { disk }),
+    ...(values.queues !== undefined && { queues: wholeNumber('--queues', values.queues, 50_000) }),
     ...(values.megabytes !== undefined && {
       megabytes: wholeNumber(
         '--megabytes',
@@ -331,6 +337,7 @@ function parse(args: readonly string[]) {
         'cap-process': { type: 'boolean' },
         'one-range': { type: 'boolean' },
         fill: { type: 'string' },
+        queues: { type: 'string' },
         megabytes: { type: 'string' },
         'memory-limit': { type: 'string' },
         nodes: { type: 'string' },

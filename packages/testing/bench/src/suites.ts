@@ -72,6 +72,8 @@ export const BALANCING_SECONDS = 120
 
 /** The devices of the suite `fleet`. */
 export const FLEET_DEVICES = 2_000
+/** Those of them whose queues get messages. Each takes 1 MiB on every node. */
+export const FLEET_QUEUES = 200
 
 /** The range count of the sharded cluster where there is only one. */
 export const SHARDED_RANGES = 32

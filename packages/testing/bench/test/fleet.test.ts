@@ -7,10 +7,11 @@ import { takeLongestStallMs, withStallProbe } from '../src/fleet/loop-stalls.ts'
 import { skimPackets } from '../src/fleet/packet-skimmer.ts'
 import { parseOptions } from '../src/options.ts'
 
-test('the suite takes a number of devices and a baseline', () => {
-  expect(parseOptions(['--suite', 'fleet', '--sessions', '50', '--baseline', '/old'])).toMatchObject({
+test('the suite takes numbers of devices and queues, and a baseline', () => {
+  expect(parseOptions(['--suite', 'fleet', '--sessions', '50', '--queues', '5', '--baseline', '/old'])).toMatchObject({
     sides: ['ours'],
     sessions: 50,
+    queues: 5,
     baseline: '/old',
     output: 'bench/fleet.json',
   })
@@ -62,11 +63,23 @@ const phase = (changes) => ({
 })
 
 test('the table shows memory, stalls and failed calls', () => {
-  const [, row] = fleetTable({ devices: 10, phases: [phase({ served: 4 })] })
-  expect(row).toEqual(['Phase', '4', '0', '2.0', '900 MB', '400 MB', '45', '1,200', '12', '3,000 (2 failed)', '1'])
+  const [, row] = fleetTable([phase({ devices: 10, served: 4 })])
+  expect(row).toEqual([
+    'Phase',
+    '4 of 10',
+    '0',
+    '2.0',
+    '900 MB',
+    '400 MB',
+    '45',
+    '1,200',
+    '12',
+    '3,000 (2 failed)',
+    '1',
+  ])
 })
 
 test('the suite fails if a device is not served or a call of a bystander fails', () => {
-  const passes = (changes) => hasServedFleet({ devices: 10, phases: [phase({ messages: { failed: 0 }, ...changes })] })
+  const passes = (changes) => hasServedFleet([phase({ devices: 10, served: 10, messages: { failed: 0 }, ...changes })])
   expect([{ served: 10 }, { served: 9 }, { puts: { failed: 1 } }].map(passes)).toEqual([true, false, false])
 })

@@ -7,9 +7,9 @@ import type { FleetResults } from './fleet-suite.ts'
 const slowest = ({ slowestMs, failed }: BystanderFigures): string =>
   count(slowestMs) + (failed > 0 ? ` (${count(failed)} failed)` : '')
 
-export const fleetTable = ({ devices, phases }: Pick<FleetResults, 'devices' | 'phases'>): Table => [
+export const fleetTable = (phases: readonly PhaseResult[]): Table => [
   [
-    `${count(devices)} devices`,
+    'Phase',
     'Served',
     'Reconnects',
     'Seconds',
@@ -23,7 +23,7 @@ export const fleetTable = ({ devices, phases }: Pick<FleetResults, 'devices' | '
   ],
   ...phases.map((phase) => [
     phase.name,
-    phase.served === undefined ? '-' : count(phase.served),
+    phase.served === undefined ? '-' : `${count(phase.served)} of ${count(phase.devices ?? 0)}`,
     count(phase.reconnects),
     phase.seconds.toFixed(1),
     mb(phase.brokerPeakBytes),
@@ -36,11 +36,11 @@ export const fleetTable = ({ devices, phases }: Pick<FleetResults, 'devices' | '
   ]),
 ]
 
-export function fleetReport({ devices, phases, baseline }: FleetResults): string {
-  const text = (some: readonly PhaseResult[]): string => columns(fleetTable({ devices, phases: some })).join('\n')
+export function fleetReport({ phases, baseline }: FleetResults): string {
+  const text = (some: readonly PhaseResult[]): string => columns(fleetTable(some)).join('\n')
   return text(phases) + (baseline ? `\n\nBaseline ${baseline.version}\n${text(baseline.phases)}` : '')
 }
 
 /** Every device was served, and no call of a bystander failed. */
-export const hasServedFleet = ({ devices, phases }: Pick<FleetResults, 'devices' | 'phases'>): boolean =>
-  phases.every(({ served = devices, puts, messages }) => served === devices && puts.failed + messages.failed === 0)
+export const hasServedFleet = (phases: readonly PhaseResult[]): boolean =>
+  phases.every(({ devices, served, puts, messages }) => served === devices && puts.failed + messages.failed === 0)

@@ -24,7 +24,8 @@ const SILENCE_MS = 120_000
 const SETTLE_MS = 3_000
 
 export interface Outcome {
-  /** Absent if the devices take no part in the phase. */
+  /** The devices that the phase waits for, and those of them that were served. Absent if it waits for none. */
+  readonly devices?: number
   readonly served?: number
   readonly seconds: number
 }
@@ -62,11 +63,7 @@ export class FleetRig implements AsyncDisposable {
   }
 
   /** The devices are not connected yet. */
-  static async start(
-    children: Children,
-    clone: string,
-    devices: number,
-  ): Promise<FleetRig> {
+  static async start(children: Children, clone: string, devices: number): Promise<FleetRig> {
     const system = await startOurs(children, clone, { balances: true, environment: withStallProbe })
     const { endpoints } = system
     const [port, adminPort] = (await freePorts(2)) as [number, number]
@@ -97,17 +94,17 @@ export class FleetRig implements AsyncDisposable {
     })
   }
 
-  /** Waits until all devices are served, or no further one is. The time ends with the last one served. */
-  async serve(isServed: (device: Device) => boolean): Promise<Required<Outcome>> {
+  /** Waits until the devices are served, or no further one is. The time ends with the last one served. */
+  async serve(isServed: (device: Device) => boolean, devices = this.devices): Promise<Required<Outcome>> {
     const startMs = performance.now()
     let [served, lastMs] = [0, startMs]
-    while (served < this.devices.length && performance.now() - lastMs < SILENCE_MS) {
+    while (served < devices.length && performance.now() - lastMs < SILENCE_MS) {
       await sleep(POLL_MS)
       this.#check()
-      const count = this.devices.filter(isServed).length
+      const count = devices.filter(isServed).length
       if (count > served) [served, lastMs] = [count, performance.now()]
     }
-    return { served, seconds: (lastMs - startMs) / 1_000 }
+    return { devices: devices.length, served, seconds: (lastMs - startMs) / 1_000 }
   }
 
   /** @throws KvError InternalError if a server has exited */
