@@ -12,6 +12,8 @@ import type { DiskResults } from './disk/disk-suite.ts'
 import { type DistanceResults, distanceTable } from './distance/distance-suite.ts'
 import { type FailoverResults, failoverTable } from './failover-suite.ts'
 import { type FillResults, fillTable } from './fill-suite.ts'
+import { fleetTable } from './fleet/fleet-report.ts'
+import type { FleetResults } from './fleet/fleet-suite.ts'
 import { growthTables } from './growth-suite.ts'
 import { type MqttResults, mqttTables } from './mqtt/mqtt-suite.ts'
 import { count, latencyTable, mb, ms, percent, type Table, throughputTable, withoutTargets } from './report.ts'
@@ -164,6 +166,7 @@ const resultSections: Readonly<Record<string, Section>> = {
   mqtt: section<MqttResults>('mqtt', ({ mqtt5: _mqtt5, idle: _idle, baseline: _baseline, ...results }) =>
     mqttTables(results),
   ),
+  fleet: section<FleetResults>('fleet', ({ phases }) => [fleetTable(phases)]),
 }
 
 export const sections: Readonly<Record<string, () => string>> = {
