@@ -351,7 +351,7 @@ export class RangeDriver {
     this.#parts.merge.end(error)
     this.#parts.waiters.close(error)
     this.#context.machine.service.close()
-    await Promise.all([this.snapshots.incoming.giveUp(error), this.snapshots.outgoing.close(why), this.check.close()])
+    await Promise.all([this.snapshots.incoming.close(error), this.snapshots.outgoing.close(why), this.check.close()])
   }
 
   #reportDisk(nowMs: number): void {

@@ -210,9 +210,9 @@ describe('an incoming snapshot', () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
     await new Promise((resolve) => setImmediate(resolve))
-    receiver.snapshotIn.giveUpWhenStalled(29_000, SENDER.store)
+    receiver.snapshotIn.abortIfStalled(29_000, SENDER.store)
     expect(receiver.snapshotIn.underWay).toBe(true)
-    receiver.snapshotIn.giveUpWhenStalled(31_000, SENDER.store)
+    receiver.snapshotIn.abortIfStalled(31_000, SENDER.store)
     await receiver.over()
     expect([receiver.failed, receiver.loadStates]).toEqual([1, ['suspended']])
   })
@@ -224,7 +224,7 @@ describe('an incoming snapshot', () => {
       const startMs = receiver.nowMs
       await new Promise((resolve) => setImmediate(resolve))
       while (snapshotIn.underWay && receiver.nowMs - startMs < 60_000) {
-        snapshotIn.giveUpWhenStalled((receiver.nowMs += 1_000), leader.store)
+        snapshotIn.abortIfStalled((receiver.nowMs += 1_000), leader.store)
         await new Promise((resolve) => setImmediate(resolve))
       }
       return (receiver.nowMs - startMs) / 1_000
@@ -243,7 +243,7 @@ describe('an incoming snapshot', () => {
   test('is aborted at once when its replica closes, and reports nothing more', async () => {
     const receiver = new Receiver(() => silent(head(), pairs('a')))
     while (receiver.added.length === 0) await new Promise((resolve) => setImmediate(resolve))
-    await receiver.snapshotIn.giveUp(new KvError('TryLater', 'this node stops'))
+    await receiver.snapshotIn.close(new KvError('TryLater', 'this node stops'))
     expect(receiver.snapshotIn.underWay).toBe(false)
     expect([receiver.failed, receiver.loadStates, receiver.installs.length]).toEqual([0, ['abandoned'], 0])
   })
@@ -252,7 +252,7 @@ describe('an incoming snapshot', () => {
     const receiver = new Receiver(() => of(head()), true)
     while (!receiver.snapshotIn.installing) await new Promise((resolve) => setImmediate(resolve))
     let over = false
-    const givenUp = receiver.snapshotIn.giveUp(new KvError('TryLater', 'this node stops')).then(() => (over = true))
+    const givenUp = receiver.snapshotIn.close(new KvError('TryLater', 'this node stops')).then(() => (over = true))
     await new Promise((resolve) => setImmediate(resolve))
     expect(over).toBe(false)
     receiver.finishInstall()

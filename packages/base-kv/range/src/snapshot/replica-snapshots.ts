@@ -131,7 +131,7 @@ export class ReplicaSnapshots {
 
   /** Aborts the incoming snapshot, unless its installation has begun. */
   abortPull(why: string): void {
-    this.incoming.giveUpThis(new KvError('TryLater', why))
+    this.incoming.discard(new KvError('TryLater', why))
   }
 
   /**
@@ -142,7 +142,7 @@ export class ReplicaSnapshots {
     if (this.outgoing.count > 0)
       this.outgoing.expire(this.#mayBeResumed() ? this.#context.options.compaction.patienceMs : 0)
     if (this.#reportDueMs !== null && nowMs >= this.#reportDueMs) this.#report()
-    this.incoming.giveUpWhenStalled(nowMs, this.#context.leader)
+    this.incoming.abortIfStalled(nowMs, this.#context.leader)
   }
 
   #mayBeResumed(): boolean {

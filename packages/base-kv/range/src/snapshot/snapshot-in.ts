@@ -25,7 +25,7 @@ import { hasReserve } from '../disk-reserve.ts'
 import type { Install } from '../replica-host.ts'
 import { decodeState, type ReplicatedState } from '../range-state.ts'
 import { PullProgress } from './pull-progress.ts'
-import { SenderChoice } from './sender-choice.ts'
+import { SenderPolicy } from './sender-policy.ts'
 import type {
   LoadedSnapshot,
   SnapshotHead,
@@ -35,13 +35,6 @@ import type {
   SnapshotStream,
 } from './snapshot-transfer.ts'
 
-/** A pull is aborted if the sender is silent for this long. */
-const STALLED_MS = 30_000
-/**
- * The same for a sender that does not lead and has sent no data of this snapshot, counted across retries. The leader may do
- * better, and must get its chance before it gives way itself (stuck-leader.ts in the Raft core).
- */
-const FORMER_LEADER_STALLED_MS = 10_000
 /** Received chunks that are not yet durable. Those that arrive during a sync share the next one. */
 const WRITES_MAX = 8
 /** A store that is low on disk still takes snapshots up to this size. Otherwise it could not join a new cluster. */
@@ -75,26 +68,21 @@ interface Pull {
   readonly from: Member
   /** Whether `from` is not the leader that made the offer. */
   readonly isDelegated: boolean
-  readonly beganMs: number
-  /** Whether a header has arrived. */
-  isAnswered: boolean
   readonly ended: Promise<void>
   /** Ends the wait for the next part. */
   stopWaiting: (failure: KvError) => void
-  giveUp(failure: KvError): void
+  abort(failure: KvError): void
   failure: KvError | null
   /** Whether the received chunks must be discarded. */
   isDiscarded: boolean
   /** When the wait for the sender began; null while waiting for the local disk. */
   waitingSinceMs: number | null
-  /** Whether `STALLED_MS` applies even if the sender does not lead. */
-  isPatient: boolean
 }
 
 export class SnapshotIn {
   readonly #range: RangeId
   readonly #host: SnapshotInHost
-  readonly #choice = new SenderChoice()
+  readonly #senders = new SenderPolicy()
   #pull: Pull | null = null
   #closed = false
   /** A snapshot of this range was too large for a low disk, so none is requested while the disk is low. */
@@ -103,13 +91,6 @@ export class SnapshotIn {
   #interrupted: { readonly from: Member; readonly resume: SnapshotResume } | null = null
   /** The last offer that was postponed, so that its repetitions do not open a view at the sender. */
   #postponed: { readonly index: LogIndex; readonly boundary: Boundary } | null = null
-  /** The sender of the latest pull, and when it last made progress. Null once a snapshot is installed. */
-  #sender: { readonly store: StoreId; readonly progressMs: number } | null = null
-  /**
-   * Whether a pull has stalled since the last install. The first pull from each new sender is then patient: this store's own
-   * link may be the slow one, and frequent changes of leader would abort every pull before its first data.
-   */
-  #hasStalled = false
   /** The progress of the snapshot that is being loaded, or that can be resumed. */
   #progress: PullProgress | null = null
   /** Nothing may be applied while this is set. */
@@ -134,61 +115,60 @@ export class SnapshotIn {
 
   begin(leader: Member, offered: SnapshotMeta): void {
     assert(!this.#pull, 'one snapshot at a time')
-    const beganMs = this.#host.nowMs()
-    const from = this.#choice.choose(leader, offered.delegation?.sources ?? [], this.#interrupted?.from, beganMs)
-    const isDelegated = !sameMember(from, leader)
-    const isNewSender = this.#sender?.store !== from.store
-    if (isNewSender) this.#progressed(from)
+    const sources = offered.delegation?.sources ?? []
+    const sender = this.#senders.begin(leader, sources, this.#interrupted?.from, this.#host.nowMs())
+    if (sender.isNew) this.#host.progressed()
     // Deferred, so that it never runs inside the Ready cycle that requested it.
     const ended = Promise.resolve().then(() => this.#run(pull, offered))
     const pull: Pull = {
-      from,
-      isDelegated,
-      beganMs,
-      isAnswered: false,
+      from: sender.member,
+      isDelegated: sender.isDelegated,
       ended,
       stopWaiting: () => {},
-      giveUp: (failure) => {
+      abort: (failure) => {
         pull.failure ??= failure
         pull.stopWaiting(failure)
       },
       failure: null,
       isDiscarded: false,
       waitingSinceMs: null,
-      isPatient: isDelegated ? this.#resumeFor(from) !== null : isNewSender && this.#hasStalled,
     }
     this.#pull = pull
   }
 
-  giveUpWhenStalled(nowMs: number, leader: StoreId | null = null): void {
-    const [waitingSinceMs = null, sender] = [this.#pull?.waitingSinceMs, this.#sender]
-    if (waitingSinceMs === null || !sender) return
-    const [sinceMs, limitMs] =
-      leader === null || leader === sender.store || this.#pull?.isPatient
-        ? [waitingSinceMs, STALLED_MS]
-        : [sender.progressMs, FORMER_LEADER_STALLED_MS]
-    if (nowMs - sinceMs < limitMs) return
-    this.#hasStalled = true
-    if (limitMs === FORMER_LEADER_STALLED_MS && this.#pull?.isDelegated) this.#choice.abandoned()
-    this.#pull?.giveUp(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
-  }
-
-  #progressed({ store }: Member): void {
-    this.#sender = { store, progressMs: this.#host.nowMs() }
-    this.#host.progressed()
+  abortIfStalled(nowMs: number, leader: StoreId | null): void {
+    const pull = this.#pull
+    if (!pull || pull.waitingSinceMs === null) return
+    const limitMs = this.#senders.onSilence(pull.waitingSinceMs, nowMs, leader)
+    if (limitMs !== null) pull.abort(new KvError('TryLater', `the snapshot transfer stalled for ${limitMs / 1000} s`))
   }
 
   /** Aborts the current pull and discards its chunks, unless it is already installing. Later pulls are allowed. */
-  giveUpThis(failure: KvError): void {
+  discard(failure: KvError): void {
     if (this.#pull) this.#pull.isDiscarded = true
-    this.#pull?.giveUp(failure)
+    this.#pull?.abort(failure)
   }
 
   /** Stops permanently. Resolves when the storage is no longer used; an install in progress finishes first. */
-  async giveUp(failure: KvError): Promise<void> {
+  async close(failure: KvError): Promise<void> {
     this.#closed = true
-    this.#pull?.giveUp(failure)
+    this.#pull?.abort(failure)
     await this.#pull?.ended
+  }
+
+  /** @deprecated Use `abortIfStalled`. */
+  giveUpWhenStalled(nowMs: number, leader: StoreId | null = null): void {
+    this.abortIfStalled(nowMs, leader)
+  }
+
+  /** @deprecated Use `discard`. */
+  giveUpThis(failure: KvError): void {
+    this.discard(failure)
+  }
+
+  /** @deprecated Use `close`. */
+  giveUp(failure: KvError): Promise<void> {
+    return this.close(failure)
   }
 
   async #run(pull: Pull, offered: SnapshotMeta): Promise<void> {
@@ -201,17 +181,14 @@ export class SnapshotIn {
       const loaded = isRefused ? null : await this.#pullFrom(pull, offered)
       if (this.#closed) return
       if (!loaded) return this.#host.postponed(offered)
-      this.#sender = null
-      this.#hasStalled = false
-      this.#choice.succeeded()
+      this.#senders.onInstall()
       this.#host.installed(loaded)
       log.info('installed a snapshot', { range: this.#range, index: loaded.snapshot.index })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown
       if (this.#closed) return
       const kept = this.#interrupted !== null
-      if (pull.isDelegated && pull.isAnswered && !kept) this.#choice.abandoned()
-      else if (pull.isDelegated) this.#choice.failed(pull.beganMs)
+      this.#senders.onFailure(kept)
       log.warn('could not pull a snapshot', { range: this.#range, from: pull.from.store, error: thrown.message, kept })
       this.#host.failed()
     } finally {
@@ -243,7 +220,7 @@ export class SnapshotIn {
       const head = await this.#next(pull, parts)
       if (!head || !('snapshot' in head)) throw new KvError('Corrupt', 'the snapshot header is missing')
       this.#interrupted = null
-      pull.isAnswered = true
+      this.#senders.onHeader()
       if (isDelegated && resume && !head.resumed) throw new KvError('TryLater', 'the sender cannot resume the snapshot')
       // A snapshot that is resumed met the offer under which it began. The leader's log must still continue it.
       const state = checkHead(head, head.resumed ? offeredMin : indexMin)
@@ -285,9 +262,8 @@ export class SnapshotIn {
     try {
       for (let part = await this.#next(pull, parts); part; part = await this.#next(pull, parts)) {
         if ('snapshot' in part) throw new KvError('Corrupt', 'a snapshot has two headers')
-        pull.isPatient = true
-        this.#progressed(from)
-        if (pull.isDelegated) this.#choice.succeeded()
+        this.#senders.onData(this.#host.nowMs())
+        this.#host.progressed()
         for (const [key, value] of part.pairs) progress.bytes += key.length + value.length
         const { space } = this.#host.storage
         // A snapshot that frees space afterwards may use the disk's reserve, until that is critical.
