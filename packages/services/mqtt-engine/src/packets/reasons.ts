@@ -6,7 +6,6 @@ export const Reason = {
   unspecified: 0x80,
   malformedPacket: 0x81,
   protocolError: 0x82,
-  unsupportedVersion: 0x84,
   clientIdInvalid: 0x85,
   badCredentials: 0x86,
   notAuthorized: 0x87,
