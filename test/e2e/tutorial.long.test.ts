@@ -45,7 +45,8 @@ withCurl('the quick start of the README works as written', async () => {
   const example = 'examples/quick-start/stock.mjs'
   const read = (path: string): string => readFileSync(join(root, path), 'utf8')
   expect(codeBlocks(read('README.md'), 'js')).toEqual([read(example)])
-  expect(steps.map(({ command }) => command)).toContain(`node ${example}`)
+  // `npm start` does not build the files to which `base-kv/client` resolves.
+  expect(steps.map(({ command }) => command)).toContain(`npm run --silent build && node ${example}`)
   using programs = temporaryFolder()
   writeFileSync(join(programs.path, 'example'), blocksOf('README.md', 'js', cluster)[0]!)
   const fromPage = `--input-type=module < ${programs.path}/example`
