@@ -1,6 +1,7 @@
 /**
  * Makes a store's calls on one key take effect in the order in which they were made, which the client does not do for concurrent calls.
  * A read waits for the writes of its key, a write for all calls on its key, and a clear counts as a write of every key.
+ * A read need not wait for a clear, because its result is known.
  *
  * A write that is still waiting takes over the later calls on its key, and only the last value is sent. A key therefore has at
  * most one waiting write, however fast it is written and however long the cluster is unavailable.
@@ -9,7 +10,7 @@ import type { ClusterEntries, WriteOutcome } from './cluster-entries.ts'
 import { liveValue, type StoredValue } from './stored-value.ts'
 
 /** A call is sent only after this has resolved, and fails if this fails. */
-export type Prerequisite = Promise<unknown> | undefined
+type Prerequisite = Promise<unknown> | undefined
 
 interface WaitingWrite {
   /** The result of the last call that has joined it. Undefined is a deletion. */
@@ -36,21 +37,22 @@ export class CallOrder {
     this.#entries = entries
   }
 
-  async read(key: string, after?: Prerequisite): Promise<string | undefined> {
+  async read(key: string): Promise<string | undefined> {
+    if (this.#clear && !this.#keys.has(key)) return undefined
     const calls = this.#callsOn(key)
     const { waiting, write } = calls
-    if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : [], after), () => this.#entries.read(key))
+    if (!waiting) return this.#start(key, calls, this.#turn(write ? [write] : []), () => this.#entries.read(key))
     const { latest } = waiting
     const { refusal } = await waiting.outcome
     return refusal && latest === waiting.latest ? undefined : liveValue(latest.value?.text)
   }
 
   /** @param value undefined deletes the entry */
-  async write(key: string, value: StoredValue | undefined, after?: Prerequisite): Promise<WriteOutcome> {
+  async write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
     const calls = this.#callsOn(key)
     const own = { value }
     const previous = calls.waiting?.latest
-    const write = calls.waiting ?? this.#addWrite(key, calls, own, after)
+    const write = calls.waiting ?? this.#addWrite(key, calls, own)
     write.latest = own
     const { existed, refusal } = await write.outcome
     return {
@@ -60,7 +62,7 @@ export class CallOrder {
   }
 
   clear(prefix: string): Promise<void> {
-    const clear = this.#turn(this.#unfinished(), undefined)?.then(() => this.#entries.clear(prefix))
+    const clear = this.#turn(this.#unfinished())?.then(() => this.#entries.clear(prefix))
     const done = (this.#clear = clear ?? this.#entries.clear(prefix))
     this.#keys = new Map()
     whenSettled(done, () => {
@@ -79,8 +81,8 @@ export class CallOrder {
     await Promise.allSettled([this.#clear, ...Array.from(this.#keys.values(), ({ write }) => write)])
   }
 
-  #addWrite(key: string, calls: KeyCalls, first: WaitingWrite['latest'], after: Prerequisite): WaitingWrite {
-    const turn = this.#turn([...calls.unfinished], after)?.finally(() => (calls.waiting = undefined))
+  #addWrite(key: string, calls: KeyCalls, first: WaitingWrite['latest']): WaitingWrite {
+    const turn = this.#turn([...calls.unfinished])?.finally(() => (calls.waiting = undefined))
     const send = (): Promise<WriteOutcome> =>
       this.#entries.write(key, (turn ? write.latest : first).value, { checksExistence: first.value === undefined })
     const write: WaitingWrite = { latest: first, outcome: this.#start(key, calls, turn, send) }
@@ -90,10 +92,10 @@ export class CallOrder {
   }
 
   /** @returns undefined if the call has nothing to wait for */
-  #turn(earlier: readonly Promise<unknown>[], after: Prerequisite): Prerequisite {
+  #turn(earlier: readonly Promise<unknown>[]): Prerequisite {
     const clear = this.#clear
-    if (earlier.length === 0 && !clear && !after) return undefined
-    return Promise.allSettled(earlier).then(() => Promise.all([clear, after]))
+    if (earlier.length === 0 && !clear) return undefined
+    return Promise.allSettled(earlier).then(() => clear)
   }
 
   #start<Result>(key: string, calls: KeyCalls, turn: Prerequisite, send: () => Promise<Result>): Promise<Result> {

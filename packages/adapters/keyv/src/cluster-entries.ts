@@ -12,7 +12,7 @@ export interface WriteOutcome {
 }
 
 /** A value that is too large or finds no space is refused, but a deletion is not. */
-const isRefusal = (thrown: unknown): thrown is KvError =>
+export const isRefusal = (thrown: unknown): thrown is KvError =>
   ['BadRequest', 'NoSpace'].includes((thrown as Partial<KvError> | undefined)?.code ?? '')
 
 export class ClusterEntries {

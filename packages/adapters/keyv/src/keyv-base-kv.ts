@@ -5,11 +5,12 @@
  * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
  * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
-import { limits } from '@base-kv/base/internal'
-import { type AnyClientOptions, type KvError, openClient } from '@base-kv/client/internal'
-import { CallOrder, type Prerequisite } from './call-order.ts'
-import { ClusterEntries, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
+import { inParallel, limits } from '@base-kv/base/internal'
+import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
+import { CallOrder } from './call-order.ts'
+import { ClusterEntries, isRefusal, type StoreClient } from './cluster-entries.ts'
 import { encodeValue, type StoredValue } from './stored-value.ts'
+import { WriteBatches } from './write-batches.ts'
 
 interface NewEntry {
   readonly key: string
@@ -35,6 +36,7 @@ export class KeyvBaseKv {
   readonly #ownClient: StoreClient | undefined
   readonly #entries: ClusterEntries
   readonly #order: CallOrder
+  readonly #batches = new WriteBatches()
   #isKeyv6 = false
 
   /**
@@ -61,13 +63,14 @@ export class KeyvBaseKv {
   get<Result>(key: never): Promise<Result>
   get(key: string): Promise<string | undefined>
   async get(key: string): Promise<string | undefined> {
+    this.#batches.startWritesOf(key)
     return this.#order.read(this.#keyOf(key))
   }
 
   getMany<Result>(keys: never): Promise<Result>
   getMany(keys: readonly string[]): Promise<(string | undefined)[]>
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
-    return callEach(keys, CONCURRENT_KEYS_MAX, (key, after) => this.#order.read(this.#keyOf(key), after))
+    return mapKeys(keys, (key) => this.get(key))
   }
 
   async has(key: string): Promise<boolean> {
@@ -75,12 +78,20 @@ export class KeyvBaseKv {
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return (await this.getMany(keys)).map((value) => value !== undefined)
+    return mapKeys(keys, (key) => this.has(key))
   }
 
   /** @throws KvError; after BadRequest or NoSpace, the entry has been deleted */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
-    const { refusal } = await this.#set({ key, value, ttl: ttlMs })
+    this.#batches.startWritesOf(key)
+    let stored: StoredValue
+    try {
+      stored = encodeValue(value, ttlMs)
+    } catch (thrown) {
+      await this.#order.write(this.#keyOf(key), undefined)
+      throw thrown
+    }
+    const { refusal } = await this.#order.write(this.#keyOf(key), stored)
     if (refusal) throw refusal
     return true
   }
@@ -91,53 +102,54 @@ export class KeyvBaseKv {
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
     const longest = entries.reduce((most, { value }) => Math.max(most, typeof value === 'string' ? value.length : 0), 1)
     const concurrency = Math.min(CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
-    const outcomes = await callEach(entries, concurrency, (entry, after) => this.#set(entry, after))
-    for (const { refusal } of outcomes) if (refusal) throw refusal
+    const latest = new Map<string, NewEntry>()
+    for (const entry of entries) latest.set(entry.key, entry)
+    const refusals: unknown[] = []
+    await this.#batches.run(latest, concurrency, ({ key, value, ttl }) =>
+      this.set(key, value, ttl).catch((thrown: unknown) => {
+        if (!isRefusal(thrown)) throw thrown
+        refusals.push(thrown)
+      }),
+    )
+    if (refusals.length > 0) throw refusals[0]
     return entries.map(() => true)
   }
 
   /** @returns whether the entry existed and had not expired */
   async delete(key: string): Promise<boolean> {
-    return this.#delete(key)
+    this.#batches.startWritesOf(key)
+    return (await this.#order.write(this.#keyOf(key), undefined)).existed
   }
 
   deleteMany<Result>(keys: never): Promise<Result>
   /** @returns for Keyv 6 whether each entry existed, and for earlier versions whether all did */
   deleteMany(keys: readonly string[]): Promise<boolean | boolean[]>
   async deleteMany(keys: readonly string[]): Promise<boolean | boolean[]> {
-    const existed = await callEach(keys, CONCURRENT_KEYS_MAX, (key, after) => this.#delete(key, after))
+    const distinct = new Map<string, string>()
+    for (const key of keys) distinct.set(key, key)
+    const results = await this.#batches.run(distinct, CONCURRENT_KEYS_MAX, (key) => this.delete(key))
+    // A key that is named again no longer exists.
+    const existed = keys.map((key) => results.get(key) === true && results.delete(key))
     return this.#isKeyv6 ? existed : existed.every(Boolean)
   }
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    await this.#order.clear(this.#keyOf(''))
+    const cleared = this.#order.clear(this.#keyOf(''))
+    this.#batches.supersede(cleared)
+    await cleared
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
     const prefix = this.#keyOf('')
-    await this.#order.writesEnded()
+    await Promise.all([this.#batches.allEnded(), this.#order.writesEnded()])
     yield* this.#entries.list(prefix)
   }
 
   /** Waits for the earlier calls. */
   async disconnect(): Promise<void> {
-    await this.#order.allEnded()
+    await Promise.all([this.#batches.allEnded(), this.#order.allEnded()])
     this.#ownClient?.close()
-  }
-
-  async #set({ key, value, ttl }: NewEntry, after?: Prerequisite): Promise<WriteOutcome> {
-    let stored: StoredValue
-    try {
-      stored = encodeValue(value, ttl)
-    } catch (thrown) {
-      return { existed: await this.#delete(key, after), refusal: thrown as KvError }
-    }
-    return this.#order.write(this.#keyOf(key), stored, after)
-  }
-
-  async #delete(key: string, after?: Prerequisite): Promise<boolean> {
-    return (await this.#order.write(this.#keyOf(key), undefined, after)).existed
   }
 
   /** Escaping keeps the namespace `a/b` out of the namespace `a`. */
@@ -146,13 +158,10 @@ export class KeyvBaseKv {
   }
 }
 
-/** Makes all the calls at once, so that each has its place in the order of its key, but lets only `concurrency` of them run at a time. */
-function callEach<Item, Result>(
-  items: readonly Item[],
-  concurrency: number,
-  call: (item: Item, after: Prerequisite) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Promise<Result>[] = []
-  for (const item of items) results.push(call(item, results[results.length - concurrency]))
-  return Promise.all(results)
+async function mapKeys<Result>(keys: readonly string[], call: (key: string) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = []
+  await inParallel(keys.entries(), Math.min(keys.length, CONCURRENT_KEYS_MAX), async ([at, key]) => {
+    results[at] = await call(key)
+  })
+  return results
 }

@@ -7,7 +7,7 @@ import { KeyvBaseKv } from '../src/index.ts'
 const nextTurn = (): Promise<void> => new Promise(setImmediate)
 
 /** A request takes effect and is answered only when the test says so. */
-function start() {
+function start(Store = KeyvBaseKv) {
   const data = new Map<string, string>()
   const requests: { apply(): void; fail(): void }[] = []
   const request = <Result>(effect: () => Result): Promise<Result> =>
@@ -38,7 +38,7 @@ function start() {
       for (const one of requests.splice(0)) one[end]()
     }
   }
-  return { store: new KeyvBaseKv(client as never), requests, rounds }
+  return { store: new Store(client as never), requests, rounds, data }
 }
 
 test.each([1, 2, 3, 4, 5])(
@@ -53,7 +53,7 @@ test.each([1, 2, 3, 4, 5])(
       (_, key) => [store.has(key), model.has(key)],
       (_, key) => [store.delete(key), model.delete(key)],
       (value, key) => [store.set(key, value), model.set(key, value).has(key)],
-      (_, __, keys) => [store.getMany(keys), keys.map((key) => model.get(key))],
+      (_, __, keys) => [store.getMany(keys.slice(-2)), keys.slice(-2).map((key) => model.get(key))],
       (_, __, keys) => [store.deleteMany(keys), keys.map((key) => model.delete(key)).every(Boolean)],
       (value, _, keys) => [
         store.setMany(keys.map((key, at) => ({ key, value: value + at }))),
@@ -62,7 +62,9 @@ test.each([1, 2, 3, 4, 5])(
     ]
     const results: [Promise<unknown>, unknown][] = []
     for (let step = 0; step < 1_000; step++) {
-      const keys = Array.from({ length: random.below(50) === 0 ? 300 : 2 }, key)
+      // The writes after so many others are not sent at once.
+      const others = Array.from({ length: random.below(10) === 0 ? 300 : 0 }, (_, at) => `${step}/${at}`)
+      const keys = [...others, key(), key()]
       if (random.below(40) === 0) results.push([store.clear(), model.clear()])
       else results.push(calls[random.below(calls.length)]!(`v${step}-`, key(), keys))
       while (requests.length > 0 && random.below(3) > 0) {
@@ -107,12 +109,63 @@ test('a write is sent although the call before it has failed', async () => {
   expect((await results).map(({ status }) => status)).toEqual(['rejected', 'fulfilled'])
 })
 
-test('the calls after a failed clear, and the rest of a call with many keys, fail without a timeout of their own', async () => {
+test('the writes after a failed clear, and the rest of a call with many keys, fail without a timeout of their own', async () => {
   const { store, rounds } = start()
   const keys = Array.from({ length: 1_000 }, (_, at) => String(at))
   const many = Promise.allSettled([store.getMany(keys)])
   expect(await rounds('fail')).toBe(1)
-  const afterClear = Promise.allSettled(keys.flatMap((key) => [store.clear(), store.get(key)]))
+  const afterClear = Promise.allSettled(keys.flatMap((key) => [store.clear(), store.set(key, '')]))
   expect(await rounds('fail')).toBe(1)
   expect([...(await many), ...(await afterClear)].filter(({ status }) => status !== 'rejected')).toEqual([])
+})
+
+const manyKeys = Array.from({ length: 10_000 }, (_, at) => `k${at}`)
+
+test('a read during a clear misses at once, unless its key has been written since', async () => {
+  const { store, requests, rounds } = start()
+  void store.clear()
+  void store.set('new', 'value')
+  const written = store.get('new')
+  expect([await store.get('old'), requests.length]).toEqual([undefined, 1])
+  await rounds('apply')
+  expect(await written).toBe('value')
+})
+
+test('a call does not wait for the other keys of a large call', async () => {
+  const { store, requests, rounds } = start()
+  void store.getMany(manyKeys)
+  void store.setMany(manyKeys.map((key) => ({ key: `other ${key}`, value: '' })))
+  const sent = requests.length
+  void store.set('k9999', '')
+  expect(requests).toHaveLength(sent + 1)
+  const read = store.get('other k9999')
+  for (const one of requests.splice(sent)) one.apply()
+  await nextTurn()
+  requests.pop()!.apply()
+  expect(await read).toBe('')
+  await rounds('apply')
+})
+
+test('a delete is sent although an earlier call with its key fails on another one', async () => {
+  const { store, requests, rounds, data } = start()
+  const many = store.setMany(manyKeys.map((key) => ({ key, value: '' }))).catch(() => 'failed')
+  const deleted = store.delete('k256')
+  requests.shift()!.fail()
+  await rounds('apply')
+  expect([await many, await deleted, data.has('keyv//k256')]).toEqual(['failed', true, false])
+})
+
+test('the calls with many keys use the methods that a subclass overrides', async () => {
+  const calls: string[] = []
+  const { store, rounds } = start(
+    class extends KeyvBaseKv {
+      override get = async (key: string) => (calls.push('get'), super.get(key))
+      override has = async (key: string) => (calls.push('has'), super.has(key))
+      override set = async (key: string, value: unknown) => (calls.push('set'), super.set(key, value))
+      override delete = async (key: string) => (calls.push('delete'), super.delete(key))
+    },
+  )
+  void [store.setMany([{ key: 'k', value: '' }]), store.getMany(['k']), store.hasMany(['k']), store.deleteMany(['k'])]
+  await rounds('apply')
+  expect(calls).toEqual(['set', 'get', 'has', 'get', 'delete'])
 })
