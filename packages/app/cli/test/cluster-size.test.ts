@@ -152,7 +152,7 @@ test('a node that was declared lost is not offered for an undrain', async () => 
 async function startOn(machines: string): Promise<NodeCluster> {
   const names = machines.split(' ')
   const c = new NodeCluster(names.length, { mayDiverge: true })
-  for (const [at, node] of c.nodes.entries()) node.settings = { 'node.machine': names[at] }
+  for (const [at, node] of c.nodes.entries()) if (names[at] !== '-') node.settings = { 'node.machine': names[at] }
   await Promise.all(c.nodes.map((node) => node.start()))
   return c
 }
@@ -209,6 +209,7 @@ test('a node that moves to a new machine ends the acceptance', async () => {
 
 test.each([
   ['has always been on one machine', 'm1 m1 m1 m1'],
+  ['has had a node without a machine name', 'm1 m1 m1 -'],
   ['keeps three machines', 'm1 m2 m3 m4'],
 ])('a cluster that %s stays healthy when a node is removed', async (_, machines) => {
   const c = await startOn(machines)

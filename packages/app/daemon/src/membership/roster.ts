@@ -119,8 +119,8 @@ export class Roster {
   }
 
   /**
-   * By service, the most machines that it has had, which is recorded like the number of nodes. It omits a service in which no node has
-   * named its machine, because those nodes may turn out to share one.
+   * By service, the most machines that it has had, which is recorded like the number of nodes. Only named machines count, because a
+   * node that names none may turn out to share one.
    */
   formerMachines(members = this.members(), lifecycles = this.lifecycles()): Map<string, number> {
     const machines = this.machines(members)
@@ -131,7 +131,7 @@ export class Roster {
     )
     const counts = [...new Set(members.map(({ service }) => service))].map((service): [string, number] => {
       const nodes = members.flatMap((one) => (one.service === service && !recorded.has(one.node) ? one.node : []))
-      const present = nodes.some((node) => machines.has(node)) ? countMachines(nodes, machines) : 0
+      const present = new Set(nodes.flatMap((node) => machines.get(node) ?? [])).size
       return [service, Math.max(present, ...Array.from(recorded.values(), (former) => former[service] ?? 0))]
     })
     return new Map(counts.filter(([, count]) => count > 0))
