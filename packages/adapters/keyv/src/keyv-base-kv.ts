@@ -5,12 +5,12 @@
  * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
  * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
-import { inParallel, limits } from '@base-kv/base/internal'
+import { limits } from '@base-kv/base/internal'
 import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
+import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
 import { CallOrder } from './call-order.ts'
 import { ClusterEntries, isRefusal, type StoreClient } from './cluster-entries.ts'
 import { encodeValue, type StoredValue } from './stored-value.ts'
-import { WriteBatches } from './write-batches.ts'
 
 interface NewEntry {
   readonly key: string
@@ -19,9 +19,7 @@ interface NewEntry {
   readonly ttl?: number | undefined
 }
 
-/** Keeps a call with many keys below the client's limit on concurrent operations. */
-const CONCURRENT_KEYS_MAX = 256
-/** The same for the client's limit on their bytes. A character takes up to three. */
+/** Keeps the values that one call writes at once below the client's limit on bytes. A character takes up to three. */
 const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
 /**
@@ -36,7 +34,7 @@ export class KeyvBaseKv {
   readonly #ownClient: StoreClient | undefined
   readonly #entries: ClusterEntries
   readonly #order: CallOrder
-  readonly #batches = new WriteBatches()
+  readonly #batches = new Batches()
   #isKeyv6 = false
 
   /**
@@ -63,14 +61,13 @@ export class KeyvBaseKv {
   get<Result>(key: never): Promise<Result>
   get(key: string): Promise<string | undefined>
   async get(key: string): Promise<string | undefined> {
-    this.#batches.startWritesOf(key)
-    return this.#order.read(this.#keyOf(key))
+    return this.#batches.hasUnstartedWrite(key) ? undefined : this.#order.read(this.#keyOf(key))
   }
 
   getMany<Result>(keys: never): Promise<Result>
   getMany(keys: readonly string[]): Promise<(string | undefined)[]>
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
-    return mapKeys(keys, (key) => this.get(key))
+    return this.#batches.read(keys, (key) => this.get(key))
   }
 
   async has(key: string): Promise<boolean> {
@@ -78,12 +75,12 @@ export class KeyvBaseKv {
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return mapKeys(keys, (key) => this.has(key))
+    return this.#batches.read(keys, (key) => this.has(key))
   }
 
   /** @throws KvError; after BadRequest or NoSpace, the entry has been deleted */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
-    this.#batches.startWritesOf(key)
+    this.#batches.dropUnstartedWrite(key)
     let stored: StoredValue
     try {
       stored = encodeValue(value, ttlMs)
@@ -102,10 +99,8 @@ export class KeyvBaseKv {
   async setMany(entries: readonly NewEntry[]): Promise<boolean[]> {
     const longest = entries.reduce((most, { value }) => Math.max(most, typeof value === 'string' ? value.length : 0), 1)
     const concurrency = Math.min(CONCURRENT_KEYS_MAX, Math.ceil(CONCURRENT_CHARACTERS_MAX / longest))
-    const latest = new Map<string, NewEntry>()
-    for (const entry of entries) latest.set(entry.key, entry)
     const refusals: unknown[] = []
-    await this.#batches.run(latest, concurrency, ({ key, value, ttl }) =>
+    await this.#batches.write(entries, { keyOf: ({ key }) => key, concurrency }, ({ key, value, ttl }) =>
       this.set(key, value, ttl).catch((thrown: unknown) => {
         if (!isRefusal(thrown)) throw thrown
         refusals.push(thrown)
@@ -117,7 +112,7 @@ export class KeyvBaseKv {
 
   /** @returns whether the entry existed and had not expired */
   async delete(key: string): Promise<boolean> {
-    this.#batches.startWritesOf(key)
+    this.#batches.dropUnstartedWrite(key)
     return (await this.#order.write(this.#keyOf(key), undefined)).existed
   }
 
@@ -125,19 +120,18 @@ export class KeyvBaseKv {
   /** @returns for Keyv 6 whether each entry existed, and for earlier versions whether all did */
   deleteMany(keys: readonly string[]): Promise<boolean | boolean[]>
   async deleteMany(keys: readonly string[]): Promise<boolean | boolean[]> {
-    const distinct = new Map<string, string>()
-    for (const key of keys) distinct.set(key, key)
-    const results = await this.#batches.run(distinct, CONCURRENT_KEYS_MAX, (key) => this.delete(key))
+    const deleted = new Set<string>()
+    const options = { keyOf: String, concurrency: CONCURRENT_KEYS_MAX }
+    await this.#batches.write(keys, options, async (key) => (await this.delete(key)) && deleted.add(key))
     // A key that is named again no longer exists.
-    const existed = keys.map((key) => results.get(key) === true && results.delete(key))
+    const existed = keys.map((key) => deleted.delete(key))
     return this.#isKeyv6 ? existed : existed.every(Boolean)
   }
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    const cleared = this.#order.clear(this.#keyOf(''))
-    this.#batches.supersede(cleared)
-    await cleared
+    this.#batches.dropAllUnstartedWrites()
+    await this.#order.clear(this.#keyOf(''))
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
@@ -156,12 +150,4 @@ export class KeyvBaseKv {
   #keyOf(key: string): string {
     return `keyv/${(this.namespace ?? '').replaceAll(/[%/]/g, encodeURIComponent)}/${key}`
   }
-}
-
-async function mapKeys<Result>(keys: readonly string[], call: (key: string) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = []
-  await inParallel(keys.entries(), Math.min(keys.length, CONCURRENT_KEYS_MAX), async ([at, key]) => {
-    results[at] = await call(key)
-  })
-  return results
 }

@@ -53,7 +53,7 @@ test.each([1, 2, 3, 4, 5])(
       (_, key) => [store.has(key), model.has(key)],
       (_, key) => [store.delete(key), model.delete(key)],
       (value, key) => [store.set(key, value), model.set(key, value).has(key)],
-      (_, __, keys) => [store.getMany(keys.slice(-2)), keys.slice(-2).map((key) => model.get(key))],
+      (_, __, keys) => [store.getMany(keys), keys.map((key) => model.get(key))],
       (_, __, keys) => [store.deleteMany(keys), keys.map((key) => model.delete(key)).every(Boolean)],
       (value, _, keys) => [
         store.setMany(keys.map((key, at) => ({ key, value: value + at }))),
@@ -62,9 +62,7 @@ test.each([1, 2, 3, 4, 5])(
     ]
     const results: [Promise<unknown>, unknown][] = []
     for (let step = 0; step < 1_000; step++) {
-      // The writes after so many others are not sent at once.
-      const others = Array.from({ length: random.below(10) === 0 ? 300 : 0 }, (_, at) => `${step}/${at}`)
-      const keys = [...others, key(), key()]
+      const keys = Array.from({ length: random.below(50) === 0 ? 200 : 2 }, key)
       if (random.below(40) === 0) results.push([store.clear(), model.clear()])
       else results.push(calls[random.below(calls.length)]!(`v${step}-`, key(), keys))
       while (requests.length > 0 && random.below(3) > 0) {
@@ -76,6 +74,39 @@ test.each([1, 2, 3, 4, 5])(
     }
     await rounds('apply')
     expect(await Promise.all(results.map(([actual]) => actual))).toEqual(results.map(([, expected]) => expected))
+  },
+)
+
+test.each([1, 2, 3])(
+  'large calls leave the last value of each key, and no read returns an older one, with seed %i',
+  async (seed) => {
+    const { store, requests, rounds } = start()
+    const random = seededRandom(seed)
+    const model = new Map<string, string>()
+    const all = Array.from({ length: 600 }, (_, at) => `k${at}`)
+    const calls: Promise<unknown>[] = []
+    for (let step = 0; step < 300; step++) {
+      const [key, value] = [all[random.below(600)]!, `v${step}`]
+      const keys = all.filter(() => random.below(3) > 0)
+      const expected = model.get(key)
+      const pick = [
+        () => store.get(key).then((actual) => expect([expected, undefined]).toContain(actual)),
+        () => (model.set(key, value), store.set(key, value)),
+        () => (model.delete(key), store.delete(key)),
+        () => store.setMany(keys.map((key) => (model.set(key, value), { key, value }))),
+        () => store.deleteMany(keys.map((key) => (model.delete(key), key))),
+      ][random.below(10)]
+      if (pick) calls.push(pick())
+      else if (random.below(30) === 0) calls.push((model.clear(), store.clear()))
+      for (let left = random.below(200); left > 0 && requests.length > 0; left--)
+        requests.splice(random.below(requests.length), 1)[0]!.apply()
+      if (random.below(2) === 0) await nextTurn()
+    }
+    await rounds('apply')
+    await Promise.all(calls)
+    const values = store.getMany(all)
+    await rounds('apply')
+    expect(await values).toEqual(all.map((key) => model.get(key)))
   },
 )
 
@@ -138,16 +169,13 @@ test('a call does not wait for the other keys of a large call', async () => {
   const sent = requests.length
   void store.set('k9999', '')
   expect(requests).toHaveLength(sent + 1)
-  const read = store.get('other k9999')
-  for (const one of requests.splice(sent)) one.apply()
-  await nextTurn()
-  requests.pop()!.apply()
-  expect(await read).toBe('')
+  expect([await store.get('other k9999'), requests.length]).toEqual([undefined, sent + 1])
   await rounds('apply')
 })
 
 test('a delete is sent although an earlier call with its key fails on another one', async () => {
   const { store, requests, rounds, data } = start()
+  data.set('keyv//k256', ':old')
   const many = store.setMany(manyKeys.map((key) => ({ key, value: '' }))).catch(() => 'failed')
   const deleted = store.delete('k256')
   requests.shift()!.fail()
@@ -168,4 +196,29 @@ test('the calls with many keys use the methods that a subclass overrides', async
   void [store.setMany([{ key: 'k', value: '' }]), store.getMany(['k']), store.hasMany(['k']), store.deleteMany(['k'])]
   await rounds('apply')
   expect(calls).toEqual(['set', 'get', 'has', 'get', 'delete'])
+})
+
+test('an override can make a call with many keys of its own', async () => {
+  const { store, rounds, data } = start(
+    class extends KeyvBaseKv {
+      override set = async (key: string, value: unknown) => (
+        await this.deleteMany([`${key}:html`]),
+        super.set(key, value)
+      )
+    },
+  )
+  data.set('keyv//page:html', ':old')
+  void store.setMany([{ key: 'page', value: 'new' }])
+  await rounds('apply')
+  expect([...data.keys()]).toEqual(['keyv//page'])
+})
+
+test('disconnect waits for all keys of a large read', async () => {
+  const { store, rounds } = start()
+  const ended: string[] = []
+  void store.getMany(manyKeys).then(() => ended.push('read'))
+  void store.disconnect().then(async () => (await nextTurn(), ended.push('disconnect')))
+  await rounds('apply')
+  await nextTurn()
+  expect(ended).toEqual(['read', 'disconnect'])
 })
