@@ -17,7 +17,7 @@ function open(write: Duplex['_write'], { turns = new WriteTurns(), transport = u
 test('a broadcast to sockets that take everything at once leaves the event loop its turns', async () => {
   const turns = new WriteTurns()
   let [bytes, done] = [0, 0]
-  const take = (chunk: Buffer, _encoding: unknown, taken: () => void) => void ((bytes += chunk.length), taken())
+  const take = (chunk: Buffer, _encoding: unknown, taken: () => void) => ((bytes += chunk.length), taken())
   for (let at = 0; at < 100; at++) open(take, { turns }).write(image, () => done++)
   let turnBytesMax = 0
   for (let before = 0; done < 100; before = bytes) {
@@ -32,7 +32,7 @@ test('a packet follows a large payload that is waiting for its turn', async () =
   const turns = new WriteTurns()
   turns.admit(64 * MIB)
   const chunks: Buffer[] = []
-  const socket = open((chunk, _encoding, taken) => void (chunks.push(chunk), taken()), { turns })
+  const socket = open((chunk, _encoding, taken) => (chunks.push(chunk), taken()), { turns })
   socket.write(image)
   await until('the first pieces are written', () => chunks.length > 0)
   await new Promise<void>((resolve) => socket.write(Buffer.from('tail'), resolve))
