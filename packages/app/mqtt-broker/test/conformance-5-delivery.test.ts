@@ -269,18 +269,23 @@ describe.each([0, 60])('with Session Expiry Interval %i', (expiry) => {
     expect(propertyOf(sub, 'messageExpiryInterval')).toEqual([undefined, 25, undefined])
   })
 
-  test('3.3.2-5: a message expires while it waits for a full socket', async () => {
-    const { stores, open, pub } = await begin(expiry)
-    const sub = await send(await open('sub'), subscribe('a/b', 1))
-    sub.socket.pause()
-    await send(pub, publish(Buffer.alloc(100_000)))
-    await send(pub, publish('expired', 1, { properties: { messageExpiryInterval: 2 } }), publish('end'))
-    await sleep(5_000)
-    sub.socket.resume()
-    expect((await sub.payloadsUpTo('end')).slice(1)).toEqual(['end'])
-    await settle()
-    await until('the queue is empty', async () => !(await stores.session('sub'))?.qos12?.count)
-  })
+  // After the larger message, the next one stays in the queue. After the smaller ones, it waits in the broker.
+  test.each([[[100_000]], [[60_000, 60_000]]])(
+    '3.3.2-5: a message expires while it waits for a socket full of %j bytes',
+    async (sizes) => {
+      const { stores, open, pub } = await begin(expiry)
+      const sub = await send(await open('sub'), subscribe('a/b', 1))
+      sub.socket.pause()
+      await send(pub, ...sizes.map((size) => publish(Buffer.alloc(size))))
+      await send(pub, publish('expired', 1, { properties: { messageExpiryInterval: 2 } }), publish('end'))
+      await sleep(5_000)
+      stores.inbox.time.nowMs = Date.now()
+      sub.socket.resume()
+      expect((await sub.payloadsUpTo('end')).slice(sizes.length)).toEqual(['end'])
+      await settle()
+      await until('the queue is empty', async () => !(await stores.session('sub'))?.qos12?.count)
+    },
+  )
 })
 
 describe('a resumed session', () => {

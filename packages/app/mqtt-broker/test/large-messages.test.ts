@@ -1,6 +1,8 @@
 /** Large messages for many clients on slow links: they share their payload, stay within the memory budget, and all arrive. */
 import { expect } from '@jest/globals'
+import { KvError } from '@base-kv/base/internal'
 import { inboxCalls } from '@base-kv/broker-state/internal'
+import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
@@ -202,6 +204,48 @@ test('devices that subscribe together record few large retained messages at once
   await expectImages(await joinFor('firmware'), () => 'all')
   expect(bytesMax).toBeGreaterThan(IMAGE_BYTES)
   expect(bytesMax).toBeLessThan(4 * IMAGE_BYTES)
+})
+
+test.each([1, 2])('a QoS 0 stream that keeps the socket full leaves room for a message at QoS %i', async (qos) => {
+  const { one, links } = await start()
+  const device = links.add(await (await (await one.connect('device')).subscribe('video', 0)).subscribe('command', qos))
+  const source = await one.connect('camera', { clean: true })
+  for (let at = 0; at < 600; at++) {
+    source.send(publish(Buffer.alloc(15 * KIB), 0, { topic: 'video' }))
+    if (at === 200) source.send(publish('stop', qos, { topic: 'command' }))
+    await sleep(100)
+  }
+  expect(device.all('publish').filter(({ topic }) => topic === 'command')).toHaveLength(1)
+})
+
+test('returning devices stay connected although one write marks several of their large QoS 2 messages', async () => {
+  const { one, join, links } = await start()
+  await leave(await join(2))
+  const source = await one.connect('images', { clean: true })
+  const partsOf = (id: string) => [1, 2, 3, 4].map((part) => Buffer.alloc(80 * KIB, id + part))
+  source.send(...ids.flatMap((id) => partsOf(id).map((part) => publish(part, 2, { topic: `${id}/x` }))))
+  await source.expect('pubcomp', 4 * ids.length)
+  const devices = ids.map((id) => links.connect(one, id))
+  const isDone = (device: TestClient) => device.socket.destroyed || device.all('publish').length === 4
+  await until('all have their parts', () => devices.every(isDone), 200_000)
+  expect(one.errors).toEqual([])
+})
+
+test('sessions on an unavailable range delay the large messages of others only briefly', async () => {
+  const { one, send, join } = await start()
+  const cutOff = ids.slice(0, 2)
+  await leave(await join())
+  await (await (await one.connect('bystander')).subscribe('own', 1)).disconnect()
+  for (const topic of ['own', ...cutOff.map((id) => `${id}/x`)]) await send(topic, imageOf(topic))
+  one.faults.around = async ({ write, kind, body }, run) => {
+    const request = !write && kind === inboxCalls.fetch.kind ? v1.FetchRequest.decode(body) : null
+    if (!request || !cutOff.includes(request.client) || request.messageBytesMax < IMAGE_BYTES) return run()
+    throw new KvError('TryLater', 'the range has no leader')
+  }
+  for (const id of cutOff) await one.connect(id)
+  await sleep(100)
+  const bystander = await one.connect('bystander')
+  await until('the image arrives', () => bystander.all('publish').length > 0, 3_000)
 })
 
 test('clean sessions whose sockets hold different images are disconnected at the bound', async () => {

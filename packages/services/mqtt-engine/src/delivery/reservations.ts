@@ -2,6 +2,9 @@
 import { SlidingList } from '@base-kv/base/internal'
 import { LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 
+/** A call that takes longer stops counting, so that an unavailable range does not block the others. */
+const STALL_MS = 2_000
+
 export class Reservations {
   readonly #roomBytes: () => number
   readonly #waiting = new SlidingList<{ readonly bytes: number; start(): void }>()
@@ -19,11 +22,18 @@ export class Reservations {
       this.#waiting.push({ bytes, start })
       this.grant()
     })
+    let reservedBytes = bytes
+    const release = (): void => {
+      this.#bytes -= reservedBytes
+      reservedBytes = 0
+      this.grant()
+    }
+    const timer = setTimeout(release, STALL_MS).unref()
     try {
       return await call()
     } finally {
-      this.#bytes -= bytes
-      this.grant()
+      clearTimeout(timer)
+      release()
     }
   }
 

@@ -6,6 +6,7 @@ import { randomInt } from 'node:crypto'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from '../host.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
+import { LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { MemoryAccount } from './memory-budget.ts'
 import { SendOrder } from './send-order.ts'
 import { UnreleasedTopics } from './unreleased-topics.ts'
@@ -22,7 +23,7 @@ export interface SendBufferDeps {
   readonly record: ExchangeRecord | null
   /** Gets the messages that are not yet written, and the unacknowledged jobs. The callers bound it. */
   readonly memory: MemoryAccount
-  /** Gets the message that has filled the socket, until the socket has room again. */
+  /** Gets the message that has filled the socket, and the large ones from the queue that wait for it. */
   readonly writing: MemoryAccount
   /** Whether a message from the session's queue has this identifier. */
   isTaken(messageId: number): boolean
@@ -63,6 +64,8 @@ export class SendBuffer {
   /** The identifiers of the waiting packets that have one. */
   readonly #unwritten = new Set<number>()
   #isSocketFull = false
+  /** The packet that has filled the socket. */
+  #filling: LinkPacket | null = null
   #isRecording = false
   /** By the identifiers that are assigned here. */
   readonly #exchanges = new Map<number, Exchange>()
@@ -91,9 +94,9 @@ export class SendBuffer {
     return this.#exchanges.size
   }
 
-  /** Whether the socket is full, or any packet waits that already has its identifier. */
+  /** Whether any packet waits that already has its identifier, or the socket is still taking a large one from the queue. */
   get hasUnwritten(): boolean {
-    return this.#isSocketFull || this.#unwritten.size > 0
+    return this.#unwritten.size > 0 || (this.#filling !== null && this.#isLargeAndQueued(this.#filling))
   }
 
   /** Whether the packet with this identifier has yet to be sent on this connection. */
@@ -125,7 +128,7 @@ export class SendBuffer {
     if (!this.#added) return
     this.#added = null
     this.#waitingCount++
-    this.#deps.memory.add(packet)
+    this.#accountOf(packet).add(packet)
     if (packet.messageId) this.#unwritten.add(packet.messageId)
   }
 
@@ -166,7 +169,7 @@ export class SendBuffer {
   dropQos0(): number {
     const dropped = this.#waiting.dropQos0()
     this.#waitingCount -= dropped.length
-    for (const packet of dropped) this.#deps.memory.remove(packet)
+    for (const packet of dropped) this.#accountOf(packet).remove(packet)
     return dropped.length
   }
 
@@ -184,11 +187,22 @@ export class SendBuffer {
   }
 
   #drained(): void {
+    const wasBlocked = this.hasUnwritten
     this.#isSocketFull = false
-    this.#deps.writing.clear()
+    if (this.#filling) this.#deps.writing.remove(this.#filling)
+    this.#filling = null
     for (const done of this.#whenDrained.splice(0)) queueMicrotask(done)
     this.#flush()
-    if (!this.hasUnwritten) this.#deps.allWritten()
+    if (wasBlocked && !this.hasUnwritten) this.#deps.allWritten()
+  }
+
+  #isLargeAndQueued({ messageId = 0, payload = '' }: LinkPacket): boolean {
+    return payload.length > LARGE_MESSAGE_BYTES && messageId > 0 && messageId < this.#firstId
+  }
+
+  /** Of a packet that waits. */
+  #accountOf(packet: LinkPacket): MemoryAccount {
+    return this.#isLargeAndQueued(packet) ? this.#deps.writing : this.#deps.memory
   }
 
   get #hasRoom(): boolean {
@@ -207,11 +221,12 @@ export class SendBuffer {
       if (this.#tryWrite(packet)) this.#added = null
       return !this.#added
     }
+    const account = this.#accountOf(packet)
     if (!this.#dropsExpired(packet) && !this.#tryWrite(this.#lowered(packet))) return false
     // A failed write closes the connection, which resets the counts.
     if (this.#deps.link.client.closed) return true
     this.#waitingCount--
-    this.#deps.memory.remove(packet)
+    account.remove(packet)
     if (this.#unwritten.delete(packet.messageId ?? 0) && !this.hasUnwritten) this.#deps.allWritten()
     return true
   }
@@ -259,7 +274,7 @@ export class SendBuffer {
     let fillsSocket = false
     link.write(packet, () => fillsSocket && this.#drained())
     this.#isSocketFull = fillsSocket = link.isFull
-    if (fillsSocket && !link.client.closed) this.#deps.writing.add(packet)
+    if (fillsSocket && !link.client.closed) this.#deps.writing.add((this.#filling = packet))
     return true
   }
 
