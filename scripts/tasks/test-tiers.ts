@@ -58,6 +58,7 @@ export const slowUnitFiles: readonly string[] = [
     'engine-suites',
     'interruptions',
     'job-queues',
+    'large-messages',
     'long-backlog',
     'overlap',
     'queue-path',
