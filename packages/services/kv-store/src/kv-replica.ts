@@ -53,7 +53,7 @@ const ENTRY_REPLY_BYTES_MAX = 32 * 1024 * 1024
 interface ReplicaExpiry {
   readonly times?: WriteTimes
   learned(isStale: boolean): Promise<void> | null
-  timerOf(key: string, revision: number, lifetime: Lifetime, valueBytes: number): Timer
+  timerOf(key: string, revision: number, lifetime: Lifetime): Timer
 }
 
 export class KvReplica {

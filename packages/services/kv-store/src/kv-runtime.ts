@@ -177,13 +177,7 @@ export class KvRuntime implements KvReplicaDeps {
     this.#replicas.delete(replica)
   }
 
-  lifetimeChanged(
-    replica: KvReplica,
-    key: string,
-    revision: number,
-    lifetime: Lifetime | null,
-    valueBytes: number,
-  ): void {
+  lifetimeChanged(replica: KvReplica, key: string, revision: number, lifetime: Lifetime | null, valueBytes = 0): void {
     if (!lifetime) return this.#expirer.queue.delete(key)
     const scan = this.#replicas.get(replica)
     scan?.track(scan.timerOf(key, revision, lifetime, valueBytes))
@@ -191,7 +185,7 @@ export class KvRuntime implements KvReplicaDeps {
 
   remainingMs(replica: KvReplica, key: string, revision: number, lifetime: Lifetime): number {
     const version = expiryVersion(revision, lifetime)
-    const timer = replica.expiry?.timerOf(key, revision, lifetime, 0) ?? {
+    const timer = replica.expiry?.timerOf(key, revision, lifetime) ?? {
       ...lifetime,
       key,
       version,

@@ -107,7 +107,7 @@ export class ExpiryScan {
   }
 
   /** The queued timer of a key, unless it is for another version or an earlier start is known by now. */
-  timerOf(key: string, revision: number, lifetime: Lifetime, valueBytes: number): Timer {
+  timerOf(key: string, revision: number, lifetime: Lifetime, valueBytes = 0): Timer {
     const version = expiryVersion(revision, lifetime)
     const sinceMs = this.times.sinceMs(key, version, this.#deps.clock.monotonicMs())
     const queued = this.#deps.expirer.queue.get(key)
