@@ -33,6 +33,8 @@ type Construct = abstract new (...args: never) => unknown
 type RequiredKeys<T, Key = keyof T> = Key extends keyof T & string ? ({} extends Pick<T, Key> ? never : Key) : never
 /** False for a class with private fields and for a decoded protobuf message: a program gets those from the product. */
 type IsLiteral<T> = '$unknowns' extends keyof T ? false : { [Key in keyof T]: T[Key] } extends T ? true : false
+/** The fields of such an object come from the product too, but a subclass can override its methods. */
+type IsSupplied<Owner, Value> = IsLiteral<Owner> extends true ? true : [Value] extends [Call] ? true : false
 /** Unlike `keyof`, includes the keys that only some members of a union have. */
 type AnyKey<T> = T extends unknown ? keyof T & string : never
 type Member<T, Key> = T extends unknown ? (Key extends keyof T ? T[Key] : never) : never
@@ -68,7 +70,13 @@ type Members<Old, New, Path extends string, IsInput extends boolean, Depth> =
       ? `${Path}.${Exclude<RequiredKeys<New>, RequiredKeys<Old>>} is now required`
       : never)
   | {
-      [Key in AnyKey<Old> & AnyKey<New>]: Walk<Member<Old, Key>, Member<New, Key>, `${Path}.${Key}`, IsInput, Depth>
+      [Key in AnyKey<Old> & AnyKey<New>]: Walk<
+        Member<Old, Key>,
+        Member<New, Key>,
+        `${Path}.${Key}`,
+        IsInput extends true ? IsSupplied<Old, Member<Old, Key>> : false,
+        Depth
+      >
     }[AnyKey<Old> & AnyKey<New>]
 
 type Arguments<Old, New, Path extends string, IsInput extends boolean, Depth> =
