@@ -1,6 +1,6 @@
 /** The released API of this package. The list does not grow. */
 // prettier-ignore
 export {
-  createBackup, fileError, type Manifest, type Progress, readManifest, type RestorePlanner, restoreStore, verifyBackup,
+  createBackup, fileError, type Manifest, type Progress, readManifest, type RestorePlanner, verifyBackup,
 } from './internal.ts'
-export { BackupService } from './released.ts'
+export { BackupService, restoreStore } from './released.ts'

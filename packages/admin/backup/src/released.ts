@@ -1,4 +1,11 @@
+import { completeStorage, type ReleasedStorage } from '@base-kv/storage/internal'
 import { type BackupServiceDeps, BackupService as WorkingService } from './backup-service.ts'
+import * as restore from './restore-store.ts'
+
+export const restoreStore = (
+  storage: ReleasedStorage,
+  options: Parameters<typeof restore.restoreStore>[1],
+): Promise<void> => restore.restoreStore(completeStorage(storage), options)
 
 /** Without `record`, completed backups are not recorded. */
 export class BackupService extends WorkingService {

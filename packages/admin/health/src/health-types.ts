@@ -148,7 +148,7 @@ export interface ClusterMember {
   readonly service: string
   readonly node: string
   readonly address: string
-  /** @internal The `node.machine` of its node, if that is known. */
+  /** @internal The `node.machine` of its node. Absent if it is unknown. */
   readonly machine?: string | undefined
 }
 

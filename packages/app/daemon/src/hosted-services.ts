@@ -18,11 +18,8 @@ export interface ServiceDeps {
   readonly dropped: DroppedMessages
   /** Called by `inbox.store` when a full queue drops its oldest message. */
   readonly droppedOldest?: (tenant: string, client: string, count: number) => void
-  /**
-   * Shared by the replicas of `inbox.store`.
-   * @internal
-   */
-  readonly backlogs?: Backlogs
+  /** Shared by the replicas of `inbox.store`. */
+  readonly backlogs: Backlogs
   /** Shared by the replicas of `kv.store`. */
   readonly kv: KvRuntime
 }

@@ -31,8 +31,8 @@ export interface RunningNode {
   readonly stores: ReadonlyMap<string, Store>
   /** Finishes HTTP requests, transfers leaderships, ends the calls in flight and closes everything. */
   stop(): Promise<void>
-  /** @internal Reads the certificates, the access file and the keys of token issuers now. */
-  reload?(): void
+  /** Reads the certificates, the access file and the keys of token issuers now. */
+  reload(): void
   /** The current shutdown step, or empty. */
   readonly stopsAt: string
   /** Resolves after the node has stopped itself, because it runs on a copy or has bootstrapped a second cluster. */

@@ -36,7 +36,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   })
   process.on('SIGHUP', () => {
     log.info('reloading the credentials', { node: config.node.name, signal: 'SIGHUP' })
-    node?.reload?.()
+    node?.reload()
   })
   // There, neither LevelDB's fsync nor the journal's O_DSYNC flushes the drive's cache.
   if (process.platform === 'darwin')

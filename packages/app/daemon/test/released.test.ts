@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
 import { freePorts, until } from '@base-kv/test-kit/internal'
-import { loadNodeConfig, startNode } from '../src/index.ts'
+import { effectiveSettings, loadNodeConfig, startNode } from '../src/index.ts'
 import { realNodeIo } from '../src/node-io.ts'
 
 test('a node runs on I/O dependencies without `poolReads`', async () => {
@@ -23,4 +23,10 @@ test('a node runs on I/O dependencies without `poolReads`', async () => {
     await node.stop()
     await rm(dataDir, { recursive: true })
   }
+})
+
+test('a configuration without the later storage settings gets their defaults', () => {
+  const config = loadNodeConfig({ env: {}, overrides: { 'node.name': 'n1', dataDir: tmpdir() } })
+  const { diskFreePercentMin, scanBytesPerSecond: _added, ...storage } = config.storage
+  expect(effectiveSettings({ ...config, storage })['storage.diskFreePercentMin']).toBe(diskFreePercentMin)
 })

@@ -31,7 +31,7 @@ export interface BalancerInstance extends Pick<View, 'rules' | 'defaultedRules' 
   /** A disabled built-in balancer is still evaluated, to keep its state current. A disabled custom one never is. */
   readonly isDisabled: boolean
   readonly state: unknown
-  /** @internal */
+  /** @internal Absent if no rule takes a list. */
   readonly listRules?: ListRules
 }
 
@@ -74,9 +74,9 @@ export interface Situation extends Pick<
   | 'waivedUntilMs'
 > {
   readonly guards: GuardedRanges
-  /** @internal */
+  /** @internal Absent if it is not set, or `range-leader` is disabled. */
   readonly preferredZones?: View['preferredZones']
-  /** @internal */
+  /** @internal Absent if `replica-count` is disabled. */
   readonly replicasPerRange?: View['replicasPerRange']
   /** The history of each live store's controller. */
   readonly reports?: ReadonlyMap<StoreId, HistoryReport>
@@ -87,7 +87,7 @@ export interface Situation extends Pick<
   /** For ranges that this store has just begun to lead, the time until their previous leader's moves are known. */
   readonly newlyLed?: ReadonlyMap<RangeId, number>
   /**
-   * From the previous evaluation.
+   * From the previous evaluation. Absent in the first.
    * @internal
    */
   readonly copies?: CopyState | undefined
@@ -104,11 +104,8 @@ export interface Evaluation {
   readonly decisions: readonly Decision[]
   /** By class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
-  /**
-   * For the next evaluation.
-   * @internal
-   */
-  readonly copies?: CopyState
+  /** For the next evaluation. */
+  readonly copies: CopyState
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }

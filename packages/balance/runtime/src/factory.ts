@@ -29,7 +29,7 @@ export interface BalancerFactory {
   /** The rules that it accepts. */
   readonly specs: readonly RuleSpec[]
   /**
-   * The rules that it accepts besides, whose values are lists.
+   * The rules that it accepts besides, whose values are lists. Absent if there are none.
    * @internal
    */
   readonly listSpecs?: readonly ListRuleSpec[]

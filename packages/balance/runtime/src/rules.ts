@@ -13,7 +13,7 @@ export interface RuleSpec {
   /** Shown instead of `initial` when the default depends on the machine. */
   readonly initialText?: string
   /**
-   * What the balancer does while the rule is not set, if that differs from setting it to `initial`.
+   * What the balancer does while the rule is not set. Absent if that equals setting it to `initial`.
    * @internal
    */
   readonly automatic?: string

@@ -53,7 +53,7 @@ export interface SnapshotMeta {
   /** The configuration in force at `index`, not the newest. */
   readonly config: Config
   /**
-   * In an offer only. The leader's driver adds it, and the core passes it on to the receiver's driver.
+   * The leader's driver adds it to an offer, and the core passes it on to the receiver's driver. Absent if only the leader may send.
    * @internal
    */
   readonly delegation?: SnapshotDelegation
@@ -176,6 +176,7 @@ export interface RaftOptions {
   readonly silenceFactor?: () => number
   /**
    * Whether a member's store refuses entries and snapshots for lack of disk space. It affects only liveness.
+   * Absent if the members have no disks, as in the simulation of the core.
    * @internal
    */
   readonly isLowOnSpace?: (member: Member) => boolean
@@ -307,7 +308,7 @@ export interface RaftStatus {
   /** Follower only: first index of the leader's log as last reported, or 0. */
   readonly leaderLogStart: LogIndex
   /**
-   * Leader only: the index of this term's first entry.
+   * The index of this term's first entry. Absent unless it leads.
    * @internal
    */
   readonly termStart?: number | undefined

@@ -175,7 +175,7 @@ export class RangeAdmin {
   /** @throws KvError TryLater if the right half of a split would have no quorum */
   #refuseStalledQuorum({ config }: ReplicatedState): void {
     const { host } = this.#context
-    const stalled = host.stalledVoter?.(config.voters)
+    const stalled = host.stalledVoter(config.voters)
     if (!stalled) return
     // Wake the range, because only a reply to its heartbeats can show that the voter's disk has recovered.
     this.#context.wake()

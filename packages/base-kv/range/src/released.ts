@@ -1,11 +1,11 @@
-import { withMembers } from '@base-kv/base/internal'
+import { withArguments, withMembers, type WithOptional } from '@base-kv/base/internal'
 import { FIRST_LEVEL } from '@base-kv/landscape/internal'
-import { type FoundRange, poolReads } from '@base-kv/storage/internal'
+import { completeStorage, type FoundRange, poolReads, type ReleasedStorage } from '@base-kv/storage/internal'
 import { divergedReason } from './check/replica-verdict.ts'
 import * as batch from './log/command-batch.ts'
 import { compactLog } from './log/compaction.ts'
 import { type RequestId, validateRequestId } from './log/request-id.ts'
-import { NewReplicaFailed } from './membership/replica-change.ts'
+import * as change from './membership/replica-change.ts'
 import { Range as WorkingRange, type RangeDeps as WorkingDeps } from './range.ts'
 import { encodeState as encodeWorkingState, type ReplicatedState } from './range-state.ts'
 import type { RangeOptions } from './replica-context.ts'
@@ -24,38 +24,70 @@ type Added =
   | 'mayInstall'
   | 'hasOutdatedCopy'
   | 'poolReads'
-export interface RangeDeps
-  extends Omit<WorkingDeps, Added | 'corrupted' | 'sendMergeMessage'>, Partial<Pick<WorkingDeps, Added>> {
+  | 'roundTripMs'
+  | 'stalledVoter'
+  | 'rankSources'
+  | 'paceSnapshot'
+  | 'reportSends'
+  | 'isLogNearLimit'
+export interface RangeDeps extends Omit<
+  WithOptional<WorkingDeps, Added>,
+  'storage' | 'corrupted' | 'sendMergeMessage'
+> {
+  readonly storage: ReleasedStorage
   damaged: WorkingDeps['corrupted']
   tell: WorkingDeps['sendMergeMessage']
 }
 
 const withDefaults = (deps: RangeDeps): WorkingDeps =>
-  withMembers<WorkingDeps>(deps, {
-    corrupted: (...args) => deps.damaged(...args),
-    sendMergeMessage: (...args) => deps.tell(...args),
-    levels: { admits: () => true, delaysBootstrap: () => false },
-    counters: new ReplicaCounters(),
-    // Each range confirms its reads with its own ReadIndex round.
-    checkLeader: (range) => range.driver.takeReads()?.fallBack(),
-    voterLowOnSpace: () => null,
-    successors: ({ driver }, isStopping) => [
-      driver.config.voters.filter((voter) => isStopping || !deps.voterLowOnSpace?.([voter])).map(({ store }) => store),
-    ],
-    nodeOf: () => null,
-    hasReplica: () => false,
-    mayInstall: () => true,
-    hasOutdatedCopy: () => false,
-    poolReads,
-  })
+  withMembers<WorkingDeps>(
+    deps,
+    {
+      corrupted: (...args) => deps.damaged(...args),
+      sendMergeMessage: (...args) => deps.tell(...args),
+      levels: { admits: () => true, delaysBootstrap: () => false },
+      counters: new ReplicaCounters(),
+      // Each range confirms its reads with its own ReadIndex round.
+      checkLeader: (range) => range.driver.takeReads()?.fallBack(),
+      voterLowOnSpace: () => null,
+      successors: ({ driver }, isStopping) => [
+        driver.config.voters
+          .filter((voter) => isStopping || !deps.voterLowOnSpace?.([voter]))
+          .map(({ store }) => store),
+      ],
+      nodeOf: () => null,
+      hasReplica: () => false,
+      mayInstall: () => true,
+      hasOutdatedCopy: () => false,
+      poolReads,
+      roundTripMs: () => null,
+      stalledVoter: () => null,
+      // The leader sends every snapshot itself.
+      rankSources: (_range, _receiver, candidates) =>
+        candidates.flatMap(({ member }) => (member.store === deps.storage.identity.store ? member : [])),
+      paceSnapshot: (bytes, isUrgent) => deps.reading.pace(bytes, isUrgent),
+      reportSends() {},
+      isLogNearLimit: () => false,
+    },
+    { storage: completeStorage(deps.storage) },
+  )
 
-type RangeArguments = [found: FoundRange, options: RangeOptions, deps: RangeDeps]
 export type Range = WorkingRange
-/** Not a subclass, because the ranges of a `Store` must be instances of it too. */
-export const Range = new Proxy(WorkingRange, {
-  construct: (target, [found, options, deps]: RangeArguments, newTarget) =>
-    Reflect.construct(target, [found, options, withDefaults(deps)], newTarget),
-}) as unknown as new (...args: RangeArguments) => Range
+export const Range = withArguments(WorkingRange, (found: FoundRange, options: RangeOptions, deps: RangeDeps) => [
+  found,
+  options,
+  withDefaults(deps),
+])
+
+export interface ReplicaChangeHost extends WithOptional<change.ReplicaChangeHost, 'sendProgress' | 'cancellation'> {}
+export const changeReplicas = (host: ReplicaChangeHost, target: change.ReplicaTarget): Promise<void> =>
+  change.changeReplicas(
+    withMembers<change.ReplicaChangeHost>(host, {
+      sendProgress: () => ({ begun: 0, atMs: -Infinity }),
+      cancellation: () => null,
+    }),
+    target,
+  )
 
 export interface Command extends Omit<batch.Command, 'requestId'> {
   readonly stamp: RequestId | null
@@ -80,9 +112,9 @@ export type TurnTime = CycleTime
 /** @deprecated Use `throwUncaught`. */
 export const throwAside = throwUncaught
 /** @deprecated Use `NewReplicaFailed`. */
-export const NewcomerFailed = NewReplicaFailed
+export const NewcomerFailed = change.NewReplicaFailed
 /** @deprecated Use `NewReplicaFailed`. */
-export type NewcomerFailed = NewReplicaFailed
+export type NewcomerFailed = change.NewReplicaFailed
 /** @deprecated Use `divergedReason`. */
 export const oddOneOut = divergedReason
 /** @deprecated Use `needsOwnEntry`. */

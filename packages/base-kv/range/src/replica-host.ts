@@ -43,11 +43,8 @@ export interface ReplicaHost<R> extends ReplicaLifecycle<R>, SplitMergeHost<R>, 
   checkLeader(range: R): void
   /** A voter that is low on disk space and that a quorum needs, or null. */
   voterLowOnSpace(voters: readonly Member[]): StoreId | null
-  /**
-   * The round trip of the network to another store. Null if it is unknown or the store is not connected.
-   * @internal
-   */
-  roundTripMs?(store: StoreId): number | null
+  /** The round trip of the network to another store. Null if it is unknown or the store is not connected. */
+  roundTripMs(store: StoreId): number | null
   /**
    * The voters that may take over from this leader, in groups of equal fitness, the fittest first.
    * @param isStopping whether voters that are no fitter than the leader qualify too
@@ -69,11 +66,8 @@ interface ReplicaLifecycle<R> {
 }
 
 interface SplitMergeHost<R> {
-  /**
-   * A voter that cannot store a new range because its disk is stalled, and that a quorum needs; or null.
-   * @internal
-   */
-  stalledVoter?(voters: readonly Member[]): StoreId | null
+  /** A voter that cannot store a new range because its disk is stalled, and that a quorum needs; or null. */
+  stalledVoter(voters: readonly Member[]): StoreId | null
   /** Whether `left` can apply its split now. If the local replica of `right` is busy, `left` is scheduled later. */
   roomForHalf(left: R, right: RangeId): boolean
   /** `left` applied a split. `half` must be opened synchronously; null if it already exists here or must not. */
@@ -101,24 +95,15 @@ export interface SourceCandidate {
 }
 
 interface SnapshotHost<R> {
-  /**
-   * On the leader: the candidates that are fit to send a snapshot to `receiver`, the best first. The leader always is.
-   * @internal
-   */
-  rankSources?(range: R, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[]
-  /**
-   * Resolves when a snapshot may read `bytes` more bytes. Without it, `reading.pace` applies.
-   * @internal
-   */
-  paceSnapshot?(bytes: number, isUrgent: boolean): Promise<void>
-  /** @internal */
-  reportSends?(range: RangeId, leader: StoreId, report: SendReport): void
+  /** On the leader: the candidates that are fit to send a snapshot to `receiver`, the best first. The leader always is. */
+  rankSources(range: R, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[]
+  /** Resolves when a snapshot may read `bytes` more bytes. */
+  paceSnapshot(bytes: number, isUrgent: boolean): Promise<void>
+  /** Tells the leader about the snapshots that this replica sends on its behalf. */
+  reportSends(range: RangeId, leader: StoreId, report: SendReport): void
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
-  /**
-   * Whether the range's log is so long that the store will soon drop the entries that a new replica needs.
-   * @internal
-   */
-  isLogNearLimit?(range: RangeId): boolean
+  /** Whether the range's log is so long that the store will soon drop the entries that a new replica needs. */
+  isLogNearLimit(range: RangeId): boolean
   /** Whether a snapshot with this boundary may replace the replica's log and keys now. */
   mayInstall(range: R, arriving: Boundary): boolean
   /** Whether another local replica keeps an outdated copy of the arriving keys until they are installed. */

@@ -44,7 +44,7 @@ class Sender {
   nowMs = 0
   /** What the files below the views have. */
   corruption: KvError | null = null
-  readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, pace: async () => {} })
+  readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, pace: async () => {}, opened() {} })
 
   send(view: View, resume: SnapshotResume | null = null): AsyncGenerator<SnapshotPart> {
     return this.out.send({ indexMin: logIndex(1), resume }, () => ({

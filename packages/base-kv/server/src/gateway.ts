@@ -75,11 +75,8 @@ export interface OperationForwarder {
   forward(to: StoreId, request: GatewayRequest, hops: number, reply: GatewayReply, wait?: ForwardedWait): boolean
   /** Stores of that service on other nodes that are reachable now. */
   reachable(service: string): readonly StoreId[]
-  /**
-   * Whether the process of `lost` seems to have ended, and `store` has answered since then.
-   * @internal
-   */
-  hasOutlived?(store: StoreId, lost: StoreId): boolean
+  /** Whether the process of `lost` seems to have ended, and `store` has answered since then. */
+  hasOutlived(store: StoreId, lost: StoreId): boolean
 }
 
 export interface GatewayOptions {
@@ -90,6 +87,14 @@ export interface GatewayOptions {
   readonly parkedBytesMax: number
   /** Total size of the writes in progress, in all ranges, from which further ones are refused. Default: unlimited. */
   readonly writeBytesMax?: number
+}
+
+export interface GatewayDeps {
+  readonly stores: ReadonlyMap<string, Store>
+  readonly forwarder: OperationForwarder
+  readonly directory: Directory
+  readonly clock: Clock
+  readonly timers: Timers
 }
 
 export const defaultGatewayOptions: GatewayOptions = {
@@ -167,16 +172,7 @@ export class Gateway {
   #cancelRetry: () => void = () => {}
   #closed = false
 
-  constructor(
-    options: GatewayOptions,
-    deps: {
-      readonly stores: ReadonlyMap<string, Store>
-      readonly forwarder: OperationForwarder
-      readonly directory: Directory
-      readonly clock: Clock
-      readonly timers: Timers
-    },
-  ) {
+  constructor(options: GatewayOptions, deps: GatewayDeps) {
     this.#options = options
     this.#stores = deps.stores
     this.carriedOut = new Map([...deps.stores.keys()].map((name) => [name, { reads: 0, writes: 0 }]))
@@ -422,7 +418,7 @@ export class Gateway {
   #voterInsteadOf(leader: StoreId, { store, key }: GatewayRequest): StoreId | undefined {
     if (this.#stores.get(store)?.rangeOf(key)) return undefined
     const voters = this.#directory.ranges(store, [key])[0]?.config.voters
-    return voters?.find((voter) => this.#forwarder.hasOutlived?.(voter, leader))
+    return voters?.find((voter) => this.#forwarder.hasOutlived(voter, leader))
   }
 
   /** Looks up the leader in the landscape. Also used if the local replica knows none, as it may have been removed. */

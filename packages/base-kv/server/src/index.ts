@@ -2,8 +2,8 @@
 // prettier-ignore
 export {
   AdmissionControl, Answers, Blocked, CONSISTENCIES, type Coordinator, type Deadline, defaultGatewayOptions,
-  describeStores, type Directory, executeCommand, forwardService, Gateway, type GatewayOptions, type GatewayReply,
+  describeStores, type Directory, executeCommand, forwardService, type GatewayOptions, type GatewayReply,
   type GatewayRequest, idleAnswers, type KnownStore, NodePeers, type NodePeersOptions, type OperationCounts,
-  type OperationForwarder, PEER_PROTOCOL_VERSION, SpansRanges, storeFromWire, storeService,
+  PEER_PROTOCOL_VERSION, SpansRanges, storeFromWire, storeService,
 } from './internal.ts'
-export { type CarriedOut, carryOut, Intake } from './released.ts'
+export { type CarriedOut, carryOut, Gateway, Intake, type OperationForwarder } from './released.ts'

@@ -1,6 +1,18 @@
+import { withArguments, withMembers, type WithOptional } from '@base-kv/base/internal'
 import { AdmissionControl } from './admission-control.ts'
 import { executeCommand } from './execute-command.ts'
-import type { OperationCounts } from './gateway.ts'
+import * as working from './gateway.ts'
+
+export interface OperationForwarder extends WithOptional<working.OperationForwarder, 'hasOutlived'> {}
+interface GatewayDeps extends Omit<working.GatewayDeps, 'forwarder'> {
+  readonly forwarder: OperationForwarder
+}
+
+export type Gateway = working.Gateway
+export const Gateway = withArguments(working.Gateway, (options: working.GatewayOptions, deps: GatewayDeps) => {
+  const forwarder = withMembers<working.OperationForwarder>(deps.forwarder, { hasOutlived: () => false })
+  return [options, withMembers<working.GatewayDeps>(deps, {}, { forwarder })]
+})
 
 /** @deprecated Use `AdmissionControl`. */
 export const Intake = AdmissionControl
@@ -9,4 +21,4 @@ export type Intake = AdmissionControl
 /** @deprecated Use `executeCommand`. */
 export const carryOut = executeCommand
 /** @deprecated Use `OperationCounts`. */
-export type CarriedOut = OperationCounts
+export type CarriedOut = working.OperationCounts

@@ -1,8 +1,9 @@
 /** Runs the released entry points with only the arguments that the first release accepted. */
 import { expect, test } from '@jest/globals'
-import { hostId, logIndex, rangeId, replicaId, silentLog, term, wholeKeySpace } from '@base-kv/base'
+import { hostId, logIndex, rangeId, replicaId, silentLog, storeId, term, wholeKeySpace } from '@base-kv/base'
 import { defaultRaftOptions, initialConfig } from '@base-kv/raft'
 import {
+  changeReplicas,
   clientIdAt,
   commandBytes,
   type Coprocessor,
@@ -13,13 +14,15 @@ import {
   encodeState,
   firstState,
   Range,
+  type ReplicaTarget,
 } from '@base-kv/range'
-import { MemoryDisk, openMemoryStorage } from '@base-kv/storage'
+import { MemoryDisk, openMemoryStorage, type Storage } from '@base-kv/storage'
 import { Store } from '@base-kv/store'
 import { seededRandom, until, VirtualTime } from '@base-kv/test-kit/internal'
 import { defaultGatewayOptions, Gateway } from '../src/index.ts'
 
 const ID = rangeId(1n, 0n)
+const testStore = (digit: string) => storeId('00000000-0000-0000-0000-00000000000' + digit)
 const BODY = Buffer.from('body')
 const rangeOptions = { raft: defaultRaftOptions, compaction: defaultCompactionOptions }
 const echo: Coprocessor = {
@@ -103,12 +106,31 @@ test('a Range writes and reads with a frozen host that has private fields and no
   await deps.storage.close()
 })
 
-test('a Gateway writes and reads through a Store, whose ranges are instances of Range', async () => {
+/** A program's own object, which has the released members of `given`, and `own`. */
+const standIn = <T extends object>(given: T, own: object): T =>
+  new Proxy(given, {
+    get(_, name) {
+      const member = Reflect.get(name in own ? own : given, name)
+      return typeof member === 'function' ? member.bind(given) : member
+    },
+    set: (_, name, value) => Reflect.set(given, name, value),
+  })
+
+const ownStorage = (storage: Storage): Storage => {
+  const range = (id: never) => standIn(storage.data.range(id), { areReadsSlow: undefined, readAhead: undefined })
+  return standIn(storage, { data: standIn(storage.data, { range }) })
+}
+
+test.each([
+  ["the product's storage", (storage: Storage) => storage],
+  ["a program's own storage", ownStorage],
+])('a Gateway writes and reads through a Store on %s', async (_, wrap) => {
   const { time, deps } = await setUp()
   const store = new Store(
     { name: 'echo', node: 'n1', host: hostId('h1'), address: '', attributes: {}, tickMs: 50, range: rangeOptions },
     {
       ...deps,
+      storage: wrap(deps.storage),
       transport: { send() {}, reachable: () => [], async *pullSnapshot() {} },
       soon: (run) => void setImmediate(run),
       makeCoprocessor: () => echo,
@@ -139,6 +161,51 @@ test('a Gateway writes and reads through a Store, whose ranges are instances of 
     expect(result).toBe('body')
   }
   expect(gateway.carriedOut.get('echo')).toEqual({ reads: 1, writes: 1 })
+  // A range reads ahead for a large entry, even while reads are fast.
+  const large = { store: 'echo', key: BODY, write: true, kind: 1, consistency: 0, body: Buffer.alloc(500_000) }
+  expect(await new Promise((resolve) => gateway.execute(large, resolve))).toBeNull()
   gateway.close()
   await store.close()
+})
+
+test('a Gateway whose forwarder has no `hasOutlived` rejects a read that it cannot forward', async () => {
+  const { time, deps } = await setUp()
+  const [leader, voter] = [testStore('a'), testStore('b')]
+  const gateway = new Gateway(defaultGatewayOptions, {
+    ...deps,
+    stores: new Map([['echo', { id: testStore('c'), rangeOf: () => undefined } as never]]),
+    forwarder: { forward: () => false, reachable: () => [] },
+    directory: {
+      leaderOfKey: () => leader,
+      leaderOfRange: () => leader,
+      ranges: () => [{ id: ID, config: { voters: [leader, voter] } } as never],
+    },
+  })
+  const errors: unknown[] = []
+  gateway.execute({ store: 'echo', key: BODY, write: false, kind: 1, consistency: 0, body: BODY }, (error) =>
+    errors.push(error?.code),
+  )
+  time.advance(4_000)
+  expect(errors).toEqual(['TryLater'])
+  await deps.storage.close()
+})
+
+test('changeReplicas runs on a host without `sendProgress` and `cancellation`', async () => {
+  const [leader, joiner] = [testStore('a'), testStore('b')]
+  const alone = initialConfig([leader])
+  const member = initialConfig([leader, joiner]).voters[1]!
+  let config = alone
+  const progress = [{ member, state: 'replicate', match: 1, silentMs: 0 }]
+  const host = {
+    status: () => ({ role: 'leader', term: 1, config, progress, lastIndex: 1, commit: 1, configIndex: 1 }),
+    changeMembers({ learners }: ReplicaTarget) {
+      config = learners.length > 0 ? { ...alone, learners: [member] } : { ...alone, voters: [...alone.voters, member] }
+      return { ok: true, index: 1, term: 1 }
+    },
+    isGone: () => false,
+    async nextTurn() {},
+    nowMs: () => 0,
+  }
+  await changeReplicas(host as never, { voters: [leader, joiner], learners: [] })
+  expect(config.voters.map(({ store }) => store)).toEqual([leader, joiner])
 })

@@ -95,7 +95,7 @@ export interface EngineView extends AsyncDisposable {
   readonly undoLog?: { readonly bytes: number } | undefined
   get(key: Uint8Array): Uint8Array | undefined
   /**
-   * As in `Engine`.
+   * As in `Engine`. Absent if gets never wait for a disk.
    * @internal
    */
   load?(key: Uint8Array): Promise<Uint8Array | undefined>

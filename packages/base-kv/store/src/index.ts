@@ -1,8 +1,8 @@
 /** The released API of this package. The list does not grow. */
 // prettier-ignore
 export {
-  decodeRecreation, encodeRecreation, type HeldEpoch, type RangeChoice, type RangePlace, type Recreation,
-  type Renewed, sameMembers, snapshotFromChunks, spansFromWire, type StoreBackup, type StoreOptions,
-  type StoreTransport, type Vacancy, wireRange, wireStore,
+  decodeRecreation, encodeRecreation, type HeldEpoch, type RangeChoice, type RangePlace, type Recreation, type Renewed,
+  sameMembers, snapshotFromChunks, spansFromWire, type StoreBackup, type StoreTransport, type Vacancy, wireRange,
+  wireStore,
 } from './internal.ts'
-export { LevelMessage, Store, type StoreDeps } from './released.ts'
+export { LevelMessage, Store, type StoreDeps, type StoreOptions } from './released.ts'

@@ -1,17 +1,26 @@
-import { withMembers } from '@base-kv/base/internal'
-import { poolReads } from '@base-kv/storage/internal'
+import { withArguments, withMembers, type WithOptional } from '@base-kv/base/internal'
+import { completeStorage, poolReads, type ReleasedStorage } from '@base-kv/storage/internal'
+import { type CopyRates, noCopyRates } from './snapshot/snapshot-pace.ts'
 import { Store as WorkingStore } from './store.ts'
-import type { StoreDeps as WorkingDeps, StoreOptions } from './store-deps.ts'
+import type * as working from './store-deps.ts'
 
-export interface StoreDeps extends Omit<WorkingDeps, 'poolReads'> {}
+export interface StoreOptions extends Omit<working.StoreOptions, 'copyRates'> {
+  readonly copyRates?: Partial<CopyRates>
+}
 
-type StoreArguments = [options: StoreOptions, deps: StoreDeps]
+export interface StoreDeps extends Omit<WithOptional<working.StoreDeps, 'gossipedStores'>, 'poolReads' | 'storage'> {
+  readonly storage: ReleasedStorage
+}
+
 export type Store = WorkingStore
-/** Not a subclass, because the stores of a node must be instances of it too. */
-export const Store = new Proxy(WorkingStore, {
-  construct: (target, [options, deps]: StoreArguments, newTarget) =>
-    Reflect.construct(target, [options, withMembers<WorkingDeps>(deps, { poolReads })], newTarget),
-}) as unknown as new (...args: StoreArguments) => Store
+export const Store = withArguments(WorkingStore, (options: StoreOptions, deps: StoreDeps) => [
+  { ...options, copyRates: { ...noCopyRates, ...options.copyRates } },
+  withMembers<working.StoreDeps>(
+    deps,
+    { poolReads, gossipedStores: () => [] },
+    { storage: completeStorage(deps.storage) },
+  ),
+])
 
 /** @deprecated The types of `levelRequest` and `levelReply` in transport/peer-messages.ts. */
 export const LevelMessage = { request: 130, reply: 131 } as const

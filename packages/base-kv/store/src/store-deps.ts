@@ -19,8 +19,7 @@ export interface StoreOptions {
   readonly range: RangeOptions
   /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
-  /** @internal */
-  readonly copyRates?: CopyRates
+  readonly copyRates: CopyRates
   /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
 }
@@ -68,11 +67,8 @@ export interface StoreDeps {
   makeCoprocessor(): Coprocessor
   /** The epoch of the cluster that this node has joined. The store accepts no replica of another one. */
   knownEpoch?(): string | null
-  /**
-   * The live stores of this service, as gossip describes them.
-   * @internal
-   */
-  gossipedStores?(): readonly v1.StoreDescriptor.$Properties[]
+  /** The live stores of this service, as gossip describes them. */
+  gossipedStores(): readonly v1.StoreDescriptor.$Properties[]
   /** Recent utilisation of the main thread or of the CPU limit, from 0 to 1. */
   cpuUsage(): number
   /** Cumulative time that the event loop has been busy. */

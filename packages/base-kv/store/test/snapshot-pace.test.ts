@@ -1,5 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
-import { defaultSnapshotPace, SnapshotPace, type SnapshotPaceOptions } from '../src/snapshot/snapshot-pace.ts'
+import {
+  defaultSnapshotPace,
+  noCopyRates,
+  SnapshotPace,
+  type SnapshotPaceOptions,
+} from '../src/snapshot/snapshot-pace.ts'
 
 const KIB = 1024
 const MIB = 1024 * KIB
@@ -28,7 +33,7 @@ class Loop {
         },
         loopCpuMs: () => this.busyMs,
       },
-      rates,
+      { ...noCopyRates, ...rates },
     )
   }
 

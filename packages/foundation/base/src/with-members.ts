@@ -1,6 +1,11 @@
+/** Helpers for the adapters in released.ts. */
+
+/** `T` as a release declared it, before the members `Added` were required. */
+export type WithOptional<T, Added extends keyof T> = Omit<T, Added> & Partial<Pick<T, Added>>
+
 /**
- * For the adapters in released.ts: `given`, with the members of `defaults` where it has none, and those of `overrides` in any
- * case. Unlike a spread, it keeps the getters and inherited methods of a class instance, and their `this`.
+ * `given`, with the members of `defaults` where it has none, and those of `overrides` in any case.
+ * Unlike a spread, it keeps the getters and inherited methods of a class instance, and their `this`.
  */
 export function withMembers<T extends object>(given: object, defaults: Partial<T>, overrides: Partial<T> = {}): T {
   return new Proxy({} as T, {
@@ -8,5 +13,16 @@ export function withMembers<T extends object>(given: object, defaults: Partial<T
       const member: unknown = Reflect.get(overrides, name) ?? Reflect.get(given, name) ?? Reflect.get(defaults, name)
       return typeof member === 'function' ? member.bind(given) : member
     },
+    set: (_, name, value) => Reflect.set(given, name, value),
   })
+}
+
+/** The class with another signature for its constructor. Unlike a subclass, it also has the product's own objects as instances. */
+export function withArguments<Given extends unknown[], Working extends unknown[], Instance extends object>(
+  working: new (...args: Working) => Instance,
+  complete: (...args: Given) => [...NoInfer<Working>],
+): new (...args: Given) => Instance {
+  return new Proxy(working, {
+    construct: (target, args: Given, newTarget) => Reflect.construct(target, complete(...args), newTarget),
+  }) as unknown as new (...args: Given) => Instance
 }

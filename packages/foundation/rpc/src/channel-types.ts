@@ -14,6 +14,7 @@ export interface ChannelOptions {
   readonly currentToken?: TokenFunction
   /**
    * The caller is a node, which may make every call. A denial therefore means that its certificate has lost that role.
+   * Absent in a client.
    * @internal
    */
   readonly isNode?: boolean
@@ -70,6 +71,7 @@ export interface ClientBidi {
   readonly queuedBytes: number
   /**
    * Rises while the connection has a backlog that the peer is taking. No message may be delivered meanwhile.
+   * Absent if the transport has no socket.
    * @internal
    */
   readonly sendProgress?: number

@@ -21,7 +21,7 @@ export interface ClientCallOptions extends CallOptions {
   readonly path: string
 }
 
-export class ClientCall implements ClientBidi {
+export class ClientCall implements Required<ClientBidi> {
   queuedBytes = 0
   readonly #options: ClientCallOptions
   readonly #events: BidiEvents

@@ -94,7 +94,7 @@ export class LinkProbe {
         if (isTimely) {
           this.#setSlowFrom(Infinity)
           this.#roundTripsMs = [...this.#roundTripsMs, roundTripMs].slice(-ROUND_TRIP_SAMPLES)
-          this.#listeners.onRoundTrip?.(Math.min(...this.#roundTripsMs))
+          this.#listeners.onRoundTrip(Math.min(...this.#roundTripsMs))
         }
         this.#listeners.onClock?.(reply.nowMs, roundTripMs)
       }

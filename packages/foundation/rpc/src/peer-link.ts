@@ -298,7 +298,7 @@ class DiallingLink implements PeerLink {
     if (!missing) return
     this.#missing = undefined
     clearTimeout(missing.timer)
-    if (hostId !== missing.hostId) this.#options.onGone?.()
+    if (hostId !== missing.hostId) this.#options.onGone()
   }
 
   /** Abandons the current attempt and ignores its later events. */

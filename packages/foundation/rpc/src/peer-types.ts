@@ -15,9 +15,8 @@ export interface PeerLinkOptions {
   /**
    * Follows `onDown` unless the same process answers a new handshake at once. That process has then probably ended, whereas after
    * a reset of the connection it still answers.
-   * @internal
    */
-  readonly onGone?: () => void
+  readonly onGone: () => void
   /** The peer has rejected the handshake. Called once per distinct reason; the link then retries slowly. */
   onRefused(reason: string, hello: v1.HelloReply): void
   readonly timing?: Partial<PeerTiming>
@@ -25,11 +24,8 @@ export interface PeerLinkOptions {
   readonly probeTimeoutMs?: number
   /** Probes have begun to be late or lost, which makes the link slow from that time on. Infinity: they pass again. */
   readonly onSlowFrom?: (monotonicMs: number) => void
-  /**
-   * Called after each timely probe with the shortest recent round trip.
-   * @internal
-   */
-  readonly onRoundTrip?: (roundTripMs: number) => void
+  /** Called after each timely probe with the shortest recent round trip. */
+  readonly onRoundTrip: (roundTripMs: number) => void
   /** A probe was answered with the peer's wall clock, as it was at some time during the round trip. */
   readonly onClock?: (wallMs: number, roundTripMs: number) => void
   /** Bytes queued for the peer, beyond which frames are dropped. Default: `limits.peerQueueBytesMax`. */
@@ -87,9 +83,8 @@ export interface PeerHandlers {
   /**
    * Called when a Raft stream opens. The function that it returns is called after the stream's last message, if the caller closes
    * the stream or its connection breaks.
-   * @internal
    */
-  onStream?(from: v1.HelloRequest): () => void
+  onStream(from: v1.HelloRequest): () => void
   /** Called every second while the caller's probes of this node are late or lost. */
   onSlowLink?(from: v1.HelloRequest): void
   snapshot(request: v1.PullSnapshotRequest): AsyncIterable<v1.SnapshotChunk.$Properties>

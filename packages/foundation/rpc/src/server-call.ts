@@ -32,7 +32,7 @@ interface ServerCallDeps {
   onClosed(): void
 }
 
-export class ServerCall implements CallContext, BidiStream, RequestSink {
+export class ServerCall implements CallContext, Required<BidiStream>, RequestSink {
   readonly path: string
   permit: Permit | undefined
   onMessage: (request: Buffer) => void = ignore

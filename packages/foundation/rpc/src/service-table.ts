@@ -91,7 +91,7 @@ export interface BidiStream extends ReplyStream {
   /** Set it before the handler returns. Messages arrive in order; `pause` applies backpressure to the client. */
   onMessage: (request: Buffer) => void
   /**
-   * The bytes that have arrived, including those of an incomplete message.
+   * The bytes that have arrived, including those of an incomplete message. Absent in a stream that a program gives to a released service.
    * @internal
    */
   readonly receivedBytes?: number

@@ -56,6 +56,7 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
         senders.push(from.hostId)
         received.push(...messages)
       },
+      onStream: () => () => {},
       async *snapshot() {},
       ...change,
     }
@@ -69,6 +70,8 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
       hello: () => ({ hostId: 'host-a', node: 'a' }),
       onUp: (hello) => events.push(`up ${hello.node}`),
       onDown: () => events.push('down'),
+      onGone() {},
+      onRoundTrip() {},
       onRefused: (reason) => events.push(`refused ${reason}`),
       timing,
     })

@@ -170,11 +170,8 @@ export interface InboxDeps {
   /** Counters shared by all ranges that this node leads. */
   readonly dropped?: DroppedMessages
   readonly droppedOldest?: DropReports['droppedOldest']
-  /**
-   * Shared by all replicas on this node. Without it, only `backlogLimits` apply.
-   * @internal
-   */
-  readonly backlogs?: Backlogs
+  /** Shared by all replicas on this node. */
+  readonly backlogs: Backlogs
 }
 
 export class InboxCoprocessor implements Coprocessor {
@@ -187,7 +184,7 @@ export class InboxCoprocessor implements Coprocessor {
 
   constructor(
     { topics, queueMax, subscriptionsMax, incomingMax }: InboxOptions,
-    { clock, dropped = { oldest: 0, newest: 0 }, droppedOldest = () => {}, backlogs = new Backlogs() }: InboxDeps,
+    { clock, dropped = { oldest: 0, newest: 0 }, droppedOldest = () => {}, backlogs }: InboxDeps,
   ) {
     this.#limits = topics
     // `defaults` has the same field number in every request that carries it.

@@ -1,6 +1,3 @@
 /** The released API of this package. The list does not grow. */
-// prettier-ignore
-export {
-  type DroppedMessages, InboxCoprocessor, inboxDefaults, type InboxDefaults, type InboxDeps, type InboxOptions,
-  inboxService,
-} from './internal.ts'
+export { type DroppedMessages, inboxDefaults, type InboxDefaults, type InboxOptions, inboxService } from './internal.ts'
+export { InboxCoprocessor, type InboxDeps } from './released.ts'

@@ -4,7 +4,8 @@ import { Inboxes } from '@base-kv/broker-state/internal'
 import { converged, test } from '@base-kv/sim/stores'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+// The released entry point, so that these tests also run it without `backlogs`.
+import { type DroppedMessages, InboxCoprocessor, inboxDefaults } from '../src/index.ts'
 
 test('only the leader counts dropped messages', async () => {
   const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 1 }

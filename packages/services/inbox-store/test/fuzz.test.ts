@@ -3,7 +3,7 @@ import { deliveryCalls, inboxCalls, InboxCommand, InboxQuery, SWEEP } from '@bas
 import { v1 } from '@base-kv/protocol/internal'
 import { defaultTopicLimits, tenantKey } from '@base-kv/topics/internal'
 import { fuzzService } from '../../serving/test/fuzz-service.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 
 const tenant = 't'
 const client = 'c'
@@ -16,7 +16,8 @@ const message = (qos: number, brokerCounter: number) => ({ topic: 'a', qos, pack
 test('inbox.store survives corrupted commands and queries', async () => {
   await fuzzService(
     'inbox.store',
-    (deps) => new InboxCoprocessor({ topics: defaultTopicLimits, ...inboxDefaults }, deps),
+    (deps) =>
+      new InboxCoprocessor({ topics: defaultTopicLimits, ...inboxDefaults }, { ...deps, backlogs: new Backlogs() }),
     {
       level: 2,
       commands: [

@@ -1,11 +1,14 @@
 import { Inboxes } from '@base-kv/broker-state/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { startService } from '../../serving/test/service-cluster.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 
 /** One store of inbox.store, and a client for it. */
 export async function startInboxes(overrides: Partial<typeof inboxDefaults> = {}) {
   const options = { topics: defaultTopicLimits, ...inboxDefaults, ...overrides }
-  const service = await startService('inbox.store', (deps) => new InboxCoprocessor(options, deps))
+  const service = await startService(
+    'inbox.store',
+    (deps) => new InboxCoprocessor(options, { ...deps, backlogs: new Backlogs() }),
+  )
   return { service, inboxes: new Inboxes(service.caller) }
 }

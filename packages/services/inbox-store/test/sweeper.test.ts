@@ -14,7 +14,7 @@ import { type ServiceCluster, startService } from '../../serving/test/service-cl
 import { executeSweep, FIRST_KEY, sweepAll, sweepStep } from '../../serving/test/sweep.ts'
 import { clear } from '../src/garbage-collection.ts'
 import { ClientKeys } from '../src/inbox-keys.ts'
-import { InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 import { startInboxes } from './inbox-cluster.ts'
 
 const MINUTE_MS = 60_000
@@ -74,7 +74,7 @@ async function startObserved(onStep: (from: string, node: StoreNode) => unknown,
           const delay = onStep(Buffer.from(v1.SweepRequest.decode(body).from).toString(), node)
           return delay instanceof Promise ? delay.then(run) : run()
         }
-      })({ topics: defaultTopicLimits, ...inboxDefaults }, deps),
+      })({ topics: defaultTopicLimits, ...inboxDefaults }, { ...deps, backlogs: new Backlogs() }),
     stores,
   )
   return { service, inboxes: new Inboxes(service.caller) }

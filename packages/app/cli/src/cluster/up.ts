@@ -224,7 +224,7 @@ export interface StartNodesOptions {
   /** Recorded as stopped, and not started. */
   readonly brokers?: readonly BrokerPorts[]
   /**
-   * The names of nodes to which the same applies.
+   * The names of nodes to which the same applies. Absent if all are started.
    * @internal
    */
   readonly except?: readonly string[]

@@ -124,7 +124,7 @@ export class Balancing {
   withNodeStatistics(stores: Descriptors): Descriptors {
     const { limitCores } = this.#deps.cpu
     const { speed } = this.#speed
-    const { diskFreeBytesMin, diskFreePercentMin = limits.diskFreePercentMin } = this.#deps.config.storage
+    const { diskFreeBytesMin, diskFreePercentMin } = this.#deps.config.storage
     const node = {
       'node.delayMs': this.#delay.delayMs,
       'cpu.cores': this.#cores,

@@ -12,7 +12,7 @@ export interface NodeConfig {
     /** How many nodes the machine runs from this configuration. */
     readonly processes?: number
   }
-  /** @internal The machine's further nodes. Only the first node has them, and its readiness covers them. */
+  /** @internal The machine's further nodes. Absent except on the first node, whose readiness covers them. */
   readonly siblings?: readonly { readonly name: string; readonly address: string }[]
   readonly cluster: {
     readonly name: string
@@ -48,14 +48,11 @@ export interface NodeConfig {
     readonly replicaCheckMs: number
     readonly flushBytes: number
     readonly diskFreeBytesMin: number
-    readonly diskFreePercentMin?: number
-    readonly copyBytesPerSecond?: number
-    /**
-     * The rate of backups and consistency checks on a busy node. It has no setting of its own.
-     * @internal
-     */
-    readonly scanBytesPerSecond?: number
-    readonly repairBytesPerSecond?: number
+    readonly diskFreePercentMin: number
+    readonly copyBytesPerSecond: number
+    /** The rate of backups and consistency checks on a busy node. It has no setting of its own. */
+    readonly scanBytesPerSecond: number
+    readonly repairBytesPerSecond: number
     readonly ballastBytes: number
     readonly logEngine?: 'leveldb' | 'journal'
     readonly scrubBytesPerSecond?: number

@@ -114,7 +114,7 @@ function storageOptions({ config, onPoison }: NodeContext, name: string) {
     flushBytesSoft: storage.flushBytes,
     ...(config.limits.memoryBytes ? { flushBytesMax: Math.min(limits.flushBytesMax, 2 * storage.flushBytes) } : {}),
     diskFreeBytesMin: storage.diskFreeBytesMin,
-    diskFreeShareMin: (storage.diskFreePercentMin ?? limits.diskFreePercentMin) / 100,
+    diskFreeShareMin: storage.diskFreePercentMin / 100,
     // The stores share a disk, so one ballast file is enough.
     ballastBytes: name === config.stores[0] ? storage.ballastBytes : 0,
     ...(storage.logEngine ? { logEngine: storage.logEngine } : {}),

@@ -75,7 +75,7 @@ export class ApplyReadAhead {
   #begin(entry: Entry): void {
     const { data } = this.#context.machine
     this.reset()
-    if (!data?.readAhead || (!data.areReadsSlow && entry.data.length < SAMPLE_BYTES)) return
+    if (!data || (!data.areReadsSlow && entry.data.length < SAMPLE_BYTES)) return
     this.#lastIndex = entry.index
     this.#values = data.readAhead()
     this.#rounds = this.#keysToLoad(entry, data, this.#values)

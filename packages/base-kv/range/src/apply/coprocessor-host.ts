@@ -13,7 +13,7 @@ import {
   sameBytes,
 } from '@base-kv/base/internal'
 import { featureLevels, noLoad, type SplitHint, type SplitHintType } from '@base-kv/landscape/internal'
-import { type Key, keyBytes, type Pair, type RangeData } from '@base-kv/storage/internal'
+import { type Key, keyBytes, type Pair, type ReleasedRangeData } from '@base-kv/storage/internal'
 import type {
   CommitHook,
   Committed,
@@ -229,7 +229,7 @@ export class CoprocessorHost {
   }
 
   /** @throws KvError Corrupt */
-  absorb(right: () => RangeData): void {
+  absorb(right: () => ReleasedRangeData): void {
     const records = serviceRecords(right, () => assert(false, 'the records of a mergee are read-only'))
     this.#changeRecords(() => this.#coprocessor.absorb?.(records))
   }

@@ -64,12 +64,12 @@ export interface RangeReader {
   /** Like `get`, with the pair's metadata. Present from level 2 on. */
   getStored?(key: Key): StoredValue | undefined
   /**
-   * Whether the store's gets have recently waited for the disk.
+   * Whether the store's gets have recently waited for the disk. Absent in the reader that `reset` gets, which never waits.
    * @internal
    */
   readonly areReadsSlow?: boolean
   /**
-   * See the function `whenLoaded`.
+   * See the function `whenLoaded`. Absent wherever `areReadsSlow` is.
    * @internal
    */
   whenLoaded?<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T>
@@ -168,6 +168,7 @@ export interface Coprocessor {
   /**
    * Gets from `state` the keys that `mutate` would, so that the range can load them first. `state` discards writes and hooks, and
    * shows keys as absent until they are loaded. This may run any number of times and may throw, but must change nothing else.
+   * Absent if no command reads pairs.
    * @internal
    */
   rehearse?(kind: number, body: Uint8Array, state: RangeWriter): void
@@ -193,6 +194,7 @@ export interface Coprocessor {
   isUrgent?(kind: number): boolean
   /**
    * Whether the command only keeps something from expiring, so that write pacing must not delay it. Called before `check`.
+   * Absent means false.
    * @internal
    */
   isRenewal?(kind: number, body: Uint8Array): boolean

@@ -27,7 +27,7 @@ export interface QuerySource {
  * Fails with BadVersion after the next reset. A query that continued across a split or merge could miss keys or return them
  * twice, so it is retried instead.
  */
-export class QueryReader implements RangeReader {
+export class QueryReader implements Required<RangeReader> {
   readonly #source: QuerySource
   readonly #usage: RequestUsage | null
 
@@ -58,13 +58,13 @@ export class QueryReader implements RangeReader {
   }
 
   get areReadsSlow(): boolean {
-    return this.#source.state.data().areReadsSlow ?? false
+    return this.#source.state.data().areReadsSlow
   }
 
   whenLoaded<T>(keys: readonly Key[], read: () => T | Promise<T>): T | Promise<T> {
     const data = this.#current().data()
     // Many keys may turn out to be slow on the way.
-    const values = keys.length > 1 || data.areReadsSlow ? data.readAhead?.() : undefined
+    const values = keys.length > 1 || data.areReadsSlow ? data.readAhead() : undefined
     if (!values) return read()
     const loading = values.load(keys)
     if (!loading) return values.use(read)

@@ -4,9 +4,11 @@ import type { ServiceRecords } from './coprocessor.ts'
 
 const PREFIX = 's'
 
+type RecordSpace = Pick<RangeData, 'get' | 'put' | 'putLate' | 'delete'>
+
 /** `beforeWrite` runs before each change. */
-export function serviceRecords(data: () => RangeData, beforeWrite: () => void): ServiceRecords {
-  const writable = (): RangeData => {
+export function serviceRecords(data: () => RecordSpace, beforeWrite: () => void): ServiceRecords {
+  const writable = (): RecordSpace => {
     beforeWrite()
     return data()
   }

@@ -57,8 +57,7 @@ export class ReadyCycle implements Writes {
   updatePipelineDepth(): void {
     const { raft, proposals, host, self } = this.#context
     if (proposals.waiting === 0) return
-    const roundTripMs = (store: StoreId): number | null =>
-      store === self.store ? 0 : (host.roundTripMs?.(store) ?? null)
+    const roundTripMs = (store: StoreId): number | null => (store === self.store ? 0 : host.roundTripMs(store))
     this.#extraEntries = extraEntries(raft.config.voters, roundTripMs)
   }
 

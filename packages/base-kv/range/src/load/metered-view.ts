@@ -1,9 +1,9 @@
 /** A read view whose reads count as load. */
-import { getMany, type Key, type RangeIterator, type RangeView } from '@base-kv/storage/internal'
+import { getMany, type Key, type LoadingView, type RangeIterator, type RangeView } from '@base-kv/storage/internal'
 import type { LoadWindow } from './load-window.ts'
 import type { RequestUsage } from './request-usage.ts'
 
-export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): RangeView {
+export function meteredView(view: RangeView, window: LoadWindow, usage: RequestUsage): LoadingView {
   const count = (key: Key, value: Uint8Array | undefined): void => {
     const bytes = key.length + (value?.length ?? 0)
     window.paged(key, bytes)

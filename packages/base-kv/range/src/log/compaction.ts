@@ -5,7 +5,7 @@
  */
 import { type LogIndex, logIndex, type RangeId } from '@base-kv/base/internal'
 import type { RaftMachine, RaftStatus, ReleasedRaftMachine } from '@base-kv/raft/internal'
-import type { Storage } from '@base-kv/storage/internal'
+import type { ReleasedStorage } from '@base-kv/storage/internal'
 import { logBytesMaxOf, logBytesSoftOf } from './log-budget.ts'
 
 export interface CompactionOptions {
@@ -63,7 +63,7 @@ export function compactLog(
   options: CompactionOptions,
   of: {
     readonly raft: Partial<ReleasedRaftMachine> & Pick<RaftMachine, 'lastIndex' | 'status' | 'compact'>
-    readonly storage: Storage
+    readonly storage: ReleasedStorage
     readonly nowMs: number
     readonly dataBytes?: number
     readonly pulledIndex: LogIndex | null

@@ -19,11 +19,8 @@ export interface ReplicaTarget {
 export interface ReplicaChangeHost {
   /** The size of the range, which sets how long the change may make no progress. */
   readonly dataBytes?: number
-  /**
-   * The progress of the range's snapshots, whichever replica sends them.
-   * @internal
-   */
-  sendProgress?(): SendProgress
+  /** The progress of the range's snapshots, whichever replica sends them. */
+  sendProgress(): SendProgress
   status(): RaftStatus
   changeMembers(target: ReplicaTarget): ChangeResult
   /** @deprecated Not called: Raft hands over once the leader's removal is committed. */
@@ -32,11 +29,8 @@ export interface ReplicaChangeHost {
   isGone(member: Member): boolean
   /** Whether the member lags in time or bytes. */
   lags?(store: StoreId): boolean
-  /**
-   * Why the change must end before it promotes its new voters, or null.
-   * @internal
-   */
-  cancellation?(): KvError | null
+  /** Why the change must end before it promotes its new voters, or null. */
+  cancellation(): KvError | null
   /** The name of the store's node, for error messages. */
   nodeOf?(store: StoreId): string | null
   /** Resolves after the range's next Ready cycle or tick. */
@@ -102,7 +96,7 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
   const waitForData = (stores: readonly StoreId[], what: string): Promise<void> => {
     const beganMs = host.nowMs()
     return wait((status) => {
-      const cancellation = stores.length > 0 && host.cancellation?.()
+      const cancellation = stores.length > 0 && host.cancellation()
       if (cancellation) throw cancellation
       for (const { member, silentMs } of status.progress) {
         if (!stores.includes(member.store)) continue
@@ -167,11 +161,11 @@ export async function changeReplicas(host: ReplicaChangeHost, target: ReplicaTar
 
 /** @returns a function that tells whether the change has made no progress for `timeoutMs` */
 function progressDeadline(host: ReplicaChangeHost, timeoutMs: number, snapshotsMax: number): () => boolean {
-  const begunMax = (host.sendProgress?.().begun ?? 0) + snapshotsMax
+  const begunMax = host.sendProgress().begun + snapshotsMax
   let progressMs = host.nowMs()
   return () => {
-    const progress = host.sendProgress?.()
-    if (progress && progress.begun <= begunMax) progressMs = Math.max(progressMs, progress.atMs)
+    const progress = host.sendProgress()
+    if (progress.begun <= begunMax) progressMs = Math.max(progressMs, progress.atMs)
     return host.nowMs() > progressMs + timeoutMs
   }
 }

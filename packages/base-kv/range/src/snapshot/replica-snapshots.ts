@@ -36,7 +36,7 @@ export class ReplicaSnapshots {
     this.outgoing = new SnapshotsOut({
       host: host.host,
       nowMs: () => context.nowMs(),
-      pace: (bytes) => host.paceSnapshot?.(bytes, this.isUrgent) ?? host.reading.pace(bytes, this.isUrgent),
+      pace: (bytes) => host.paceSnapshot(bytes, this.isUrgent),
       opened: () => this.#report(),
     })
   }
@@ -84,7 +84,7 @@ export class ReplicaSnapshots {
    */
   get isUrgent(): boolean {
     const { id, closed, host } = this.#context
-    return !closed && (this.#currentAdvice().isUrgent || host.isLogNearLimit?.(id) === true)
+    return !closed && (this.#currentAdvice().isUrgent || host.isLogNearLimit(id))
   }
 
   /**
@@ -158,7 +158,7 @@ export class ReplicaSnapshots {
     if (!isLeader) return this.#advice
     const status = this.#context.status()
     return (this.#advice = {
-      isUrgent: isShortOfVoters(this.#context, status) || host.isLogNearLimit?.(id) === true,
+      isUrgent: isShortOfVoters(this.#context, status) || host.isLogNearLimit(id),
       // Members pull only while the leader's log cannot serve them.
       mayBeResumed: status.progress.some(({ state, match }) => state === 'snapshot' || match < status.snapshotIndex),
     })
@@ -174,14 +174,14 @@ export class ReplicaSnapshots {
     if (isOver) this.#advice = NO_ADVICE
     if (isLeader || leader === null || !isDelegating(state)) return
     const stalledMs = Math.min(nowMs - progress.atMs, Number.MAX_SAFE_INTEGER)
-    host.reportSends?.(id, leader, { oldestIndex, oldestSentIndex, begun: progress.begun, stalledMs })
+    host.reportSends(id, leader, { oldestIndex, oldestSentIndex, begun: progress.begun, stalledMs })
   }
 }
 
 /** On the leader: whether the range is gaining a voter, or has one that does not work. */
 function isShortOfVoters({ target, host, aliveMs }: ReplicaContext, { config, progress }: RaftStatus): boolean {
   if ((target?.voters.length ?? 0) > config.voters.length) return true
-  if (config.voters.some((voter) => host.stalledVoter?.([voter]) ?? host.voterLowOnSpace([voter]))) return true
+  if (config.voters.some((voter) => host.stalledVoter([voter]) ?? host.voterLowOnSpace([voter]))) return true
   return progress.some(({ voter, state, silentMs }) => voter && (state !== 'replicate' || silentMs > aliveMs))
 }
 

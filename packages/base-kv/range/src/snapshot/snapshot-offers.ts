@@ -51,8 +51,7 @@ export class SnapshotOffers {
       !voter && target?.voters.includes(member.store) ? member.store : [],
     )
     const candidates = this.#candidates(status, joining)
-    const sources = host.rankSources?.(handle, to.store, candidates)
-    if (!sources) return offer
+    const sources = host.rankSources(handle, to.store, candidates)
     if (joining.indexOf(to.store) > 0 && !candidates.some(({ isJoining }) => isJoining)) {
       this.#held.set(to.store, offer)
       return null

@@ -44,11 +44,8 @@ export interface SnapshotsOutHost {
   nowMs(): number
   /** The throttle shared by all snapshots. */
   readonly pace: Pace
-  /**
-   * A view has been opened.
-   * @internal
-   */
-  opened?(): void
+  /** A view has been opened. */
+  opened(): void
 }
 
 interface Reader {
@@ -200,7 +197,7 @@ export class SnapshotsOut {
       idleSinceMs: nowMs,
     }
     this.#open.set(open.id, open)
-    this.#host.opened?.()
+    this.#host.opened()
     return open
   }
 

@@ -54,13 +54,9 @@ export interface RangeData {
   get(space: KeySpace, key: Key): Uint8Array | undefined
   /** Like `get`, with the pair's metadata if it has any. */
   getStored(space: KeySpace, key: Key): StoredValue | undefined
-  /**
-   * Whether the store's recent gets have waited for the disk, so that callers should read ahead.
-   * @internal
-   */
-  readonly areReadsSlow?: boolean
-  /** @internal */
-  readAhead?(): ReadAhead
+  /** Whether the store's recent gets have waited for the disk, so that callers should read ahead. */
+  readonly areReadsSlow: boolean
+  readAhead(): ReadAhead
   /** Key in the boundary (asserted by the caller, not here: it is the hot path). */
   put(space: KeySpace, key: Key, value: Uint8Array, meta?: PairMeta): void
   putLate(space: KeySpace, key: Key, value: LateValue): void
@@ -110,6 +106,7 @@ export interface RangeView extends AsyncDisposable {
   get(space: KeySpace, key: Key): Uint8Array | undefined
   /**
    * The values of user keys, in their order. While reads are slow, they are read on the thread pool.
+   * Absent in a view that a program gives to a released service; the function `getMany` accepts both.
    * @internal
    */
   getMany?(keys: readonly Key[]): Values | Promise<Values>
@@ -117,6 +114,9 @@ export interface RangeView extends AsyncDisposable {
   scan(space: KeySpace, options: ScanOptions): RangeIterator
   close(): Promise<void>
 }
+
+/** Every view that the storage opens, or that wraps one. */
+export type LoadingView = RangeView & Required<Pick<RangeView, 'getMany'>>
 
 export interface ScanOptions {
   readonly start: Uint8Array | null

@@ -4,7 +4,16 @@ import { slotKey } from './data-keys.ts'
 import { newestChange, type Memtable } from './memtable.ts'
 import { keyBytes, keyText } from './key-text.ts'
 import type { EngineView, Pair, Step } from '../engine.ts'
-import type { Key, KeySpace, RangeIterator, RangeRecord, RangeView, ScanOptions, Values } from './data-port.ts'
+import type {
+  Key,
+  KeySpace,
+  LoadingView,
+  RangeIterator,
+  RangeRecord,
+  RangeView,
+  ScanOptions,
+  Values,
+} from './data-port.ts'
 import type { PointReads } from '../point-reads.ts'
 import { valueOf } from './pair-meta.ts'
 import type { StoredRange } from './range-record.ts'
@@ -12,7 +21,7 @@ import { clipSegments, slotOf, type Segment } from './segments.ts'
 import { SlotScan } from './slot-scan.ts'
 import { decodeValue } from './value-codec.ts'
 
-export class BufferedView implements RangeView {
+export class BufferedView implements LoadingView {
   readonly #stored: StoredRange
   readonly #memtables: readonly Memtable[]
   readonly #view: EngineView

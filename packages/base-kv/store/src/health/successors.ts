@@ -36,7 +36,7 @@ export class Successors {
   of(range: Range, isStopping: boolean): StoreId[][] {
     const { id, deps, storage, leaving } = this.#context
     const described = range.describe()
-    const gossiped = deps.gossipedStores?.() ?? []
+    const gossiped = deps.gossipedStores()
     const poor = poorlyLinked(gossiped)
     const reachable = this.#context.reachable()
     const { voters } = described.config

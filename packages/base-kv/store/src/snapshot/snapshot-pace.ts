@@ -44,18 +44,17 @@ export interface SnapshotPaceOptions {
   readonly passMsAfterNews: number
 }
 
-/** The bytes per second that copies keep on a busy node. */
+/** The bytes per second that copies keep on a busy node. A rate of 0 leaves that to `loopShareMin`. */
 export interface CopyRates {
-  readonly copyBytesPerSecond?: number
-  readonly repairBytesPerSecond?: number
-  /**
-   * For backups and consistency checks. Default: `copyBytesPerSecond`.
-   * @internal
-   */
-  readonly scanBytesPerSecond?: number
+  readonly copyBytesPerSecond: number
+  readonly repairBytesPerSecond: number
+  /** For backups and consistency checks. */
+  readonly scanBytesPerSecond: number
   /** @deprecated Is never called: the rates do not depend on the CPU limit. */
   readonly limitCores?: () => number
 }
+
+export const noCopyRates: CopyRates = { copyBytesPerSecond: 0, repairBytesPerSecond: 0, scanBytesPerSecond: 0 }
 
 export const defaultSnapshotPace: SnapshotPaceOptions = {
   bytesPerSecondMax: 128 * MIB,
@@ -91,8 +90,8 @@ export class SnapshotPace {
   /** The measurement in progress. */
   #measuring: Promise<void> | null = null
 
-  constructor(options: SnapshotPaceOptions, deps: SnapshotPaceDeps, rates: CopyRates = {}) {
-    const shareFor = (bytesPerSecond = 0): number => ((bytesPerSecond / MIB) * options.costMsPerMib) / 1_000
+  constructor(options: SnapshotPaceOptions, deps: SnapshotPaceDeps, rates: CopyRates) {
+    const shareFor = (bytesPerSecond: number): number => ((bytesPerSecond / MIB) * options.costMsPerMib) / 1_000
     const usual = shareFor(rates.copyBytesPerSecond) || options.loopShareMin
     const urgent = Math.max(usual, shareFor(rates.repairBytesPerSecond))
     this.#floors = { usual, urgent, scan: shareFor(rates.scanBytesPerSecond) || usual }

@@ -19,7 +19,7 @@ export class SnapshotSources {
   /** On the leader: the candidates that have applied their log, the best source for `receiver` first. */
   rank(range: Range, receiver: StoreId, candidates: readonly SourceCandidate[]): Member[] {
     const { id, deps } = this.#context
-    const gossiped = deps.gossipedStores?.() ?? []
+    const gossiped = deps.gossipedStores()
     const described = (store: StoreId) => gossiped.find((one) => one.id === store) ?? { id: store }
     const to = described(receiver)
     const usable = candidates.flatMap(({ member, isJoining }) => {

@@ -15,7 +15,7 @@ export interface MemoryServerCallOptions {
   finish(error: KvError | undefined): void
 }
 
-export class MemoryServerCall implements CallContext, BidiStream {
+export class MemoryServerCall implements CallContext, Required<BidiStream> {
   readonly path: string
   readonly peer = 'memory'
   readonly transport = { isConfidential: true }

@@ -5,7 +5,7 @@ import { v1 } from '@base-kv/protocol/internal'
 import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { openStorage, poolReads } from '@base-kv/storage/internal'
-import { Store } from '@base-kv/store/internal'
+import { noCopyRates, Store } from '@base-kv/store/internal'
 import { seededRandom, until } from '@base-kv/test-kit/internal'
 import { VALUE_BYTES } from '../call-body.ts'
 
@@ -54,7 +54,16 @@ async function openStore(directory: string): Promise<Store> {
   }
   const range = { raft: defaultRaftOptions, compaction: defaultCompactionOptions }
   return new Store(
-    { name: 'kv.store', node: 'bench', host: hostId('bench'), address: '', attributes: {}, tickMs: 50, range },
+    {
+      name: 'kv.store',
+      node: 'bench',
+      host: hostId('bench'),
+      address: '',
+      attributes: {},
+      tickMs: 50,
+      range,
+      copyRates: noCopyRates,
+    },
     {
       ...deps,
       storage: await openStorage(
@@ -66,6 +75,7 @@ async function openStore(directory: string): Promise<Store> {
       transport: { send() {}, reachable: () => [], pullSnapshot: fail },
       soon: (run) => void setImmediate(run),
       makeCoprocessor: () => new KvCoprocessor({ valueBytesMax: VALUE_BYTES }, new KvRuntime({}, deps)),
+      gossipedStores: () => [],
       loopBusyMs: () => 0,
       loopCpuMs: () => 0,
       cpuUsage: () => 0,

@@ -12,12 +12,12 @@ export interface Mutant {
   /** The mode that runs it, instead of bare cores. An MQTT service selects complete nodes with brokers. */
   readonly among?: 'liveness' | 'stores' | 'stores-liveness' | 'nodes' | 'data' | 'data-scenarios' | BrokerStore
   /**
-   * With `data-scenarios`: the name of the scenario that catches the bug. The seed then varies only its timing.
+   * The name of the scenario that catches the bug. The seed then varies only its timing. Absent except with `data-scenarios`.
    * @internal
    */
   readonly scenario?: string
   /**
-   * With `nodes`: the episode that catches the bug. Every run of the search then ends with it.
+   * With `nodes`: the episode that catches the bug. Every run of the search then ends with it. Absent if any run can catch it.
    * @internal
    */
   readonly episode?: EpisodeName

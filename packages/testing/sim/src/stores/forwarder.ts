@@ -10,6 +10,7 @@ export function forwarderOf(process: Process): OperationForwarder {
   const { world } = machine
   return {
     reachable: () => reachableFrom(process),
+    hasOutlived: () => false,
     forward(to, request, hops, reply) {
       const target = world.machines[machineOf(to)]
       if (!target?.up || target.store !== to || world.network.isCut(machine.number, target.number)) return false

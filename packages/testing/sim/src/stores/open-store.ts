@@ -5,7 +5,7 @@ import { defaultRaftOptions } from '@base-kv/raft/internal'
 import { defaultCompactionOptions } from '@base-kv/range/internal'
 import { type Directory, Gateway, type GatewayOptions } from '@base-kv/server/internal'
 import type { Storage, StorageDeps, StorageOptions } from '@base-kv/storage/internal'
-import { Store, type StoreDeps, type StoreOptions } from '@base-kv/store/internal'
+import { noCopyRates, Store, type StoreDeps, type StoreOptions } from '@base-kv/store/internal'
 import { AppendingCoprocessor } from './coprocessor.ts'
 import { forwarderOf } from './forwarder.ts'
 import { type Process, type Served, SERVICE } from './machine.ts'
@@ -40,6 +40,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
       address: `m${machine.number}:1`,
       attributes: {},
       tickMs: plan.tickMs,
+      copyRates: noCopyRates,
       range: {
         raft: { ...defaultRaftOptions, ...plan.raft },
         compaction: { ...defaultCompactionOptions, ...plan.compaction },
@@ -57,6 +58,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
       transport: transportOf(process, machine.world),
       soon: (run) => process.later(random.between(0, plan.pollMs), run),
       makeCoprocessor: () => new AppendingCoprocessor(kv),
+      gossipedStores: () => [],
       cpuUsage: () => 0,
       loopBusyMs: () => process.loopBusyMs,
       loopCpuMs: () => process.loopBusyMs,
