@@ -34,9 +34,9 @@ test("the limit of a parent cgroup bounds a node's clients and a broker's messag
     fs.readFileSync = (path, options) => files[path] ?? readFileSync(path, options)
     syncBuiltinESMExports()`)
   const program = `import { processLimits } from './packages/app/config/dist/internal.js'
-    import { MemoryBudget } from './packages/services/mqtt-engine/dist/delivery/memory-budget.js'
-    const budgets = [new MemoryBudget(), new MemoryBudget(${512 * MIB})]
-    console.log(JSON.stringify([processLimits().memoryBytes, ...budgets.map((budget) => budget.readAheadBytes)]))`
+    import { MessageMemory } from './packages/services/mqtt-engine/dist/delivery/message-memory.js'
+    const budgets = [new MessageMemory(), new MessageMemory(${512 * MIB})]
+    console.log(JSON.stringify([processLimits().memoryBytes, ...budgets.map((budget) => budget.prefetchBytes)]))`
   const output = execFileSync(process.execPath, [imitation, '-e', program], { cwd: root, encoding: 'utf8' })
   const [nodeBytes, brokerBytes, expectedBrokerBytes] = JSON.parse(output) as number[]
   expect([nodeBytes, brokerBytes]).toEqual([512 * MIB, expectedBrokerBytes])

@@ -9,7 +9,7 @@ import { GroupPublisher } from './groups/group-publisher.ts'
 import type { Host } from './host.ts'
 import { JobHandover } from './groups/job-handover.ts'
 import { MemberStates } from './groups/member-states.ts'
-import { MemoryBudget } from './delivery/memory-budget.ts'
+import { MessageMemory } from './delivery/message-memory.ts'
 import { OrphanScan } from './sessions/orphan-scan.ts'
 import type { Client, Done, Packet } from './packets/packet.ts'
 import { Publisher } from './publishing/publisher.ts'
@@ -57,7 +57,7 @@ export class Engine {
     const dispatcher = new Dispatcher(broker, { tenant, state })
     const screen = new QueueScreen({ broker, sessions, detector })
     const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
-    const memory = new MemoryBudget(deps.memoryBytes)
+    const memory = new MessageMemory(deps.memoryBytes)
     const jobs = new JobHandover({ broker, tenant, state, groups, memory, isLeaving })
     const notices = new TakeoverNotices({ broker, detector, received: (...notice) => connections.replaced(...notice) })
     this.departures = new Departures({ broker, state, sessions, detector, members, jobs, notices })

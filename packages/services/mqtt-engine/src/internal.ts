@@ -13,7 +13,7 @@ export {
   sizeOf,
   tooLarge,
 } from './packets/message-limits.ts'
-export { BURST_BYTES_MAX, UNSENT_BYTES_MAX } from './delivery/memory-budget.ts'
+export { BURST_BYTES_MAX, UNSENT_BYTES_MAX } from './delivery/message-memory.ts'
 export { type OwnedSession, SessionLost } from './sessions/owned-session.ts'
 export { fromBytes, keptPacket, toBytes } from './packets/packet-bytes.ts'
 export { checkConnect, CONNECT_BYTES_MAX, ConnectRefused } from './packets/packet-checks.ts'

@@ -10,7 +10,7 @@ import type { Inboxes } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { Coalescer } from '../coalescer.ts'
 import type { Link } from '../host.ts'
-import type { MemoryBudget } from './memory-budget.ts'
+import type { MessageMemory } from './message-memory.ts'
 import { bufferedBytes } from '../packets/message-limits.ts'
 import { checkOwned, type OwnedSession } from '../sessions/owned-session.ts'
 import { fromBytes, toBytes } from '../packets/packet-bytes.ts'
@@ -25,7 +25,7 @@ const RECORD_BYTES = 1024 * 1024
 export interface ExchangeRecordDeps {
   readonly inboxes: Inboxes
   readonly link: Link
-  readonly memory: MemoryBudget
+  readonly memory: MessageMemory
 }
 
 export interface Recorded {

@@ -15,10 +15,10 @@ import {
   BURST_BYTES_MAX,
   BURST_MESSAGES_MAX,
   MemoryAccount,
-  type MemoryBudget,
+  type MessageMemory,
   type MemoryHolder,
   UNSENT_BYTES_MAX,
-} from './memory-budget.ts'
+} from './message-memory.ts'
 import { QueuedCopies } from '../packets/queued-copies.ts'
 import { QueueSender } from './queue-sender.ts'
 import { Reason, reasonError } from '../packets/reasons.ts'
@@ -37,7 +37,7 @@ const SESSION_TOPICS = 2_048
 
 export interface OutboundDeps {
   readonly broker: Host
-  readonly memory: MemoryBudget
+  readonly memory: MessageMemory
   readonly jobs: JobHandover
   readonly retained: RetainedMessages
   /** Shared by the clean sessions, which all get live messages in the order of their arrival. */

@@ -7,10 +7,10 @@
 import { isMembersTopic, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
 import type { Host, Link } from '../host.ts'
-import type { MemoryBudget } from './memory-budget.ts'
+import type { MessageMemory } from './message-memory.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
 import type { Packet } from '../packets/packet.ts'
-import { ReadAhead } from './read-ahead.ts'
+import { PrefetchBuffer } from './prefetch-buffer.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
 import type { Fetched, QueueEntry, StoredQueue } from './stored-queue.ts'
 import { retryWhileOpen } from '../retry.ts'
@@ -33,7 +33,7 @@ export interface QueueSenderDeps {
   readonly queue: StoredQueue
   readonly attached: AttachedQueue
   readonly record: ExchangeRecord
-  readonly memory: MemoryBudget
+  readonly memory: MessageMemory
   /** The highest QoS of the subscriptions that match the message now, if any does. */
   grantedQos(packet: Packet): number | undefined
   /**
@@ -64,7 +64,7 @@ interface InFlight extends QueueEntry {
 const isRepeatable = ({ qos, messageExpiry }: Packet): boolean => qos === 1 && !messageExpiry
 
 export class QueueSender {
-  readonly ahead: ReadAhead
+  readonly ahead: PrefetchBuffer
   readonly #deps: QueueSenderDeps
   readonly #inFlight = new Map<number, InFlight>()
   #inFlightBytes = 0
@@ -87,7 +87,7 @@ export class QueueSender {
 
   constructor(deps: QueueSenderDeps) {
     this.#deps = deps
-    this.ahead = new ReadAhead(deps.attached, {
+    this.ahead = new PrefetchBuffer(deps.attached, {
       ...deps,
       pageRead: () => this.schedule(),
       handedOver: () => this.settled(),

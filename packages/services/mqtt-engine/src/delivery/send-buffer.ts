@@ -7,7 +7,7 @@ import type { ExchangeRecord } from './exchange-record.ts'
 import type { Link } from '../host.ts'
 import type { LinkPacket, LivePacket, Packet } from '../packets/packet.ts'
 import { LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
-import type { MemoryAccount } from './memory-budget.ts'
+import type { MemoryAccount } from './message-memory.ts'
 import { SendOrder } from './send-order.ts'
 import { UnreleasedTopics } from './unreleased-topics.ts'
 

@@ -21,7 +21,7 @@ import { hasSameOwner, type OwnedSession, SessionLost } from '../sessions/owned-
 import { fromBytes } from '../packets/packet-bytes.ts'
 import type { Client, LivePacket } from '../packets/packet.ts'
 import { isPermanent, retryUnlessRejected } from '../retry.ts'
-import type { MemoryBudget } from '../delivery/memory-budget.ts'
+import type { MessageMemory } from '../delivery/message-memory.ts'
 import { isExpired } from '../delivery/send-buffer.ts'
 import { type Fetched, fetchedOf, StoredQueue } from '../delivery/stored-queue.ts'
 import { Throttle } from '../throttle.ts'
@@ -39,7 +39,7 @@ export interface JobHandoverDeps {
   readonly tenant: string
   readonly state: BrokerState
   readonly groups: GroupPublisher
-  readonly memory: MemoryBudget
+  readonly memory: MessageMemory
   /** Whether the client's connection to this broker has closed. */
   isLeaving(client: string): boolean
 }

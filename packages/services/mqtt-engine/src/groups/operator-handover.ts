@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { BrokerState } from '@base-kv/broker-state/internal'
 import type { v1 } from '@base-kv/protocol/internal'
-import { MemoryBudget } from '../delivery/memory-budget.ts'
+import { MessageMemory } from '../delivery/message-memory.ts'
 import { Dispatcher } from '../publishing/dispatcher.ts'
 import { FailureDetector } from '../sessions/failure-detector.ts'
 import { GroupPublisher } from './group-publisher.ts'
@@ -41,7 +41,7 @@ export function handOverJobs(
   const members = new MemberStates({ tenant, state, detector: new FailureDetector(broker), isLeaving })
   const dispatcher = new Dispatcher(broker, { tenant, state })
   const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen: { async apply() {} } })
-  return new JobHandover({ broker, tenant, state, groups, memory: new MemoryBudget(), isLeaving }).beforeDelete(
+  return new JobHandover({ broker, tenant, state, groups, memory: new MessageMemory(), isLeaving }).beforeDelete(
     client,
     found,
   )

@@ -4,7 +4,7 @@
  */
 import { SlidingList } from '@base-kv/base/internal'
 import type { Link } from '../host.ts'
-import { MemoryAccount, type MemoryBudget } from './memory-budget.ts'
+import { MemoryAccount, type MessageMemory } from './message-memory.ts'
 import { PACKET_BYTES } from '../packets/message-limits.ts'
 import { retryWhileOpen } from '../retry.ts'
 import type { Fetched, StoredQueue } from './stored-queue.ts'
@@ -17,23 +17,23 @@ const READ_MESSAGES_MIN = 32
 /** One write marks QoS 2 messages of about this size together, and all of them then go to the socket. */
 const ROUND_BYTES = 256 * 1024
 
-export interface ReadAheadDeps {
+export interface PrefetchBufferDeps {
   readonly link: Link
   readonly queue: StoredQueue
-  readonly memory: MemoryBudget
+  readonly memory: MessageMemory
   /** A read has ended. */
   pageRead(): void
   /** Resolves when the socket has been given as much of the page as it has room for. It does not wait for the client. */
   handedOver(): Promise<void>
 }
 
-export class ReadAhead {
+export class PrefetchBuffer {
   readonly held: MemoryAccount
   /** The queue is known to have had the sequence numbers below this one. */
   end: number
   /** The read in flight. It never rejects. */
   reading: Promise<void> | null = null
-  readonly #deps: ReadAheadDeps
+  readonly #deps: PrefetchBufferDeps
   /** All unsent messages below `#readEnd`, in order. */
   readonly #ready = new SlidingList<Fetched>()
   /** The live messages above `#readEnd`, by their sequence numbers. */
@@ -46,7 +46,7 @@ export class ReadAhead {
   #messageBytes = PACKET_BYTES
   #lastRead: { readonly atMs: number; readonly next: number } | null = null
 
-  constructor({ start, end }: { readonly start: number; readonly end: number }, deps: ReadAheadDeps) {
+  constructor({ start, end }: { readonly start: number; readonly end: number }, deps: PrefetchBufferDeps) {
     this.#deps = deps
     this.held = new MemoryAccount(deps.memory)
     this.#readEnd = start
@@ -131,7 +131,7 @@ export class ReadAhead {
   }
 
   get #bytesMax(): number {
-    return Math.min(BYTES_MAX, this.#deps.memory.readAheadBytes)
+    return Math.min(BYTES_MAX, this.#deps.memory.prefetchBytes)
   }
 
   /** @param distance the number of messages that will be sent before it */

@@ -21,10 +21,10 @@ export const BURST_MESSAGES_MAX = 200_000
 /** The messages take more memory than is counted for them, and so does garbage. */
 const MEMORY_SHARE = 1 / 4
 const HEAP_SHARE = 1 / 2
-/** The part of the budget that is divided among the clients for reading ahead in their queues. */
-const READ_AHEAD_SHARE = 1 / 4
+/** The part of the budget that is divided among the clients for their prefetch buffers. */
+const PREFETCH_SHARE = 1 / 4
 /** The rest, which sockets may hold before large messages stay in their queues. */
-const SOCKET_SHARE = 1 - READ_AHEAD_SHARE
+const SOCKET_SHARE = 1 - PREFETCH_SHARE
 /** Bounds the large reads and writes in flight, which are copied several times and delay the other calls to their node. */
 const RESERVED_SHARE = 1 / 8
 const RESERVED_BYTES_MAX = 16 * MIB
@@ -47,7 +47,7 @@ interface HeldPayload {
   writers: number
 }
 
-export class MemoryBudget {
+export class MessageMemory {
   /** The open connections. */
   readonly holders = new Set<MemoryHolder>()
   /** The accounts that are not empty. */
@@ -68,9 +68,9 @@ export class MemoryBudget {
     this.#bytesMax = Math.min(MEMORY_SHARE * limitBytes, HEAP_SHARE * getHeapStatistics().heap_size_limit)
   }
 
-  /** What one client may read ahead. */
-  get readAheadBytes(): number {
-    return (READ_AHEAD_SHARE * this.#bytesMax) / (this.accounts + 1)
+  /** What one client may prefetch. */
+  get prefetchBytes(): number {
+    return (PREFETCH_SHARE * this.#bytesMax) / (this.accounts + 1)
   }
 
   /** Call it after messages were added, when their holders can safely lose them. */
@@ -133,12 +133,12 @@ const keyOf = (packet: Packet): object => (typeof packet.payload === 'object' ? 
 export class MemoryAccount {
   /** As if it shared no payload. */
   bytes = 0
-  readonly #budget: MemoryBudget
+  readonly #budget: MessageMemory
   readonly #isWriting: boolean
   readonly #copies = new Map<object, number>()
 
   /** @param isWriting whether the messages are those that a socket is writing */
-  constructor(budget: MemoryBudget, { isWriting = false } = {}) {
+  constructor(budget: MessageMemory, { isWriting = false } = {}) {
     this.#budget = budget
     this.#isWriting = isWriting
   }
