@@ -18,17 +18,7 @@ export {
   type ServiceHealth,
 } from './health-types.ts'
 export { healthProblem, NODE_DOWN_HINT, shortageHint } from './hints.ts'
-export {
-  drainObstacles,
-  incomingVoters,
-  isOnlyMoving,
-  NEEDS_LOW_DISK,
-  missingReplicas,
-  repairHint,
-  servicesOf,
-  stopHint,
-  stopObstacles,
-} from './node-checks.ts'
+export { drainObstacles, missingReplicas, servicesOf } from './node-checks.ts'
 export { observeCluster, servedServices } from './observe.ts'
 export type { KeysRecreation, RangeRecovery, RecoveryReport, RecoveryRequest } from './recovery/recover-cluster.ts'
 export { isOutage, recoverCluster, type RecoveryDeps } from './recovery/recover-cluster.ts'
@@ -44,3 +34,12 @@ export {
 export { type RecoveryPlanner, type RecoveryRound, runRecovery } from './recovery/recovery-loop.ts'
 export { decommissionObstacles, planRemoval, type ReplicaMove } from './removal-plan.ts'
 export { allMembers, hasReplica, isAvailable, isFullyServed, showSpan, spareVoters, surveyServices } from './survey.ts'
+export {
+  incomingVoters,
+  isOnlyMoving,
+  type NextStep,
+  repairStep,
+  type StopObstacle,
+  stopObstacles,
+  stopStep,
+} from './stop-obstacles.ts'

@@ -1,17 +1,15 @@
-/** Whether a node is ready, and whether nodes can be stopped or drained. Each check returns its obstacles. */
+/** Whether a node is ready, and whether nodes can be drained. Each check returns its obstacles. */
 import { poorlyLinked } from '@base-kv/landscape/internal'
-import { assessHealth, targetVoters } from './assess-health.ts'
-import { remainingNodes } from './cluster-size.ts'
+import { targetVoters } from './assess-health.ts'
 import type { ClusterObservation } from './health-types.ts'
 import { impairedVoters, withoutImpaired } from './impaired-voters.ts'
-import { areLinked, hasQuorum } from './links.ts'
+import { areLinked } from './links.ts'
 import {
   allMembers,
   hasReplica,
   type ServiceSurvey,
   showRange,
   showSpan,
-  spareVoters,
   type SurveyedRange,
   surveyServices,
 } from './survey.ts'
@@ -19,7 +17,7 @@ import {
 /** One node by name, or several that are judged together. */
 export type Nodes = string | readonly string[]
 
-const isAmong = (name: string | null | undefined, nodes: Nodes): boolean =>
+export const isAmong = (name: string | null | undefined, nodes: Nodes): boolean =>
   typeof nodes === 'string' ? name === nodes : nodes.includes(name ?? '')
 
 /**
@@ -53,96 +51,6 @@ export function missingReplicas(observation: ClusterObservation, node: string, i
   })
 }
 
-/** The ranges that would be without a quorum after the nodes stop. */
-export function stopObstacles(observation: ClusterObservation, nodes: Nodes): string[] {
-  const own = storesOf(observation, nodes)
-  return servicesOf(observation, nodes).flatMap((survey) => [
-    ...unserved(survey),
-    ...obstacles(survey, (range) => {
-      if (spareVoters(range) < 0) return NO_QUORUM
-      const moved = afterMove(range, survey)
-      const obstacle = stopObstacle(range, survey, own)
-      const later = obstacle === null && moved && stopObstacle(moved, survey, own)
-      return later ? `${later}${AFTER_MOVE}` : obstacle
-    }),
-  ])
-}
-
-function stopObstacle(range: SurveyedRange, survey: ServiceSurvey, stopped: ReadonlySet<string>): string | null {
-  const working = withoutImpaired(range, survey)
-  const stays = (store: string): boolean => !stopped.has(store) && hasReplica(working, store)
-  if (spareVoters(working, stays) < 0) return `would lose its quorum${linksNote(working, stays)}`
-  const hasSpace = (store: string): boolean => survey.stores.some(({ id, lowSpace }) => id === store && !lowSpace)
-  const isWritable = spareVoters(range, (store) => hasReplica(range, store) && hasSpace(store)) >= 0
-  const staysWritable = spareVoters(working, (store) => stays(store) && hasSpace(store)) >= 0
-  return isWritable && !staysWritable ? NEEDS_LOW_DISK : null
-}
-
-/** The range once its leader's membership change has ended; null if there is none. A new voter has caught up by then. */
-function afterMove(range: SurveyedRange, { stores }: ServiceSurvey): SurveyedRange | null {
-  const { descriptor, replicas } = range
-  const voters = descriptor.target?.voters
-  if (!voters?.length) return null
-  const added = incomingVoters(range).filter(
-    (store) => stores.some(({ id }) => id === store) && !replicas.get(store)?.damage,
-  )
-  return {
-    ...range,
-    voterSets: [voters],
-    descriptor: { ...descriptor, lags: (descriptor.lags ?? []).filter(({ store }) => !added.includes(store ?? '')) },
-    replicas: new Map([...replicas, ...added.map((store) => [store, descriptor] as const)]),
-  }
-}
-
-/** The stores that the leader's membership change is about to make voters. */
-export const incomingVoters = ({ descriptor, voterSets }: SurveyedRange): string[] =>
-  (descriptor.target?.voters ?? []).filter((store) => !voterSets.flat().includes(store))
-
-/**
- * What to do about the result of `stopObstacles`.
- * @param isCertain whether the stores that the observation lacks are known to be down
- */
-export function stopHint(
-  observation: ClusterObservation,
-  nodes: Nodes,
-  reasons: readonly string[],
-  isCertain = true,
-): string {
-  const step =
-    (isOnlyMoving(reasons) ? MOVE_STEP : null) ??
-    repairHint(observation, nodes) ??
-    (servicesOf(observation, nodes).some((survey) => remainingNodes(observation, survey).length < 3)
-      ? OUTAGE_STEP
-      : null) ??
-    'wait for the other voters to catch up; if a range has fewer than three, add nodes or use `base-kv range replicas --range ID --voters LIST`'
-  const outages = new Set(servicesOf(observation, nodes).flatMap(unserved))
-  const isHarmless = reasons.every((reason) => outages.has(reason) || reason.endsWith(NO_QUORUM))
-  if (!isHarmless || !isCertain) return step
-  const names = [nodes].flat()
-  return `${step}; if the repair requires it, stop ${names.join(', ')} anyway: no working range needs ${names.length > 1 ? 'them' : 'it'}`
-}
-
-/** Whether all these results of `stopObstacles` are due to moves in progress. */
-export const isOnlyMoving = (reasons: readonly string[]): boolean =>
-  reasons.length > 0 && reasons.every((reason) => reason.endsWith(AFTER_MOVE))
-
-/** The gravest problem of the nodes' services and its remedy, or null if they have none. */
-export function repairHint(observation: ClusterObservation, nodes: Nodes): string | null {
-  const services = new Set(servicesOf(observation, nodes).map((survey) => survey.name))
-  const peers = new Set(allMembers(observation).flatMap(({ node, service }) => (services.has(service) ? node : [])))
-  const problems = assessHealth(observation).problems.filter(({ code, severity, service, node = '' }) => {
-    if (severity === 'info' || code === 'ClockSkew') return false
-    if ((code === 'NodeDown' || code === 'NodeDegraded') && isAmong(node, nodes)) return false
-    return service === undefined ? peers.has(node) : services.has(service)
-  })
-  // An election passes by itself, and may be the result of another problem.
-  const problem = problems.find(({ cause }) => cause !== 'election') ?? problems[0]
-  if (!problem) return null
-  // An outage is among the obstacles already; their cause may not be.
-  const cause = problem.severity === 'critical' ? '' : `${problem.message}: `
-  return `${cause}${problem.hint}; see \`base-kv status\``
-}
-
 /** The ranges that no other node could lead. */
 export function drainObstacles(observation: ClusterObservation, nodes: Nodes): string[] {
   const own = storesOf(observation, nodes)
@@ -162,17 +70,8 @@ export function drainObstacles(observation: ClusterObservation, nodes: Nodes): s
   })
 }
 
-const AFTER_MOVE = ' once its move in progress has ended'
-const MOVE_STEP = 'wait until the move has ended, or cancel it by draining the node that is receiving the replica'
-const OUTAGE_STEP =
-  'with fewer than three nodes, no node can stop without an outage, so waiting does not help; add nodes, or accept the outage as in docs/operations.md#one-or-two-nodes'
-const NO_QUORUM = 'already has no quorum'
 export const NEEDS_LOW_DISK = 'would need a voter that is low on disk space for its quorum'
 export const CUT_OFF = ': the remaining voters cannot reach each other'
-
-/** Says so if the voters would suffice with working links. */
-const linksNote = ({ voterSets }: SurveyedRange, stays: (store: string) => boolean): string =>
-  hasQuorum(voterSets, voterSets.flat().filter(stays), undefined) ? CUT_OFF : ''
 
 /** Trouble in a service that the nodes have no store of is no obstacle. */
 export function servicesOf(observation: ClusterObservation, nodes: Nodes): ServiceSurvey[] {

@@ -104,8 +104,8 @@ export const decisionEndpoints = [
     async handle(node, { store_name = DEFAULT_STORE, local }) {
       const own = ownDecisions(node, store_name)
       const names = new BalancerNames(node, store_name)
-      const all = isOn(local) ? own : inOrder([own, ...(await askOthers<Decision[]>(node, localLog(store_name)))])
-      return all.map((one) => decisionJson(one, names))
+      const all = isOn(local) ? own : inOrder([own, ...(await othersDecisions(node, store_name))])
+      return all.map((one) => names.explained(one))
     },
   }),
 
@@ -128,13 +128,13 @@ export const decisionEndpoints = [
         nodes.map(async ({ name, store }): Promise<Decision[] | undefined> => {
           if (name === servedBy) return ownDecisions(node, store_name)
           const channel = node.channelOf(store)
-          return channel && (await askOthers<Decision[]>({ others: () => [channel] }, localLog(store_name)))[0]
+          return channel && (await othersDecisions({ others: () => [channel] }, store_name))[0]
         }),
       )
       const names = new BalancerNames(node, store_name)
       const decisions = inOrder(logs.map((log) => log ?? []))
       return {
-        decisions: decisions.map((one) => decisionJson(one, names)),
+        decisions: decisions.map((one) => names.explained(one)),
         nodeNames: Object.fromEntries(decisions.flatMap(storesIn).map((store) => [store, names.nodeOf(store)])),
         unanswered: nodes.flatMap(({ name }, index) => (logs[index] ? [] : name)),
       }
@@ -151,16 +151,18 @@ interface Decision extends Reasoned {
 const storesIn = ({ command }: Decision): string[] =>
   [command?.voters, command?.learners, command?.target].flatMap((stores) => stores ?? [])
 
-/** A log has only the text of a BadVersion error. */
-const VERSION_CONFLICT = /^range \S+ is now at version /
+const SKIPPED = { skipped: 'the range had just changed, so the balancer decides again' }
 
-const decisionJson = (decision: Decision, names: BalancerNames): object => ({
-  ...names.explained(decision),
-  ...(decision.what === 'failed' &&
-    VERSION_CONFLICT.test(decision.reason) && { skipped: 'the range had just changed, so the balancer decides again' }),
-})
+/** A node before release 0.4.0 sends only the text of a BadVersion error. */
+const withSkipped = (decision: Decision): Decision =>
+  decision.what === 'failed' && /^range \S+ is now at version /.test(decision.reason)
+    ? { ...decision, ...SKIPPED }
+    : decision
 
-const localLog = (service: string): string => `${LOG}?store_name=${encodeURIComponent(service)}&local`
+async function othersDecisions(node: Parameters<typeof askOthers>[0], service: string): Promise<Decision[][]> {
+  const logs = await askOthers<Decision[]>(node, `${LOG}?store_name=${encodeURIComponent(service)}&local`)
+  return logs.map((log) => log.map(withSkipped))
+}
 
 const inOrder = (logs: readonly Decision[][]): Decision[] =>
   logs.flat().sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))
@@ -170,9 +172,10 @@ function ownDecisions(node: AdminNode, service: string): Decision[] {
   return node
     .steering()
     .decided(service)
-    .map(({ atWallMs, balancer, what, reason, figures, command }) => {
+    .map(({ atWallMs, balancer, what, reason, figures, command, code }) => {
       const at = new Date(atWallMs).toISOString()
-      return { at, store, balancer, what, reason, figures, command: command && commandJson(command) }
+      const decision = { at, store, balancer, what, reason, figures, command: command && commandJson(command) }
+      return code === 'BadVersion' ? { ...decision, ...SKIPPED } : decision
     })
 }
 

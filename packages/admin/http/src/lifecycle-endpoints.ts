@@ -110,6 +110,7 @@ export const lifecycleEndpoints = [
         },
         {
           hint: text('The next step, if it is not'),
+          downNode: record({ name: text('The node that the hint says to start'), address: text('Its gRPC address') }),
           alsoStopped: listOf(
             text(
               'A node that was counted as stopped, because the same service runs it or it is drained on the same machine',

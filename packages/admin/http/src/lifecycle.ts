@@ -54,6 +54,8 @@ export interface AcceptedSize {
 export interface StopCheck {
   readonly reasons: string[]
   readonly hint?: string
+  /** The node that `hint` says to start. */
+  readonly downNode?: { readonly name: string; readonly address: string }
   /** The other nodes that were counted as stopped: those of the same `node start`, and drained ones of the same machines. */
   readonly alsoStopped?: string[]
 }

@@ -132,3 +132,12 @@ test('a voter whose data database has just begun to hang does not count', async 
   using _ = c.named('n3').disk.hold('data')
   expect((await run(c, 'node can-stop n1')).code).toBe(3)
 })
+
+test('a refusal names the node to start in a field of its own', async () => {
+  const c = await startMachines(['n1', 'n2', 'n3'])
+  await c.named('n2').stop()
+  await sleep(10_000)
+  const answer = JSON.parse((await cli.run(c, 'node can-stop n1 -o json')).stdout)
+  expect(answer).toMatchObject({ canStop: false, downNode: { name: 'n2' } })
+  expect(answer.hint).toContain(`node n2 (${answer.downNode.address})`)
+})

@@ -211,7 +211,10 @@ export function impairmentOf(range: RangeDescriptor, store: StoreDescriptor): Im
   return voterImpairment(store, replicas.get(range.id) ?? { applyLagMs: 0 }, range)
 }
 
-/** The `leaderRank` of a live store's voter. */
+/**
+ * The `leaderRank` of a live store's voter, from gossip alone, so that every node reaches the same decision. The store's
+ * successors.ts also uses its own connections and the voters' replies, because it must act before gossip has spread.
+ */
 export function rankOf(store: StoreDescriptor, impairment: Impairment | null, view: StoreView): number {
   return leaderRank({
     isBehind: (impairment !== null && impairment.kind !== 'slowDisk') || stalled(store, view, STALLED_MS) !== null,

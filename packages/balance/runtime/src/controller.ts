@@ -6,6 +6,7 @@
 import {
   assert,
   type Clock,
+  type KvErrorCode,
   limits,
   type Random,
   type StoreId,
@@ -42,7 +43,7 @@ export type CommandResult =
   /** `ver`: the range's version after the command. */
   | { readonly done: true; readonly ver?: RangeVersion }
   /** `newcomerFailed`: a new member did not respond, or could not store the data. */
-  | { readonly done: false; readonly why: string; readonly newcomerFailed?: boolean }
+  | { readonly done: false; readonly why: string; readonly newcomerFailed?: boolean; readonly code?: KvErrorCode }
 
 export interface ControllerDeps {
   readonly clock: Clock
@@ -349,14 +350,20 @@ export class Controller {
           const added = command.voters.filter((store) => !range.config.voters.includes(store))
           this.#guards.newcomers.failed(command.range, added, nowMs)
         }
-        this.#record(balancer, 'failed', command, `${result.why}; retrying in ${durationText(pauseMs)} at the earliest`)
+        this.#record(
+          balancer,
+          'failed',
+          command,
+          `${result.why}; retrying in ${durationText(pauseMs)} at the earliest`,
+          result.code,
+        )
       }
       this.#scheduleSoon()
     })
   }
 
-  #record(balancer: string, what: Decided['what'], command: Command | null, reason: string): void {
-    this.#log.add({ atWallMs: this.#deps.clock.wallMs(), balancer, what, command, reason })
+  #record(balancer: string, what: Decided['what'], command: Command | null, reason: string, code?: KvErrorCode): void {
+    this.#log.add({ atWallMs: this.#deps.clock.wallMs(), balancer, what, command, reason, ...(code && { code }) })
   }
 }
 

@@ -1,5 +1,5 @@
 /** The recent decisions of a store's balancers. A decision that repeats is logged once, even if its measurements change. */
-import { limits } from '@base-kv/base/internal'
+import { type KvErrorCode, limits } from '@base-kv/base/internal'
 import type { Command } from '@base-kv/landscape/internal'
 import type { Decision, Verdict } from './decide.ts'
 import { withoutMeasurements } from './quantities.ts'
@@ -13,6 +13,8 @@ export interface Decided extends Pick<Decision, 'figures'> {
   readonly what: Verdict | 'done' | 'failed' | 'refused'
   readonly command: Command | null
   readonly reason: string
+  /** The code of the error with which a command has failed. */
+  readonly code?: KvErrorCode
 }
 
 /** Under load, the reasons for doing nothing change so often that they would push the moves out of the log. */

@@ -5,7 +5,10 @@ export * from './public.ts'
 /** @internal */
 export { chosenRange, parseBytes, type RangeSelector, rangesMeetingAt, showText } from './internal.ts'
 /** @internal */
-export { findStore, prepareRecovery, recoverCluster, runRecovery, type WantedRange } from './released.ts'
+// prettier-ignore
+export {
+  findStore, prepareRecovery, recoverCluster, repairHint, runRecovery, stopHint, stopObstacles, type WantedRange,
+} from './released.ts'
 /** @internal */
 export { inParallel, showBytes, showBytesShort } from '@base-kv/base/internal'
 /** @internal */
@@ -16,6 +19,6 @@ export {
   healthSeverities, type HintView, isAvailable, isFullyServed, isOutage, type KeysRecreation, lostMembers,
   missingReplicas, type NodeHealth, type NodeLifecycle, nodeOrStore, type NodeView, observeCluster, planRemoval,
   type RangeRecovery, type RangeView, type Recovery, recoveryRefusal, type RecoveryReport, type RecoveryRequest,
-  repairHint, type ReplicaMove, type ReplicaView, type ServiceHealth, shortStore, showRef, showSpan, soundReplicas,
-  spareVoters, stopHint, stopObstacles, type StoreRef, surveyServices,
+  type ReplicaMove, type ReplicaView, type ServiceHealth, shortStore, showRef, showSpan, soundReplicas,
+  spareVoters, type StoreRef, surveyServices,
 } from '@base-kv/health/internal'

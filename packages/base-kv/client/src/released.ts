@@ -26,3 +26,25 @@ export const recoverCluster: (
   request: health.RecoveryRequest,
   deps: Omit<health.RecoveryDeps, 'clients'> & { readonly clients: readonly KvClient[] },
 ) => Promise<health.RecoveryReport> = health.recoverCluster
+
+type Nodes = string | readonly string[]
+
+export const stopObstacles = (observation: health.ClusterObservation, nodes: Nodes): string[] =>
+  health.stopObstacles(observation, nodes).map(({ text }) => text)
+
+export const repairHint = (observation: health.ClusterObservation, nodes: Nodes): string | null =>
+  health.repairStep(observation, nodes)?.hint ?? null
+
+/** @param reasons results of `stopObstacles` */
+export function stopHint(
+  observation: health.ClusterObservation,
+  nodes: Nodes,
+  reasons: readonly string[],
+  isCertain = true,
+): string {
+  const known = new Map(health.stopObstacles(observation, nodes).map((obstacle) => [obstacle.text, obstacle]))
+  const obstacles = reasons.map(
+    (text): health.StopObstacle => known.get(text) ?? { cause: 'quorum', isAfterMove: false, text },
+  )
+  return health.stopStep(observation, nodes, obstacles, isCertain).hint
+}

@@ -1,4 +1,4 @@
-import { type HealthProblem, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/health/internal'
+import { type HealthProblem, type NextStep, NODE_DOWN_HINT, type NodeHealth } from '@base-kv/health/internal'
 import { clusterFolder, type ClusterNode, readCluster } from './cluster-folder.ts'
 import { isAlive, isPaused } from './process-identity.ts'
 
@@ -11,9 +11,11 @@ export function localHint({ code, node, hint }: HealthProblem, nodes: readonly N
   return code === 'NodeDown' ? withCommand(hint, isMeant) : hint
 }
 
-/** The same for the hint of `can-stop`, which the contacted node composes and sends only as text. */
-export const localStopHint = (hint: string): string =>
-  withCommand(hint, ({ name, rpc }) => hint.includes(`node ${name} (${rpc})`))
+/** The same for the hint of `can-stop`. A node before release 0.8.0 names the node that is down only in the text. */
+export const localStopHint = (hint: string, down: NextStep['downNode']): string =>
+  withCommand(hint, ({ name, rpc }) =>
+    down ? name === down.name && rpc === down.address : hint.includes(`node ${name} (${rpc})`),
+  )
 
 function withCommand(hint: string, isMeant: (node: ClusterNode) => boolean): string {
   return hint.replace(NODE_DOWN_HINT, (general) => {

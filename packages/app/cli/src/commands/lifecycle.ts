@@ -200,7 +200,7 @@ export async function canStop(names: readonly string[], flags: LifecycleFlags): 
   }
   const node = showNames(answer.node) + (answer.alsoStopped ? ` (with ${answer.alsoStopped.join(', ')})` : '')
   const verdict = answer.canStop ? `${node} can stop: every range keeps its quorum` : `${node} cannot stop now:`
-  const hint = answer.hint ? [`hint: ${localStopHint(answer.hint)}`] : []
+  const hint = answer.hint ? [`hint: ${localStopHint(answer.hint, answer.downNode)}`] : []
   await print(format, {
     json: answer,
     table: () => `${[verdict, ...answer.reasons, ...hint].join('\n  ')}\n`,

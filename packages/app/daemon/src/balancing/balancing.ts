@@ -228,10 +228,10 @@ export class Balancing {
       const ver = store.range(range)?.describe().ver
       return { done: true, ...(ver && { ver }) }
     } catch (thrown) {
-      const { message } = toKvError(thrown)
+      const { code, message } = toKvError(thrown)
       this.moves.record(name, kind, 'failed')
       log.info('balancing failed', { store: name, command: kind, range, why: message })
-      return { done: false, why: message, newcomerFailed: thrown instanceof NewReplicaFailed }
+      return { done: false, why: message, code, newcomerFailed: thrown instanceof NewReplicaFailed }
     }
   }
 }

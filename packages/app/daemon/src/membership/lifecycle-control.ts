@@ -18,7 +18,7 @@ import {
   type RecoveryReport,
   type RecoveryRequest,
   remainingNodes,
-  repairHint,
+  repairStep,
   shortageOf,
   spareVoters,
   surveyServices,
@@ -94,7 +94,7 @@ export class LifecycleControl implements Lifecycle {
     refuse(
       action,
       drainObstacles(observation, nodes),
-      repairHint(this.#withRunning(observation), nodes) ?? 'start, undrain or add another node first',
+      repairStep(this.#withRunning(observation), nodes)?.hint ?? 'start, undrain or add another node first',
     )
     await this.#requestFor(nodes, 'drain', observation)
   }
@@ -138,7 +138,8 @@ export class LifecycleControl implements Lifecycle {
     refuse(
       action,
       decommissionObstacles(observation, nodes),
-      repairHint(this.#withRunning(observation), nodes) ?? 'add or undrain other nodes first; see `base-kv status`',
+      repairStep(this.#withRunning(observation), nodes)?.hint ??
+        'add or undrain other nodes first; see `base-kv status`',
     )
     // A node without replicas needs no balancer.
     const empty = assessHealth(observation).nodes.flatMap(({ name, replicas }) => (replicas === 0 ? name : []))

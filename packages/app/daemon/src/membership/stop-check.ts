@@ -2,11 +2,12 @@
 import {
   type ClusterObservation,
   isOnlyMoving,
-  NEEDS_LOW_DISK,
-  repairHint,
+  type NextStep,
+  repairStep,
   servicesOf,
-  stopHint,
+  type StopObstacle,
   stopObstacles,
+  stopStep,
 } from '@base-kv/health/internal'
 import type { StopCheck } from '@base-kv/http/internal'
 import { ambiguousNames, RENAME_HINT } from './related-nodes.ts'
@@ -37,43 +38,54 @@ export function judgeStop(
   { supervised, drained }: AlsoStopped,
   evidence: StopEvidence,
 ): StopCheck {
-  const stopping = [...asked, ...supervised]
   const alsoStopped = [...supervised, ...drained].sort()
-  const check = { ...judge(asked, alsoStopped, evidence), ...(alsoStopped.length > 0 && { alsoStopped }) }
-  if (check.reasons.length === 0) return check
+  const check = judge(asked, alsoStopped, evidence)
+  const step = check.reasons.length > 0 && stepForRelated(asked, { supervised, drained }, evidence)
+  return { ...(step ? { reasons: check.reasons, ...step } : check), ...(alsoStopped.length > 0 && { alsoStopped }) }
+}
+
+/** The next step, if a refusal is due to nodes that the caller has not named. */
+function stepForRelated(
+  asked: readonly string[],
+  { supervised, drained }: AlsoStopped,
+  evidence: StopEvidence,
+): NextStep | null {
+  const stopping = [...asked, ...supervised]
   const [ambiguity] = ambiguousNames(evidence.answers, stopping)
-  if (ambiguity) return { ...check, hint: `${ambiguity}, and all count as stopped; ${RENAME_HINT}` }
+  if (ambiguity) return { hint: `${ambiguity}, and all count as stopped; ${RENAME_HINT}` }
   const maySpare = (nodes: readonly string[]): boolean => stopObstacles(evidence.answers, nodes).length === 0
   if (drained.length > 0 && maySpare(stopping)) {
     const hint = `drained nodes of the same machine count as stopped: ${drained.join(', ')}; undrain them to stop ${stopping.join(', ')} alone, or ${SPREAD_STEP}`
-    return { ...check, hint }
+    return { hint }
   }
-  if (supervised.length === 0 || !maySpare(asked)) return check
-  const step = repairHint(evidence.withRunning, stopping) ?? SPREAD_STEP
-  return { ...check, hint: `stopping the service also stops ${supervised.join(', ')}; ${step}` }
+  if (supervised.length === 0 || !maySpare(asked)) return null
+  const step = repairStep(evidence.withRunning, stopping) ?? { hint: SPREAD_STEP }
+  return { ...step, hint: `stopping the service also stops ${supervised.join(', ')}; ${step.hint}` }
 }
+
+const textsOf = (obstacles: readonly StopObstacle[]): string[] => obstacles.map(({ text }) => text)
 
 function judge(asked: readonly string[], others: readonly string[], evidence: StopEvidence): StopCheck {
   const { answers, withRunning, withLive } = evidence
   const nodes = [...asked, ...others]
-  const reasons = stopObstacles(answers, nodes)
+  const reasons = textsOf(stopObstacles(answers, nodes))
   // Without a node that did not answer, a range can seem to refuse writes already, so that the stop would change nothing.
-  const hidden = stopObstacles(withLive, nodes).filter((reason) => reason.includes(NEEDS_LOW_DISK))
+  const hidden = stopObstacles(withLive, nodes).filter(({ cause }) => cause === 'lowDisk')
   if (reasons.length === 0 && hidden.length > 0)
-    return { reasons: hidden, hint: stopHint(withLive, nodes, hidden, false) }
+    return { reasons: textsOf(hidden), ...stopStep(withLive, nodes, hidden, false) }
   if (reasons.length === 0) return { reasons }
   const services = new Set(servicesOf(withRunning, nodes).map(({ name }) => name))
   const silent = [
     ...new Set(evidence.silent.flatMap(({ node, service }) => (services.has(service) ? node : []))),
   ].sort()
   const confirmed = stopObstacles(withRunning, nodes)
-  const step = repairHint(withRunning, nodes)
+  const step = repairStep(withRunning, nodes)
   if (confirmed.length === 0) {
     const names = silent.join(', ')
     // The pre-stop hook of the Helm chart waits if it finds "would lose its quorum".
     const reason = `no answer from ${names}, without which a range would lose its quorum`
     const hint = `the contacted node cannot open a new connection to ${names}; if asking another node does not help, look for certificate errors in their logs, and check the firewall`
-    return { reasons: [reason], hint: step ? `${hint}; ${step}` : hint }
+    return { reasons: [reason], ...step, hint: step ? `${hint}; ${step.hint}` : hint }
   }
   if (
     !step &&
@@ -82,10 +94,10 @@ function judge(asked: readonly string[], others: readonly string[], evidence: St
     asked.every((node) => stopObstacles(answers, node).length === 0)
   )
     return {
-      reasons: confirmed,
+      reasons: textsOf(confirmed),
       hint: `together these nodes have too many voters of a range; stop fewer at a time, or ${SPREAD_STEP}`,
     }
   // Nodes that did not answer may form a quorum that the contacted node cannot see.
   const isCertain = silent.length === 0 && asked.every((name) => answers.stores.some(({ node }) => node === name))
-  return { reasons: confirmed, hint: stopHint(withRunning, nodes, confirmed, isCertain) }
+  return { reasons: textsOf(confirmed), ...stopStep(withRunning, nodes, confirmed, isCertain) }
 }

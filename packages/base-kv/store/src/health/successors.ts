@@ -1,4 +1,10 @@
-/** Chooses the voters that may take over a range from this store, for a drain, a stop, low disk space or compaction debt. */
+/**
+ * Chooses the voters that may take over a range from this store, for a drain, a stop, low disk space or compaction debt.
+ *
+ * The order is `leaderRank`, as for `rankOf` in the balancers' eligible.ts, but the evidence differs. A balancer uses only gossip, so
+ * that every node reaches the same decision. A store must act at once, also while gossip is late or the balancers are disabled,
+ * so it also uses its own connections and the voters' replies.
+ */
 import type { StoreId } from '@base-kv/base/internal'
 import {
   impairmentLimits,

@@ -24,7 +24,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'health',
-        file: 'node-checks.ts',
+        file: 'stop-obstacles.ts',
         find: 'const working = withoutImpaired(range, survey)\n      const stays',
         replace: 'const working = range\n      const stays',
       },
@@ -94,7 +94,8 @@ export const nodesMutants: readonly Mutant[] = [
         package: 'daemon',
         file: 'membership/stop-check.ts',
         find: 'if (reasons.length === 0) return { reasons }',
-        replace: 'return reasons.length === 0 ? { reasons } : { reasons, hint: stopHint(answers, nodes, reasons) }',
+        replace:
+          'return reasons.length === 0 ? { reasons } : { reasons, ...stopStep(answers, nodes, stopObstacles(answers, nodes), true) }',
       },
     ],
     seed: 102,
@@ -215,7 +216,7 @@ export const nodesMutants: readonly Mutant[] = [
     edits: [
       {
         package: 'health',
-        file: 'node-checks.ts',
+        file: 'stop-obstacles.ts',
         find: 'const moved = afterMove(range, survey)',
         replace: 'const moved = null',
       },
