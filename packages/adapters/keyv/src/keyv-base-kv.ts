@@ -9,7 +9,7 @@ import { limits } from '@base-kv/base/internal'
 import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
 import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
 import { CallOrder } from './call-order.ts'
-import { ClusterEntries, isRefusal, type StoreClient } from './cluster-entries.ts'
+import { ClusterEntries, isRefusal, type StoreClient, type WriteOutcome } from './cluster-entries.ts'
 import { encodeValue, type StoredValue } from './stored-value.ts'
 
 interface NewEntry {
@@ -80,15 +80,14 @@ export class KeyvBaseKv {
 
   /** @throws KvError; after BadRequest or NoSpace, the entry has been deleted */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
-    this.#batches.dropUnstartedWrite(key)
     let stored: StoredValue
     try {
       stored = encodeValue(value, ttlMs)
     } catch (thrown) {
-      await this.#order.write(this.#keyOf(key), undefined)
+      await this.#write(key, undefined)
       throw thrown
     }
-    const { refusal } = await this.#order.write(this.#keyOf(key), stored)
+    const { refusal } = await this.#write(key, stored)
     if (refusal) throw refusal
     return true
   }
@@ -112,8 +111,7 @@ export class KeyvBaseKv {
 
   /** @returns whether the entry existed and had not expired */
   async delete(key: string): Promise<boolean> {
-    this.#batches.dropUnstartedWrite(key)
-    return (await this.#order.write(this.#keyOf(key), undefined)).existed
+    return (await this.#write(key, undefined)).existed
   }
 
   deleteMany<Result>(keys: never): Promise<Result>
@@ -130,8 +128,9 @@ export class KeyvBaseKv {
 
   /** Deletes the entries of this namespace. Not atomic. */
   async clear(): Promise<void> {
-    this.#batches.dropAllUnstartedWrites()
-    await this.#order.clear(this.#keyOf(''))
+    const cleared = this.#order.clear(this.#keyOf(''))
+    this.#batches.replaceAllUnstartedWrites(cleared)
+    await cleared
   }
 
   async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
@@ -144,6 +143,13 @@ export class KeyvBaseKv {
   async disconnect(): Promise<void> {
     await Promise.all([this.#batches.allEnded(), this.#order.allEnded()])
     this.#ownClient?.close()
+  }
+
+  /** @param value undefined deletes the entry */
+  #write(key: string, value: StoredValue | undefined): Promise<WriteOutcome> {
+    const outcome = this.#order.write(this.#keyOf(key), value)
+    this.#batches.replaceUnstartedWrite(key, outcome)
+    return outcome
   }
 
   /** Escaping keeps the namespace `a/b` out of the namespace `a`. */

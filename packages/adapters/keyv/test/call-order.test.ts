@@ -110,6 +110,39 @@ test.each([1, 2, 3])(
   },
 )
 
+test.each([1, 2, 3, 4, 5, 6])(
+  'a write succeeds only when the cluster has it or a later write of its key, with seed %i',
+  async (seed) => {
+    const { store, requests, rounds, data } = start()
+    const random = seededRandom(seed)
+    const all = Array.from({ length: 600 }, (_, at) => `k${at}`)
+    const lastDeletion = new Map<string, number>()
+    const stale: string[] = []
+    let succeeded = 0
+    const calls: Promise<unknown>[] = []
+    for (let step = 0; step < 60; step++) {
+      const [value, kind] = [String(step), random.below(9)]
+      const keys = kind === 0 ? all : kind < 3 ? [all[random.below(600)]!] : all.filter(() => random.below(4) > 0)
+      const isDeletion = [0, 1, 3, 4].includes(kind)
+      if (isDeletion) for (const key of keys) lastDeletion.set(key, step)
+      const call =
+        [() => store.clear(), () => store.delete(keys[0]!), () => store.set(keys[0]!, value)][kind]?.() ??
+        (isDeletion ? store.deleteMany(keys) : store.setMany(keys.map((key) => ({ key, value }))))
+      const stepOf = (key: string) => Number(data.get(`keyv//${key}`)?.slice(1) ?? lastDeletion.get(key) ?? -1)
+      const check = () => (succeeded++, stale.push(...keys.filter((key) => stepOf(key) < step)))
+      calls.push(call.then(check, () => {}))
+      for (let left = random.below(900); left > 0 && requests.length > 0; left--) {
+        requests.splice(random.below(requests.length), 1)[0]![random.below(3_000) === 0 ? 'fail' : 'apply']()
+        if (left % 100 === 0) await nextTurn()
+      }
+    }
+    await rounds('apply')
+    await Promise.all(calls)
+    expect(stale.slice(0, 3)).toEqual([])
+    expect(succeeded).toBeGreaterThan(20)
+  },
+)
+
 test('a call on a key that nobody is writing is sent at once', async () => {
   const { store, requests, rounds } = start()
   const cleared = store.clear()
