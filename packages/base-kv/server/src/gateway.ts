@@ -132,10 +132,22 @@ export type Coordinator = (request: GatewayRequest, reply: GatewayReply) => void
  */
 export type StoreQuery = (body: Uint8Array) => Uint8Array | Promise<Uint8Array>
 
-interface Parked extends Parkable {
-  readonly request: GatewayRequest
+/** One request on its way through this gateway. */
+interface Operation {
+  request: GatewayRequest
+  /** How often it has been forwarded. */
   readonly hops: number
-  readonly reply: GatewayReply
+  reply: GatewayReply
+  /**
+   * The time until which it may stay parked, once that is known.
+   * - `whenNeeded`: a client's operation gets the time when it is first parked or forwarded, so that most never read the clock.
+   * - `ifBlocked`: a forwarded operation is parked only for a locked key, because its first node retries for other reasons.
+   */
+  parkUntil: number | 'whenNeeded' | 'ifBlocked'
+}
+
+interface Parked extends Parkable {
+  readonly operation: Operation
   readonly untilMs: number
   readonly why: KvError
   /** Set if it waits in the service's queue at this replica. */
@@ -191,15 +203,15 @@ export class Gateway {
 
   /** Executes an operation received from a client. */
   execute(request: GatewayRequest, reply: GatewayReply): void {
-    const untilMs = request.maxWaitMs ? this.#clock.monotonicMs() + this.#parkTimeoutMs(request) : Number.NaN
-    this.#admit(request, 0, untilMs, reply)
+    const parkUntil = request.maxWaitMs ? this.#clock.monotonicMs() + this.#parkTimeoutMs(request) : 'whenNeeded'
+    this.#admit({ request, hops: 0, reply, parkUntil })
   }
 
   /** Executes a forwarded operation. Only the originating node parks it for want of a leader. */
   executeForwarded(request: GatewayRequest, hops: number, reply: GatewayReply): void {
     if (request.write) return this.#writeForwarded(request, hops, reply)
     const query = this.#storeQueries.get(request.store)?.get(request.kind)
-    if (!query) return this.#admit(request, hops, 0, reply)
+    if (!query) return this.#admit({ request, hops, reply, parkUntil: 'ifBlocked' })
     const run = (refusal: KvError | null): void =>
       refusal ? reply(refusal) : answerQuery(() => query(request.body), request, this.#reads, reply)
     if (this.#reads.admits(request)) run(null)
@@ -209,10 +221,11 @@ export class Gateway {
   #writeForwarded(request: GatewayRequest, hops: number, reply: GatewayReply): void {
     if (this.#closed) return reply(new KvError('TryLater', 'the node to which the write was forwarded is stopping'))
     this.#forwardedWrites++
-    this.#admit(request, hops, 0, (error, response, position) => {
+    const counted: GatewayReply = (error, response, position) => {
       this.#forwardedWrites--
       reply(error, response, position)
-    })
+    }
+    this.#admit({ request, hops, reply: counted, parkUntil: 'ifBlocked' })
   }
 
   /** Makes `queryAt` answer this kind of query whatever its key, also if the store has no replica. */
@@ -273,7 +286,7 @@ export class Gateway {
   }
 
   /** A short wait must not be rounded up to the retry interval. */
-  #scheduleRetry({ request, untilMs }: Parked, nowMs: number): void {
+  #scheduleRetry({ operation: { request }, untilMs }: Parked, nowMs: number): void {
     this.#retryWithin(Math.min(RETRY_MS, Math.max(RETRY_SOON_MS, request.maxWaitMs ? untilMs - nowMs : Infinity)))
   }
 
@@ -290,12 +303,12 @@ export class Gateway {
     if (!this.#parked.delete(one)) return
     if (nowMs >= one.untilMs) return this.#reject(one)
     one.queued?.leave()
-    this.#attempt(one.request, one.hops, one.untilMs, one.reply)
+    this.#attempt(one.operation)
   }
 
-  #reject({ queued, reply, why }: Parked): void {
+  #reject({ queued, operation, why }: Parked): void {
     queued?.leave()
-    reply(why)
+    operation.reply(why)
   }
 
   close(): void {
@@ -320,24 +333,23 @@ export class Gateway {
   }
 
   /** An internal write is exempt, because the request that waits for it is counted already. */
-  #admit(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): void {
+  #admit(operation: Operation): void {
+    const { request, reply } = operation
     const { writeBytesMax } = this.#options
-    if (writeBytesMax === undefined || !request.write || request.isInternal)
-      return this.#attempt(request, hops, untilMs, reply)
+    if (writeBytesMax === undefined || !request.write || request.isInternal) return this.#attempt(operation)
     const bytes = request.body.length
     if (bytes > SMALL_WRITE_BYTES && this.#writeBytes >= writeBytesMax) return reply(TOO_MANY_WRITES)
     this.#writeBytes += bytes
-    this.#attempt(request, hops, untilMs, (error, response, position) => {
+    operation.reply = (error, response, position) => {
       this.#writeBytes -= bytes
       reply(error, response, position)
-    })
+    }
+    this.#attempt(operation)
   }
 
-  /**
-   * `untilMs` is the parking deadline: NaN until first needed, which avoids a clock read, or 0 to never park.
-   * `hasWaited`: a read has waited for a follower in vain, or a write has waited for the pacer.
-   */
-  #attempt(request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply, hasWaited = false): void {
+  /** @param hasWaited a read has waited for a follower in vain, or a write has waited for the pacer */
+  #attempt(operation: Operation, hasWaited = false): void {
+    const { request, hops, reply } = operation
     const store = this.#stores.get(request.store)
     if (!store) {
       reply(
@@ -352,65 +364,65 @@ export class Gateway {
     const bytes = request.body.length
     const mayDelay = request.write && range?.isLeader && !hasWaited && store.pacer.mayDelay(range, bytes)
     if (mayDelay && !range.isRenewal(request.kind, request.body)) {
-      const proceed = (refusal: KvError | null): void =>
-        refusal ? reply(refusal) : this.#attempt(request, hops, untilMs, reply, true)
+      const proceed = (refusal: KvError | null): void => (refusal ? reply(refusal) : this.#attempt(operation, true))
       const timeoutMs = this.#parkTimeoutMs({ deadline: request.deadline ?? null })
       if (store.pacer.delay(range, { bytes, timeoutMs, queueBytesMax: this.#pacedBytesMax, proceed })) return
     }
     if (range && (range.isLeader || (!request.write && CONSISTENCIES[request.consistency] === 'stale'))) {
-      this.#local(range, request, hops, untilMs, reply)
+      this.#local(range, operation)
       return
     }
     if (range && !hasWaited && hops === 0 && isFollowerRead(range, request)) {
       const onReady = (isFresh: boolean): void => {
         // Catching up may have applied a split or merge. The read index is valid only for this range.
-        if (isFresh && store.rangeOf(request.key) === range) this.#local(range, request, hops, untilMs, reply, 'stale')
-        else this.#attempt(request, hops, untilMs, reply, true)
+        if (isFresh && store.rangeOf(request.key) === range) this.#local(range, operation, 'stale')
+        else this.#attempt(operation, true)
       }
       if (store.readOnFollower(range, onReady)) return
     }
     const target = range?.leader ?? this.#leaderElsewhere(request, range !== undefined)
     if (target === null || target === store.id) {
-      this.#park(request, hops, untilMs, reply, noLeader())
+      this.#park(operation, noLeader())
       return
     }
     if (hops >= HOPS_MAX) {
       reply(this.#likelyRange(request) ? notLeader() : noRange())
       return
     }
-    this.#forward(target, request, hops, untilMs, reply)
+    this.#forward(target, operation)
   }
 
-  #forward(to: StoreId, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): void {
+  #forward(to: StoreId, operation: Operation): void {
+    const { request, hops, reply } = operation
     let { sinceMs } = request
-    let until = untilMs
     let wait: ForwardedWait | undefined
     if (request.write) {
       const nowMs = this.#clock.monotonicMs()
       sinceMs ??= nowMs
-      if (Number.isNaN(until)) until = nowMs + this.#parkTimeoutMs(request)
-      const maxWaitMs = until === 0 ? (request.maxWaitMs ?? 0) : Math.max(1, Math.ceil(until - nowMs))
+      const until = this.#parkUntil(operation, nowMs)
+      const maxWaitMs = until === 'ifBlocked' ? (request.maxWaitMs ?? 0) : Math.max(1, Math.ceil(until - nowMs))
       wait = { maxWaitMs, waitedMs: Math.round(nowMs - sinceMs) }
     }
-    const trackedId = isRepeatable(request) ? this.#track(to, request, hops, until, reply) : null
+    const trackedId = isRepeatable(request) ? this.#track(to, operation) : null
     const onReply: GatewayReply = (error, response, position) => {
       if (trackedId !== null && !this.#forwarded.answered(to, trackedId)) return
       if (!error || position !== undefined || !isRetryable(error)) reply(error, response, position)
-      else this.#park({ ...request, sinceMs }, hops, until, reply, error)
+      else this.#park({ ...operation, request: { ...request, sinceMs } }, error)
     }
     if (this.#forwarder.forward(to, request, hops + 1, onReply, wait)) return
     const voter = hops === 0 ? this.#voterInsteadOf(to, request) : undefined
     if (!voter || !this.#forwarder.forward(voter, request, hops + 1, onReply, wait)) onReply(noLeader())
   }
 
-  #track(to: StoreId, request: GatewayRequest, hops: number, untilMs: number, reply: GatewayReply): number {
+  #track(to: StoreId, operation: Operation): number {
+    const { request, reply } = operation
     const { store, key } = request
     return this.#forwarded.add(to, {
       leader: () => {
         const range = this.#stores.get(store)?.rangeOf(key)
         return range ? range.leader : this.#directory.leaderOfKey(store, key)
       },
-      release: () => (request.write ? reply(new LeaderReplaced()) : this.#attempt(request, hops, untilMs, reply)),
+      release: () => (request.write ? reply(new LeaderReplaced()) : this.#attempt(operation)),
     })
   }
 
@@ -430,25 +442,24 @@ export class Gateway {
 
   #local(
     range: Range,
-    request: GatewayRequest,
-    hops: number,
-    untilMs: number,
-    reply: GatewayReply,
-    consistency: ReadConsistency = CONSISTENCIES[request.consistency] ?? 'linearizable',
+    operation: Operation,
+    consistency: ReadConsistency = CONSISTENCIES[operation.request.consistency] ?? 'linearizable',
   ): void {
+    const { request, reply } = operation
     const { kind, body } = request
     const counts = this.carriedOut.get(request.store)
     const refused = (error: KvError) => {
       const coordinator = error instanceof SpansRanges && this.coordinators.get(request.store)
       if (coordinator) return coordinator(request, reply)
       if (error instanceof Blocked) {
-        const until = untilMs === 0 ? this.#clock.monotonicMs() + this.#forwardedWaitMs(request, error) : untilMs
-        return this.#park(request, hops, until, reply, error, range)
+        if (operation.parkUntil === 'ifBlocked')
+          operation.parkUntil = this.#clock.monotonicMs() + this.#forwardedWaitMs(request, error)
+        return this.#park(operation, error, range)
       }
       const hasMoved = error.code === 'BadVersion' && this.#stores.get(request.store)?.rangeOf(request.key) !== range
-      if (hasMoved) this.#attempt(request, hops, untilMs, reply)
+      if (hasMoved) this.#attempt(operation)
       else if (isRetryable(error) && (error.code === 'BadVersion' || !serves(range))) {
-        this.#park(request, hops, untilMs, reply, error)
+        this.#park(operation, error)
       } else reply(error)
     }
     if (request.write) {
@@ -490,6 +501,11 @@ export class Gateway {
     range.read(consistency, run)
   }
 
+  #parkUntil(operation: Operation, nowMs: number): number | 'ifBlocked' {
+    if (operation.parkUntil === 'whenNeeded') operation.parkUntil = nowMs + this.#parkTimeoutMs(operation.request)
+    return operation.parkUntil
+  }
+
   #parkTimeoutMs({ deadline, maxWaitMs }: Pick<GatewayRequest, 'deadline' | 'maxWaitMs'>): number {
     const leftMs = deadline?.remainingMs() ?? Infinity
     return Math.min(this.#options.patienceMs, maxWaitMs || Infinity, leftMs - Math.min(ANSWER_EARLY_MS, leftMs / 2))
@@ -503,25 +519,18 @@ export class Gateway {
   }
 
   /** @param blockedAt the replica that refused it with `Blocked` */
-  #park(
-    request: GatewayRequest,
-    hops: number,
-    untilMs: number,
-    reply: GatewayReply,
-    why: KvError,
-    blockedAt?: Range,
-  ): void {
+  #park(operation: Operation, why: KvError, blockedAt?: Range): void {
+    const { request, hops, reply } = operation
     const nowMs = this.#clock.monotonicMs()
-    const until = Number.isNaN(untilMs) ? nowMs + this.#parkTimeoutMs(request) : untilMs
-    if (until === 0 || nowMs >= until || this.#closed || (hops > 0 && !blockedAt)) return reply(why)
+    const until = this.#parkUntil(operation, nowMs)
+    if (until === 'ifBlocked' || nowMs >= until || this.#closed || (hops > 0 && !blockedAt)) return reply(why)
     const named = why instanceof Blocked ? why.obstacle : undefined
     if (named !== undefined && this.#parked.countAt(named) >= this.#options.parkedMax * OBSTACLE_SHARE)
       return reply(why)
     const { sinceMs = nowMs } = request
+    if (request.sinceMs === undefined) operation.request = { ...request, sinceMs }
     const one: Parked = {
-      request: request.sinceMs === undefined ? { ...request, sinceMs } : request,
-      hops,
-      reply,
+      operation,
       untilMs: until,
       why,
       obstacle: named ?? this.#likelyRange(request),
