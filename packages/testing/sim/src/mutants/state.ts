@@ -116,6 +116,20 @@ export const stateMutants: readonly Mutant[] = [
     seed: 132,
   },
   {
+    id: 'delegated-copy-of-earlier-term',
+    bug: "a follower may send a snapshot from before the first entry of the leader's term",
+    among: 'stores',
+    edits: [
+      {
+        package: 'range',
+        file: 'snapshot/snapshot-offers.ts',
+        find: 'Math.max(snapshotIndex, configIndex, termStart)',
+        replace: 'Math.max(snapshotIndex, configIndex, 0 * termStart)',
+      },
+    ],
+    seed: 12,
+  },
+  {
     id: 'delayed-offer-copy-too-old',
     bug: 'a new member takes a snapshot from before its entry, from a sender that has restarted since its offer',
     among: 'stores-liveness',

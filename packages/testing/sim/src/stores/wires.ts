@@ -14,7 +14,7 @@ import {
   unpackFrame,
 } from '@base-kv/store/internal'
 import type { Prng } from '../prng.ts'
-import { type DelegatedCopy, watchDelegatedCopy } from './delegated-copy.ts'
+import { checkOffer, type DelegatedCopy, watchDelegatedCopy } from './delegated-copy.ts'
 import type { Process } from './machine.ts'
 import { machineOf, shortStore } from './store-names.ts'
 import type { World } from './world.ts'
@@ -35,7 +35,9 @@ export function transportOf(
     if (!process.effect()) return false
     statuses.of(to).link = link
     const target = machineOf(to)
-    world.trace.add('send', machine.number, target, ...decode().map(({ type }) => type))
+    const messages = decode()
+    for (const message of messages) if (process.storage) checkOffer(process.storage, message)
+    world.trace.add('send', machine.number, target, ...messages.map(({ type }) => type))
     world.network.send(machine.number, target, (there) => {
       if (there.id !== to || !there.store) return
       world.trace.add('receive', machine.number, target, frame.length)
