@@ -55,7 +55,7 @@ test('persistent sessions lose nothing when their backlogs far exceed the bound'
   for (let at = 0; at < 10; at++) clients.push(await (await one.connect(`c${at}`, {}, ['publish'])).subscribe('a/b', 1))
   await sendBurst(one, { count: 300, bytes: 4 * KIB, qos: 1 })
   expect(one.server.queued).toBe(10 * 280)
-  // This client takes the memory of their read-aheads.
+  // This client takes the memory of their prefetch buffers.
   await (await one.connect('stalled', clean, ['publish'])).subscribe('large', 1)
   await sendBurst(one, { count: 240, bytes: 4 * KIB, qos: 1, topic: 'large' })
   await sleep(100)

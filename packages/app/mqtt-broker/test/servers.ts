@@ -1,4 +1,5 @@
 /** The broker's MQTT server on simulated stores and sockets. */
+import { AssertionError } from '@base-kv/base/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
 import { IN_FLIGHT_DEFAULT, Reason, reasonError } from '@base-kv/mqtt-engine/internal'
 import { currentSimulation } from '@base-kv/sim/stores'
@@ -36,10 +37,18 @@ export async function startServices(level = LATEST_LEVEL) {
     const { state, mq, faults, calls } = stores.access()
     const [errors, discarded]: [string[], number[]] = [[], []]
     const permissions = given ?? allowEverything()
+    const report = (error: Error): void => {
+      errors.push(error.message)
+      // A broker would only close the connection, which most tests tolerate.
+      if (error instanceof AssertionError)
+        queueMicrotask(() => {
+          throw error
+        })
+    }
     const events: ServerEvents = {
       ...ignoreEvents(),
-      connectionFailed: (_client, { message }) => void errors.push(message),
-      callFailed: ({ message }) => void errors.push(message),
+      connectionFailed: (_client, error) => report(error),
+      callFailed: report,
       discarded: (_client, reason) => void discarded.push(reason),
     }
     const all = { ...defaults, id: `b${++count}`, ...options }

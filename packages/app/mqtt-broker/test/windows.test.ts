@@ -45,7 +45,7 @@ test.each([
   [0, 'drops once after CONNACK'],
   [2_000, 'returns at once'],
 ])(
-  'messages from the read-ahead are resent unchanged if the broker dies %i ms later and the client %s',
+  'messages from the prefetch buffer are resent unchanged if the broker dies %i ms later and the client %s',
   async (ms, what) => {
     const cluster = await startCluster()
     const [one, two] = await cluster.brokers()

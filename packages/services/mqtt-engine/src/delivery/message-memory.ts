@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { usableMemoryBytes } from '@base-kv/base/internal'
+import { assert, usableMemoryBytes } from '@base-kv/base/internal'
 import { bufferedBytes, LARGE_MESSAGE_BYTES } from '../packets/message-limits.ts'
 import type { Packet } from '../packets/packet.ts'
 import { Reservations } from './reservations.ts'
@@ -48,8 +48,6 @@ interface HeldPayload {
 }
 
 export class MessageMemory {
-  /** The open connections. */
-  readonly holders = new Set<MemoryHolder>()
   /** The accounts that are not empty. */
   accounts = 0
   /** For calls that end whatever any client does. They must never wait for `deliveries`, which can wait for them. */
@@ -58,6 +56,8 @@ export class MessageMemory {
   readonly deliveries = new Reservations(() =>
     Math.min(this.#reservedBytesMax, SOCKET_SHARE * this.#bytesMax - this.#writingBytes),
   )
+  /** The open connections. */
+  readonly #holders = new Set<MemoryHolder>()
   readonly #bytesMax: number
   readonly #payloads = new WeakMap<object, HeldPayload>()
   #bytes = 0
@@ -66,6 +66,17 @@ export class MessageMemory {
   /** @param limitBytes the memory limit of the process */
   constructor(limitBytes = usableMemoryBytes({ readFileSync, totalmem })) {
     this.#bytesMax = Math.min(MEMORY_SHARE * limitBytes, HEAP_SHARE * getHeapStatistics().heap_size_limit)
+  }
+
+  addHolder(holder: MemoryHolder): void {
+    this.#holders.add(holder)
+  }
+
+  /** Call it after closing the holder's accounts. */
+  removeHolder(holder: MemoryHolder): void {
+    this.#holders.delete(holder)
+    const isEmpty = this.accounts === 0 && this.#bytes === 0 && this.#writingBytes === 0
+    assert(isEmpty || this.#holders.size > 0, 'no message is counted once the last connection has closed')
   }
 
   /** What one client may prefetch. */
@@ -78,7 +89,7 @@ export class MessageMemory {
     if (this.#bytes <= this.#bytesMax) return
     const isOver = (): boolean => this.#bytes > (1 - SHED_SHARE) * this.#bytesMax
     while (isOver()) {
-      const ranked = [...this.holders].filter((one) => one.heldBytes > 0).sort((a, b) => b.heldBytes - a.heldBytes)
+      const ranked = [...this.#holders].filter((one) => one.heldBytes > 0).sort((a, b) => b.heldBytes - a.heldBytes)
       if (ranked.length === 0) return
       for (const [at, one] of ranked.entries()) {
         if (!isOver() || (ranked[at - 1]?.heldBytes ?? 0) > one.heldBytes) break
@@ -136,6 +147,7 @@ export class MemoryAccount {
   readonly #budget: MessageMemory
   readonly #isWriting: boolean
   readonly #copies = new Map<object, number>()
+  #isClosed = false
 
   /** @param isWriting whether the messages are those that a socket is writing */
   constructor(budget: MessageMemory, { isWriting = false } = {}) {
@@ -150,7 +162,9 @@ export class MemoryAccount {
     return bytes
   }
 
+  /** Does nothing after `close`. */
   add(packet: Packet): void {
+    if (this.#isClosed) return
     const [key, bytes] = [keyOf(packet), bufferedBytes(packet)]
     if (this.#copies.size === 0) this.#budget.accounts++
     this.#copies.set(key, (this.#copies.get(key) ?? 0) + 1)
@@ -175,5 +189,10 @@ export class MemoryAccount {
     for (const [key, copies] of this.#copies) this.#budget.count(key, -copies, this.#isWriting)
     this.#copies.clear()
     this.bytes = 0
+  }
+
+  close(): void {
+    this.clear()
+    this.#isClosed = true
   }
 }

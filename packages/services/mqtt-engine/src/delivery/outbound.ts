@@ -82,7 +82,6 @@ export class Outbound implements MemoryHolder {
     this.#link = link
     this.#unsent = new MemoryAccount(memory)
     this.#writing = new MemoryAccount(memory, { isWriting: true })
-    if (!link.client.closed) memory.holders.add(this)
     this.#incarnation = stored?.attached.incarnation
     this.subscriptions = new SubscriptionIndex(link)
     const record = (this.#record = stored?.record ?? null)
@@ -124,6 +123,8 @@ export class Outbound implements MemoryHolder {
       isSubscribed: (topic) => Boolean(this.subscriptions.find({ topic })),
       send: (packet, version) => this.#sendRetained(packet, version),
     })
+    if (link.client.closed) this.#releaseMemory()
+    else memory.addHolder(this)
   }
 
   get backlog(): Backlog {
@@ -330,10 +331,9 @@ export class Outbound implements MemoryHolder {
   }
 
   #releaseMemory(): void {
-    this.#deps.memory.holders.delete(this)
-    this.#unsent.clear()
-    this.#writing.clear()
     this.sender?.ahead.clear()
+    for (const account of [this.#unsent, this.#writing, this.sender?.ahead.held]) account?.close()
+    this.#deps.memory.removeHolder(this)
   }
 
   #noteSent(packet: LivePacket, isQueued = false): void {

@@ -2,7 +2,7 @@
  * Sends a persistent session its QoS 1 and 2 messages in queue order, as the client's window has room for them.
  *
  * Progress is stored in rounds of one write each. A message waits for a round only if the store must know that its delivery has
- * begun. The others are sent at once, and a cursor in the exchange record tells the next connection which of them need DUP.
+ * begun. The others are sent at once, as far as the stored cursor allows (sent-cursor.ts).
  */
 import { isMembersTopic, QUEUED_ID_MAX } from '@base-kv/broker-state/internal'
 import type { ExchangeRecord } from './exchange-record.ts'
@@ -11,6 +11,7 @@ import type { MessageMemory } from './message-memory.ts'
 import { MQTT_5 } from '../packets/packet-checks.ts'
 import type { Packet } from '../packets/packet.ts'
 import { PrefetchBuffer } from './prefetch-buffer.ts'
+import { SentCursor } from './sent-cursor.ts'
 import type { AttachedQueue } from '../sessions/session-life.ts'
 import type { Fetched, QueueEntry, StoredQueue } from './stored-queue.ts'
 import { retryWhileOpen } from '../retry.ts'
@@ -24,8 +25,6 @@ const PROGRESS_MS = 500
 const DROP_OLDEST_PROGRESS_MS = 100
 /** This many are written without delay, because they occupy the queue. */
 const PROGRESS_MESSAGES = 256
-/** The stored cursor is kept between one and two times this far ahead of the sent messages. */
-const CURSOR_LEAD = 1_000
 
 export interface QueueSenderDeps {
   readonly broker: Host
@@ -66,6 +65,7 @@ const isRepeatable = ({ qos, messageExpiry }: Packet): boolean => qos === 1 && !
 export class QueueSender {
   readonly ahead: PrefetchBuffer
   readonly #deps: QueueSenderDeps
+  readonly #cursor: SentCursor
   readonly #inFlight = new Map<number, InFlight>()
   #inFlightBytes = 0
   readonly #remove: QueueEntry[] = []
@@ -79,9 +79,6 @@ export class QueueSender {
   #round: { readonly ended: Promise<void>; readonly marks: boolean } | null = null
   /** The timer while acknowledgements wait to share a write, and `due` once they need a round of their own. */
   #progressWait: NodeJS.Timeout | 'due' | null = null
-  /** `ExchangeRecord.unmarkedEnd` as it is known to be stored. */
-  #cursor: number
-  #cursorSaved: Promise<void> | undefined
   /** The `#step` that is about to run. */
   #stepped: Promise<void> | null = null
 
@@ -92,17 +89,16 @@ export class QueueSender {
       pageRead: () => this.schedule(),
       handedOver: () => this.settled(),
     })
-    this.#cursor = deps.record.unmarkedEnd
+    this.#cursor = new SentCursor(deps.attached, { record: deps.record, moved: () => this.schedule() })
   }
 
   /** Resolves when the messages that are being read or marked now have been sent. Never rejects. */
   async settled(): Promise<void> {
-    await this.#stepped
-    await this.ahead.reading
-    await this.#stepped
-    await this.#cursorSaved
-    await this.#stepped
-    await this.#round?.ended
+    // A message passes these stages in order, and a step starts each of them.
+    for (const stage of [() => this.ahead.reading, () => this.#cursor.saved, () => this.#round?.ended]) {
+      await this.#stepped
+      await stage()
+    }
   }
 
   /** Whether the client lags: the queue holds more than the window can take, or messages that are not read yet. */
@@ -179,16 +175,17 @@ export class QueueSender {
 
   /** Stops sending, and stores the remaining acknowledgements and the exact cursor. If that fails, messages are redelivered. */
   async finish(): Promise<void> {
-    const { queue, record, attached, isUnwritten } = this.#deps
+    const { queue, isUnwritten } = this.#deps
     this.#flow = 'ended'
     if (this.#passing.size > 0) await Promise.all(this.#passing)
     this.#endProgressWait()
     const remove = this.#remove.splice(0)
     const release = [...this.#release.values()].flatMap((one) => one ?? [])
     this.#release.clear()
-    const sentEnd = [...this.#inFlight.values()].find((one) => isUnwritten(one.messageId))?.sequence ?? this.ahead.next
+    const writtenEnd =
+      [...this.#inFlight.values()].find((one) => isUnwritten(one.messageId))?.sequence ?? this.ahead.next
     await Promise.allSettled([
-      record.saveUnmarkedEnd(Math.min(record.unmarkedEnd, Math.max(sentEnd, attached.unmarkedEnd))),
+      this.#cursor.saveExact(writtenEnd),
       remove.length + release.length > 0 && queue.advance({ remove, release }),
       this.#round?.ended,
     ])
@@ -235,23 +232,11 @@ export class QueueSender {
   #sendRepeatable(): void {
     for (let one; (one = this.ahead.first) && this.#room > 0 && !this.#needsRound(one);) {
       if (this.#inFlight.size + this.#passing.size + this.#remove.length >= WINDOW_MESSAGES) return
-      if (!one.isResent && !this.#isBelowCursor(one.sequence)) return
+      if (!one.isResent && !this.#cursor.covers(one.sequence)) return
       this.ahead.removeBefore(one.sequence + 1)
+      this.#cursor.noteSent(one.sequence, one.isResent)
       this.#send(one)
     }
-  }
-
-  /** Also moves the cursor on before the messages reach it. */
-  #isBelowCursor(sequence: number): boolean {
-    const { record } = this.#deps
-    if (sequence + CURSOR_LEAD > record.unmarkedEnd) {
-      const cursor = sequence + 2 * CURSOR_LEAD
-      this.#cursorSaved = record.saveUnmarkedEnd(cursor).then(() => {
-        this.#cursor = Math.max(this.#cursor, cursor)
-        this.schedule()
-      })
-    }
-    return sequence < this.#cursor
   }
 
   #startRound(): void {
@@ -294,6 +279,7 @@ export class QueueSender {
     const releases = [...this.#release]
     const release = releases.flatMap(([, one]) => one ?? [])
     const round = { remove: this.#remove.splice(0), release, mark: { known: this.ahead.firstOnes(limit), limit } }
+    this.#cursor.checkRemoval(round.remove)
     this.#release.clear()
     this.#endProgressWait()
     const recorded = release.length < releases.length ? record.save() : null
@@ -311,7 +297,10 @@ export class QueueSender {
     if (limit === 0) return
     this.#deps.free(freed)
     this.ahead.removeBefore(next)
-    for (const one of marked) this.#send(one)
+    for (const one of marked) {
+      this.#cursor.noteSent(one.sequence, true)
+      this.#send(one)
+    }
   }
 
   /**
@@ -331,9 +320,8 @@ export class QueueSender {
   }
 
   #send({ sequence, messageId, origin, bytes, isResent: isMarked, stored }: Fetched): void {
-    const { broker, attached, prepare, send } = this.#deps
-    // [MQTT-3.3.1-1]
-    const isResent = isMarked || (sequence < attached.unmarkedEnd && isRepeatable(stored))
+    const { broker, prepare, send } = this.#deps
+    const isResent = isMarked || (this.#cursor.mayHaveBeenSent(sequence) && isRepeatable(stored))
     const isJob = isMembersTopic(stored.topic ?? '')
     const packet = stored.cmd === 'pubrel' ? stored : prepare({ ...stored }, isResent)
     if (packet) {
