@@ -296,3 +296,50 @@ test('a message that takes many drain timeouts arrives, and a link that stops is
   device.far._write = () => {}
   await until('it is closed', () => one.errors.includes('drain timeout'), 20_000)
 })
+
+test.each([
+  ['at QoS 2', 2, {}],
+  ['with an expiry', 1, { properties: { messageExpiryInterval: 86_400 } }],
+])('returning devices stay connected although a short message %s precedes their large one', async (_, qos, more) => {
+  const { one, join } = await start()
+  await leave(await join(qos))
+  const source = await one.connect('images', { clean: true, protocolVersion: 5 })
+  const messagesOf = (id: string) => ['notice', Buffer.alloc(200 * KIB, id)]
+  source.send(
+    ...ids.flatMap((id) => messagesOf(id).map((payload) => publish(payload, qos, { topic: `${id}/x`, ...more }))),
+  )
+  await source.expect(qos === 1 ? 'puback' : 'pubcomp', 2 * ids.length)
+  const links = new SlowLinks(32 * KIB)
+  const devices = ids.map((id) => links.connect(one, id))
+  const isDone = (device: TestClient) => device.socket.destroyed || device.all('publish').length === 2
+  await until('all have both', () => devices.every(isDone), 200_000)
+  expect(one.errors).toEqual([])
+})
+
+test('devices that reconnect all get their different retained images, although these exceed the budget', async () => {
+  const { one, send } = await start()
+  const fleet = ids.slice(0, 30)
+  for (const id of fleet) await send(id, imageOf(id), { retain: true })
+  const links = new SlowLinks(32 * KIB)
+  async function attempts(id: string): Promise<number> {
+    for (let count = 1; count < 30; count++) {
+      const device = links.connect(one, id, true)
+      device.send(subscribe(id, 1))
+      await until('the attempt ends', () => device.socket.destroyed || device.all('publish').length > 0, 60_000)
+      if (device.all('publish').length > 0) return count
+      await sleep(1_000)
+    }
+    return Infinity
+  }
+  expect(Math.max(...(await Promise.all(fleet.map(attempts))))).toBeLessThan(30)
+})
+
+test('a backlog of large messages that grow is read several at a time', async () => {
+  const { one, send } = await start()
+  await (await (await one.connect('device')).subscribe('state', 1)).disconnect()
+  for (let at = 0; at < 60; at++) await send('state', Buffer.alloc(70 * KIB + at))
+  let reads = 0
+  one.faults.around = ({ write, kind }, run) => ((reads += Number(!write && kind === inboxCalls.fetch.kind)), run())
+  await (await one.connect('device')).expect('publish', 60)
+  expect(reads).toBeLessThan(30)
+})

@@ -89,7 +89,11 @@ export class MessageMemory {
     if (this.#bytes <= this.#bytesMax) return
     const isOver = (): boolean => this.#bytes > (1 - SHED_SHARE) * this.#bytesMax
     while (isOver()) {
-      const ranked = [...this.#holders].filter((one) => one.heldBytes > 0).sort((a, b) => b.heldBytes - a.heldBytes)
+      // Among equals the newest connection comes first, or devices that reconnect would keep ending each other's transfers.
+      const ranked = [...this.#holders]
+        .reverse()
+        .filter((one) => one.heldBytes > 0)
+        .sort((a, b) => b.heldBytes - a.heldBytes)
       if (ranked.length === 0) return
       for (const [at, one] of ranked.entries()) {
         if (!isOver() || (ranked[at - 1]?.heldBytes ?? 0) > one.heldBytes) break

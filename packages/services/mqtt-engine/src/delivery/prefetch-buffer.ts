@@ -14,8 +14,6 @@ const BYTES_MAX = 2 * 1024 * 1024
 /** A read covers what the client takes in this time at its recent pace, so that slow clients hold little. */
 const READ_FOR_MS = 1_000
 const READ_MESSAGES_MIN = 32
-/** One write marks QoS 2 messages of about this size together, and all of them then go to the socket. */
-const ROUND_BYTES = 256 * 1024
 
 export interface PrefetchBufferDeps {
   readonly link: Link
@@ -115,7 +113,7 @@ export class PrefetchBuffer {
     const limit = length === 0 ? Math.max(room, capacity) : 2 * length <= capacity ? capacity - length : 0
     if (limit === 0 || (queue.largeBytes > 0 && !this.#fits({ bytes: queue.largeBytes }, length, room))) return
     this.#awaitsMemory = true
-    const bytes = queue.largeBytes && Math.max(queue.largeBytes, ROUND_BYTES)
+    const bytes = queue.largeBytes
     void memory.deliveries.run(bytes, async () => {
       this.#awaitsMemory = false
       if (link.client.closed) return

@@ -242,7 +242,9 @@ export class QueueSender {
   #startRound(): void {
     const { first } = this.ahead
     const freed = this.#freedByRelease
-    const limit = first && this.#needsRound(first) ? this.#roomWith(freed.length) : 0
+    const room = first && this.#needsRound(first) ? this.#roomWith(freed.length) : 0
+    // A round returns the unread messages that it marks, and a large one needs a reservation.
+    const limit = this.#deps.queue.largeBytes > 0 ? this.ahead.firstOnes(room).length : room
     const isFull = this.#remove.length >= Math.min(PROGRESS_MESSAGES, this.#deps.attached.queueMax / 4)
     if (limit > 0 || this.#release.size > 0 || this.#progressWait === 'due' || (isFull && this.#remove.length > 0)) {
       const ended = this.#advance(limit, freed)

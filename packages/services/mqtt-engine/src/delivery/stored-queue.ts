@@ -50,6 +50,11 @@ const PUBREL = toBytes({ cmd: 'pubrel' })
 /** How long to stay at level 1 before trying level 2 again. Both store the same records. */
 const LEVEL_1_MS = 10_000
 
+/** One write marks QoS 2 messages of about this size together, and all of them then go to the socket. */
+const ROUND_BYTES = 256 * 1024
+/** A page also takes the messages that are a little larger than its first. */
+const GROWTH_MAX = 1.25
+
 export interface Page {
   readonly messages: Fetched[]
   /** The sequence number of the next new message. Null if the node does not report it. */
@@ -92,7 +97,8 @@ export class StoredQueue {
     // One large message is often followed by another, which then needs no read to learn its size.
     const mayRepeat =
       (last?.packet?.length ?? 0) > LARGE_MESSAGE_BYTES && (last?.sequence ?? 0) + 1 < (reply.queueEnd ?? 0)
-    this.largeBytes = reply.nextMessageBytes || (mayRepeat ? this.largeBytes : 0)
+    if (reply.nextMessageBytes) this.largeBytes = Math.max(ROUND_BYTES, Math.ceil(GROWTH_MAX * reply.nextMessageBytes))
+    else if (!mayRepeat) this.largeBytes = 0
     return reply
   }
 
