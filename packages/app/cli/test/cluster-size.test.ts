@@ -149,9 +149,9 @@ test('a node that was declared lost is not offered for an undrain', async () => 
 })
 
 /** @param machines the `node.machine` of each node, separated by spaces */
-async function startOn(machines: string): Promise<NodeCluster> {
+async function startOn(machines: string, { mayDiverge = false } = {}): Promise<NodeCluster> {
   const names = machines.split(' ')
-  const c = new NodeCluster(names.length, { mayDiverge: true })
+  const c = new NodeCluster(names.length, { mayDiverge })
   for (const [at, node] of c.nodes.entries()) if (names[at] !== '-') node.settings = { 'node.machine': names[at] }
   await Promise.all(c.nodes.map((node) => node.start()))
   return c
@@ -168,7 +168,8 @@ const onMachines = (count: number): RegExp =>
   new RegExp(`^degraded[^]*has voters on ${count} of 3 machines[^]*add a machine.*run \`base-kv cluster accept-size\``)
 
 test('three nodes that are left on one machine after a recovery are degraded until that is accepted', async () => {
-  const c = await startOn('m1 m1 m1 m2 m3')
+  // A recovery can discard committed entries.
+  const c = await startOn('m1 m1 m1 m2 m3', { mayDiverge: true })
   await status(c, MACHINE_TOLERANT)
   for (const name of ['n4', 'n5']) c.named(name).crash()
   await sleep(15_000)
@@ -268,4 +269,18 @@ test('can-stop does not advise waiting in a cluster of two nodes', async () => {
     canStop: false,
     hint: expect.stringContaining('no node can stop without an outage'),
   })
+})
+
+test('nodes that name their common machine only after their size was accepted stay healthy', async () => {
+  const c = await startNodes(3)
+  await remove(c, 'n3')
+  await ok(c, 'cluster accept-size')
+  for (const node of c.nodes.slice(0, 2)) {
+    await node.stop()
+    node.settings = { 'node.machine': 'm1' }
+    await node.start()
+  }
+  await status(c, /^healthy: 2 of 2.*/)
+  await sleep(15_000)
+  await status(c, /^healthy: 2 of 2.*/)
 })

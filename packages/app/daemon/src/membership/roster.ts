@@ -146,7 +146,8 @@ export class Roster {
     const expectedMachines = this.formerMachines(members, lifecycles)
     for (const [service, { nodes, machines = 0 }] of acceptances(this.#overlay.choices())) {
       expectedNodes.set(service, nodes.length)
-      expectedMachines.set(service, machines)
+      // An accepted node without a machine name was counted as a machine, but may turn out to share one.
+      expectedMachines.set(service, Math.min(machines, expectedMachines.get(service) ?? 0))
     }
     return { expectedNodes, expectedMachines }
   }
