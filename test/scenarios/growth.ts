@@ -15,6 +15,7 @@ const STEP_S_PER_GIB = 450
 const ONE_RANGE_BYTES_MAX = { everywhere: 16 * GIB, spread: 2 * GIB }
 /** Of the best earlier rate with at most as many nodes, or of the rate before the balancers have changed anything. */
 const RATE_KEPT_MIN = 0.97
+const RATE_KEPT_BY_FOURTH_MIN = 0.8
 
 interface Growth {
   readonly name: string
@@ -94,10 +95,11 @@ function rowsOf({ name, bytes, target }: Growth, steps: readonly Step[]): Row[] 
     // The first two nodes that join add no capacity, but two more copies of each write.
     // A fourth gets its share of a large range by splits for size, which add more leaders than it makes up for.
     const isSplitForNode = nodes === 4 && bytes > ONE_RANGE_BYTES_MAX.spread && bytes <= ONE_RANGE_BYTES_MAX.everywhere
-    const earlier = steps.slice(0, at).filter((one) => one.nodes >= 3 && one.nodes <= nodes && !isSplitForNode)
+    const earlier = steps.slice(0, at).filter((one) => one.nodes >= 3 && one.nodes <= nodes)
+    const kept = isSplitForNode ? RATE_KEPT_BY_FOURTH_MIN : RATE_KEPT_MIN
     const move = { failures: [], unit: 'calls/s', slowestMs: 1_000 * moved.seconds }
     const rows: Row[] = [
-      { ...settled, name: step, rateMin: RATE_KEPT_MIN * Math.max(0, ...earlier.map((one) => one.rate)) },
+      { ...settled, name: step, rateMin: kept * Math.max(0, ...earlier.map((one) => one.rate)) },
       { ...move, name: `${step}/move`, rate: slowest.rate },
     ]
     if (!target) return rows

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { silentLog } from '@base-kv/base/internal'
 import { realClock, realTimers } from '@base-kv/config/internal'
+import { Backlogs } from '@base-kv/inbox-store/internal'
 import { KvRuntime } from '@base-kv/kv-store/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { loadNodeConfig } from '../src/internal.ts'
@@ -12,7 +13,7 @@ test.each(Object.entries(hostedServices))(
     const kv = new KvRuntime({}, { clock: realClock, clusterClock: realClock, timers: realTimers, log: silentLog })
     const coprocessor = service.makeCoprocessor(
       loadNodeConfig({ env: { BASE_KV_NODE_NAME: 'n1', BASE_KV_DATA_DIR: 'd' } }),
-      { clock: realClock, dropped: { oldest: 0, newest: 0 }, kv },
+      { clock: realClock, dropped: { oldest: 0, newest: 0 }, backlogs: new Backlogs(), kv },
     )
     const untouched = {} as RangeWriter
     expect(() => coprocessor.mutate(120, new Uint8Array(0), untouched)).toThrow('kind 120')

@@ -7,7 +7,7 @@ const times = <T>(count: number, make: (at: number) => T): T[] => Array.from({ l
 const keys = times(1_000, (at) => `key/${1_000 + at}`)
 
 async function startCold() {
-  const c = await startNodes(3, { mayDiverge: true, isSteady: true, settings: noBalancers })
+  const c = await startNodes(3, { isSteady: true, settings: noBalancers })
   await c.client.batch(keys.map((key) => ({ put: { key, value: 'old' } })))
   await sleep(3_000)
   for (const { disk } of c.nodes) disk.slowReads(2, 0)

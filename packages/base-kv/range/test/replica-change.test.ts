@@ -73,6 +73,9 @@ class Leader implements ReplicaChangeHost {
     return this.gone.has(store)
   }
 
+  sendProgress = () => ({ begun: 0, atMs: 0 })
+  cancellation = () => null
+
   async nextTurn(): Promise<void> {
     this.ms += this.turnMs
     this.onTurn()

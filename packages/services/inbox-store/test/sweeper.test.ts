@@ -205,6 +205,7 @@ test('a sweep step is bounded in clients and in keys, and returns a cursor', asy
   await inboxes.insert({ tenant, create: true, expirySeconds: 60, messages: messages.slice(0, 1), targets: others })
   service.time.nowMs += 2 * MINUTE_MS
   const first = await sweepStep(service, new Uint8Array(0))
+  // The long queue uses up two steps. The sessions after it have expired, so they can wait.
   expect(first.commands).toHaveLength(1)
   expect(v1.ClearInboxRequest.decode(first.commands[0]!.body!).keys).toHaveLength(1_000)
   await executeSweep(service, first)
