@@ -28,8 +28,9 @@ const onLinux = isLinuxFor('the soak', '/proc') ? test : test.skip
 onLinux(
   'a short soak kills two nodes and a broker, and measures every process and workload',
   async () => {
-    const { kills, samples } = await soak()
+    const { kills, samples, compacted } = await soak()
     expect(kills.map(({ name }) => name)).toEqual(['n2', 'n3', expect.stringMatching(/^broker/)])
+    expect(Object.keys(compacted.last!)).toEqual(['n1', 'n2', 'n3'])
     const usages = Object.values(samples.at(-1)!.processes)
     expect(usages.filter(({ memoryBytes, openFiles }) => memoryBytes > 0 && openFiles > 0)).toHaveLength(5)
     expect(usages.filter(({ diskBytes }) => diskBytes)).toHaveLength(3)
@@ -47,8 +48,10 @@ const testWithLimit = 'reason' in parent ? test.skip : test
 testWithLimit(
   'under a memory limit, it also uses large data, builds a backlog and replaces a node',
   async () => {
-    const { replacements, samples } = await soak('--memory-limit', '512', '--megabytes', '20')
+    const { replacements, samples, compacted } = await soak('--memory-limit', '512', '--megabytes', '20')
     expect(replacements.map(({ name }) => name)).toEqual(['n3'])
+    expect(Object.keys(compacted.last!)).toEqual(['n1', 'n2', 'n4'])
+    expect(compacted.last!.n4).toBeGreaterThan(20e6)
     expect(samples.some(({ processes }) => processes.n4?.diskBytes)).toBe(true)
     expect(samples.some(({ workloads }) => workloads['large data']?.p50Ms)).toBe(true)
     expect(Math.max(...samples.map(({ backlog = 0 }) => backlog))).toBeGreaterThan(100)

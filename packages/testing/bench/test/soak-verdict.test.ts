@@ -9,7 +9,7 @@ const STEADY = {
   killedMemory: 300,
   brokerMemory: 100,
   files: 110,
-  disk: 200,
+  log: 200,
   p50: 10,
   p99: 50,
   slowest: 900,
@@ -25,25 +25,32 @@ function runWith(shapes: Shapes, minutes = 120): Observations {
       second: 60 * minute,
       liveBytes: 1e6 * at('live'),
       processes: {
-        n1: { memoryBytes: 1e6 * at('memory'), openFiles: at('files'), diskBytes: 0 },
-        n2: { memoryBytes: 1e6 * at('killedMemory'), openFiles: 0, diskBytes: 1e6 * at('disk') },
-        broker: { memoryBytes: 1e6 * at('brokerMemory'), openFiles: 0, diskBytes: null },
+        n1: { memoryBytes: 1e6 * at('memory'), openFiles: at('files'), diskBytes: 0, logBytes: 0 },
+        n2: { memoryBytes: 1e6 * at('killedMemory'), openFiles: 0, diskBytes: 1e7 * minute, logBytes: 1e6 * at('log') },
+        broker: { memoryBytes: 1e6 * at('brokerMemory'), openFiles: 0, diskBytes: null, logBytes: null },
       },
       workloads: { keys: { steps: 1, errors: 0, p50Ms: at('p50'), p99Ms: at('p99'), slowestMs: at('slowest') } },
     }
   })
-  return { seconds: 60 * minutes, samples, kills: [{ second: 180, name: 'n2' }], replacements: [], failures: [] }
+  return {
+    seconds: 60 * minutes,
+    samples,
+    kills: [{ second: 180, name: 'n2' }],
+    replacements: [],
+    failures: [],
+    compacted: { first: {}, last: {} },
+  }
 }
 
 const sawtooth: Series = (minute) => 9 * (minute % 7)
 
 test.each<[string, Shapes]>([
-  ['steady values', {}],
+  ['steady values, and old values that accumulate on the disk', {}],
   ['a cache that fills for an hour', { memory: (minute) => 4 * Math.min(minute, 60) }],
-  ['cycles of compaction', { memory: sawtooth, disk: sawtooth }],
+  ['cycles of compaction', { memory: sawtooth, log: sawtooth }],
   [
     'compactions that come ever later but free as much',
-    { disk: (minute) => 15 * (minute % (5 * Math.ceil(minute / 30))) },
+    { log: (minute) => 15 * (minute % (5 * Math.ceil(minute / 30))) },
   ],
   ['a single rise', { memory: (minute) => (minute > 90 ? 60 : 0) }],
   ['latency spikes at kills', { p99: (minute) => (minute % 3 === 0 ? 50 * minute : 0) }],
@@ -57,7 +64,7 @@ test.each<[string, Shapes]>([
   ['n1 memory, MB', { memory: (minute) => sawtooth(minute) + minute }],
   ['broker memory, MB', { brokerMemory: (minute) => minute / 2 }],
   ['n1 open files', { files: (minute) => Math.floor(minute / 3) }],
-  ['n2 lowest disk use, MB', { disk: (minute) => sawtooth(minute) + minute }],
+  ['n2 lowest size of the Raft logs, MB', { log: (minute) => sawtooth(minute) + minute }],
   ['keys p50, ms', { p50: (minute) => minute / 3 }],
   ['keys p99, ms', { p99: (minute) => 2 * minute }],
   ['slowest step, ms', { slowest: (minute) => (minute % 3 === 0 ? 50 * minute : 0) }],
@@ -85,14 +92,17 @@ test('a node that left is not judged', () => {
   expect(judge({ ...run, samples, replacements: [{ second: 200, name: 'n1', tookSeconds: 100 }] }).passed).toBe(true)
 })
 
-test('with replacements, the disk use during a move neither feigns growth nor hides it', () => {
-  const replacements = [{ second: 200, name: 'n3', tookSeconds: 100 }]
-  const verdictFor = (atRest: Series, duringMove: Series) =>
-    judge({ ...runWith({ disk: (minute) => (minute % 15 === 5 ? duringMove : atRest)(minute) }), replacements })
-  const [level, rising]: Series[] = [() => 1_000, (minute) => 1_000 + 3 * minute]
-  expect(verdictFor(level, (minute) => 5 * minute).passed).toBe(true)
-  expect(verdictFor(level, rising).passed).toBe(true)
-  expect(verdictFor(rising, () => 0).line).toContain('"n2 disk use, MB" keeps growing')
+test('a soak of any length fails unless each node returns to its first size after a compaction', () => {
+  const verdictFor = (last: Record<string, number>) =>
+    judge({
+      ...runWith({}, 10),
+      replacements: [{ second: 200, name: 'n3', tookSeconds: 100 }],
+      compacted: { first: { n1: 2_200e6, n2: 2_100e6, n3: 2_000e6 }, last },
+    }).line
+  expect(verdictFor({ n1: 2_220e6, n2: 2_000e6, n4: 2_019e6 })).toContain('PASS')
+  expect(verdictFor({ n1: 2_200e6, n2: 2_125e6, n4: 2_025e6 })).toBe(
+    'verdict: FAIL after 600 s (n2 has 2125 MB after a compaction, and had 2100 MB; n4 has 2025 MB after a compaction, and had 2000 MB)',
+  )
 })
 
 test('a short soak does not judge growth, but still fails for a loss', () => {

@@ -1,5 +1,5 @@
 /** What a soak records at regular intervals. */
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KvClient } from '@base-kv/client/internal'
 import type { Child } from '../children.ts'
@@ -15,6 +15,8 @@ export interface Usage {
   readonly openFiles: number
   /** Null for a broker. */
   readonly diskBytes: number | null
+  /** The part of `diskBytes` that the Raft logs take. */
+  readonly logBytes: number | null
 }
 
 export interface Sample {
@@ -33,14 +35,24 @@ const BLOCK_BYTES = 512
 export const usageOf = ({ name, pid }: Child, folder: string): Usage => ({
   memoryBytes: anonymousBytes(pid),
   openFiles: readdirSync(`/proc/${pid}/fd`).length,
-  diskBytes: existsSync(join(folder, name)) ? diskBytes(join(folder, name), new Set()) : null,
+  ...(existsSync(join(folder, name)) ? diskUsageOf(dataDirOf(folder, name)) : { diskBytes: null, logBytes: null }),
 })
 
+export const dataDirOf = (folder: string, node: string): string => join(folder, node, 'data')
+
+export function diskUsageOf(dataDir: string): { readonly diskBytes: number; readonly logBytes: number } {
+  const inodes = new Set<number>()
+  const logs = globSync('stores/*/{log,log-mirror}', { cwd: dataDir }).map((path) => join(dataDir, path))
+  const logBytes = sum(logs.map((path) => diskBytes(path, inodes)))
+  return { logBytes, diskBytes: logBytes + diskBytes(dataDir, inodes, logs) }
+}
+
 /** Counts hard links once. The node deletes files meanwhile, which would make `du` fail. */
-function diskBytes(path: string, inodes: Set<number>): number {
+function diskBytes(path: string, inodes: Set<number>, except: readonly string[] = []): number {
+  if (except.includes(path)) return 0
   try {
     const stat = statSync(path)
-    if (stat.isDirectory()) return sum(readdirSync(path).map((name) => diskBytes(join(path, name), inodes)))
+    if (stat.isDirectory()) return sum(readdirSync(path).map((name) => diskBytes(join(path, name), inodes, except)))
     if (inodes.has(stat.ino)) return 0
     inodes.add(stat.ino)
     return stat.blocks * BLOCK_BYTES

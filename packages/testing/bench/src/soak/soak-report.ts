@@ -1,7 +1,7 @@
 /** The output of a soak. */
 import { columns, mb } from '../report.ts'
 import { type Sample, slowestMs } from './sample.ts'
-import { judge, type Observations, trendsOf } from './verdict.ts'
+import { diskChangesOf, judge, type Observations, trendsOf } from './verdict.ts'
 
 export function sampleLine({ second, processes, workloads, backlog }: Sample): string {
   const usages = Object.entries(processes).map(
@@ -19,5 +19,18 @@ export function soakReport(observations: Observations): string {
     ...quarters.map((value) => (Number.isNaN(value) ? '-' : value.toFixed(1))),
     keepsGrowing ? 'growing' : '',
   ])
-  return ['', ...columns([['Quarter', '1', '2', '3', '4', ''], ...rows]), '', judge(observations).line].join('\n')
+  const disks = diskChangesOf(observations).map(({ name, firstMb, lastMb, isLeak }) => [
+    name,
+    firstMb.toFixed(1),
+    lastMb.toFixed(1),
+    isLeak ? 'leak' : '',
+  ])
+  return [
+    '',
+    ...columns([['Quarter', '1', '2', '3', '4', ''], ...rows]),
+    '',
+    ...columns([['Compacted disk use, MB', 'First', 'Last', ''], ...disks]),
+    '',
+    judge(observations).line,
+  ].join('\n')
 }

@@ -20,6 +20,7 @@ import { mb } from '../report.ts'
 import type { BenchDeps } from '../run-bench.ts'
 import { beginRun, CLONE } from '../suite-run.ts'
 import { diskTarget } from '../suites.ts'
+import { type CompactedDisk, compactedDisk } from './compacted-disk.ts'
 import { kvWorkloads, LETTERS } from './kv-workloads.ts'
 import { backlogWorkload, largeDataWorkload } from './large-workloads.ts'
 import { mqttWorkloads } from './mqtt-workloads.ts'
@@ -81,6 +82,12 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
   for (const key of LETTERS.slice(1)) await client.split({ key, timeoutMs: STALL_MS })
   const { ports, brokers } = await startBrokers(children, CLONE, endpoints.slice(0, nodes.length), nodes)
   const processes = [...nodes, ...brokers]
+  const compact = (): Promise<CompactedDisk> => {
+    deps.say('compacting every node')
+    const names = processes.flatMap((child) => (brokers.includes(child) ? [] : child.name))
+    return compactedDisk({ folder: children.folder, names, endpoint: endpoints[0] as string }, deps.signal)
+  }
+  const first = await compact()
   const ending = new AbortController()
   const { signal } = ending
   try {
@@ -100,7 +107,11 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
     const replacing = replaceNodes(plan, { ...deps, signal })
     // The last node is not killed if it is replaced.
     const victims = [...nodes.slice(1, large ? -1 : undefined), ...brokers.slice(1)]
-    const observations = await observe({ processes, victims, runners, replacing, sample }, seconds, deps)
+    const observed = await observe({ processes, victims, runners, replacing, sample }, seconds, deps)
+    const failures = [...observed.failures]
+    const last =
+      failures.length > 0 ? null : await compact().catch((thrown: Error) => (failures.push(thrown.message), null))
+    const observations = { ...observed, failures, compacted: { first, last } }
     const verdict = judge(observations)
     if (!verdict.passed) deps.say(`the logs are kept in ${keepLogs(processes)}`)
     return { startedAt, machine, version, ...(large && { large }), verdict, ...observations }
@@ -123,7 +134,11 @@ async function fill(system: OurSystem, dataBytes: number, { say }: BenchDeps): P
 }
 
 /** Samples and kills until the time is over or something has failed. */
-async function observe(soak: Soak, seconds: number, { say, signal }: BenchDeps): Promise<Observations> {
+async function observe(
+  soak: Soak,
+  seconds: number,
+  { say, signal }: BenchDeps,
+): Promise<Omit<Observations, 'compacted'>> {
   const { victims, runners } = soak
   // A short run still kills every victim once.
   const rounds = Math.max(victims.length + 1, Math.round(seconds / KILL_EVERY_SECONDS))

@@ -1,14 +1,16 @@
 /**
  * Decides whether a soak's measurements keep growing. The first quarter of the run is ignored, because caches and logs fill
  * then. A series keeps growing if it rises from the second quarter to the third, and again to the fourth.
+ * Old values make the disk use grow for hours, so that is judged after a compaction instead.
  */
 import { percentile } from '../statistics.ts'
+import type { CompactedDisk } from './compacted-disk.ts'
 import { type Sample, slowestMs } from './sample.ts'
 
 /** Some MQTT records are kept for an hour, so a shorter run would mistake them for a leak. */
 export const SOAK_SECONDS = 7_200
 
-/** A rise from one quarter to the next counts if it exceeds `amount`, and also `share` of the earlier value. */
+/** A rise counts if it exceeds `amount`, and also `share` of the earlier value. */
 interface Tolerance {
   readonly amount: number
   readonly share?: number
@@ -20,14 +22,16 @@ const TOLERANCES = {
   liveMb: { amount: 0.05 },
   memoryMb: { amount: 10 },
   openFiles: { amount: 4 },
-  // A quarter has only a few compactions, at irregular times. What they leave is steadier than the median.
-  lowestDiskMb: { amount: 20, share: 0.05, rank: 0 },
-  // While nodes are replaced, the lowest value is from a moment in which a replica has moved away.
-  medianDiskMb: { amount: 20, share: 0.05 },
+  // A quarter has only a few compactions of the log, at irregular times. What they leave is steadier than the median.
+  lowestLogMb: { amount: 20, rank: 0 },
+  compactedMb: { amount: 10, share: 0.01 },
   latencyMs: { amount: 2, share: 0.25 },
   // The slowest step waits for an election after a kill, whose length varies by about this amount.
   slowestMs: { amount: 1_000, share: 0.25, rank: 1 },
 } as const satisfies Record<string, Tolerance>
+
+const rises = (from: number, to: number, { amount, share = 0 }: Tolerance): boolean =>
+  to - from > Math.max(amount, share * from)
 
 export interface Replacement {
   /** When the decommission began. */
@@ -43,6 +47,8 @@ export interface Observations {
   readonly kills: readonly { readonly second: number; readonly name: string }[]
   /** The nodes that left. */
   readonly replacements: readonly Replacement[]
+  /** Before the load and after it. The second is null if the run has failed. */
+  readonly compacted: { readonly first: CompactedDisk; readonly last: CompactedDisk | null }
   /** Broken guarantees, stalls and unexpected exits. */
   readonly failures: readonly string[]
 }
@@ -68,22 +74,27 @@ export function trendsOf({ seconds, samples, kills, replacements }: Observations
       if (value !== null) values[Math.min(3, Math.floor((4 * sample.second) / seconds))]?.push(value / unit)
     }
     const quarters = values.map((some) => percentile(some, tolerance.rank ?? 0.5)) as [number, number, number, number]
-    const rises = (from: number, to: number): boolean =>
-      to - from > Math.max(tolerance.amount, (tolerance.share ?? 0) * from)
-    trends.push({ name, quarters, keepsGrowing: rises(quarters[1], quarters[2]) && rises(quarters[2], quarters[3]) })
+    trends.push({
+      name,
+      quarters,
+      keepsGrowing: rises(quarters[1], quarters[2], tolerance) && rises(quarters[2], quarters[3], tolerance),
+    })
   }
   add('live data, MB', TOLERANCES.liveMb, ({ liveBytes }) => liveBytes, 1e6)
-  for (const [name, { diskBytes }] of Object.entries(samples[0]?.processes ?? {})) {
+  for (const [name, { logBytes }] of Object.entries(samples[0]?.processes ?? {})) {
     if (replacements.some((replacement) => replacement.name === name)) continue
     // A kill resets memory and open files, but not the disk.
     if (!kills.some((kill) => kill.name === name)) {
       add(`${name} memory, MB`, TOLERANCES.memoryMb, ({ processes }) => processes[name]?.memoryBytes, 1e6)
       add(`${name} open files`, TOLERANCES.openFiles, ({ processes }) => processes[name]?.openFiles)
     }
-    if (diskBytes === null) continue
-    const diskOf = ({ processes }: Sample): number | null | undefined => processes[name]?.diskBytes
-    if (replacements.length > 0) add(`${name} disk use, MB`, TOLERANCES.medianDiskMb, diskOf, 1e6)
-    else add(`${name} lowest disk use, MB`, TOLERANCES.lowestDiskMb, diskOf, 1e6)
+    if (logBytes !== null)
+      add(
+        `${name} lowest size of the Raft logs, MB`,
+        TOLERANCES.lowestLogMb,
+        ({ processes }) => processes[name]?.logBytes,
+        1e6,
+      )
   }
   for (const name of Object.keys(samples[0]?.workloads ?? {})) {
     add(`${name} p50, ms`, TOLERANCES.latencyMs, ({ workloads }) => workloads[name]?.p50Ms)
@@ -91,6 +102,21 @@ export function trendsOf({ seconds, samples, kills, replacements }: Observations
   }
   add('slowest step, ms', TOLERANCES.slowestMs, ({ workloads }) => slowestMs(workloads))
   return trends
+}
+
+export interface DiskChange {
+  readonly name: string
+  readonly firstMb: number
+  readonly lastMb: number
+  readonly isLeak: boolean
+}
+
+/** Every node holds all the data, so one that has joined is compared with the first node that has left. */
+export function diskChangesOf({ compacted: { first, last }, replacements }: Observations): DiskChange[] {
+  return Object.entries(last ?? {}).map(([name, bytes]) => {
+    const [firstMb, lastMb] = [(first[name] ?? first[replacements[0]?.name ?? ''] ?? 0) / 1e6, bytes / 1e6]
+    return { name, firstMb, lastMb, isLeak: rises(firstMb, lastMb, TOLERANCES.compactedMb) }
+  })
 }
 
 export interface Verdict {
@@ -103,15 +129,19 @@ export function judge(observations: Observations): Verdict {
   const { seconds, kills, replacements, failures } = observations
   const judgesGrowth = seconds >= SOAK_SECONDS
   const problems = [...failures]
+  for (const { name, firstMb, lastMb, isLeak } of diskChangesOf(observations)) {
+    if (isLeak)
+      problems.push(`${name} has ${lastMb.toFixed(0)} MB after a compaction, and had ${firstMb.toFixed(0)} MB`)
+  }
   for (const { name, quarters, keepsGrowing } of judgesGrowth ? trendsOf(observations) : []) {
     if (keepsGrowing) problems.push(`"${name}" keeps growing`)
     if (quarters.some(Number.isNaN)) problems.push(`"${name}" was not measured in every quarter`)
   }
   if (problems.length > 0) return { passed: false, line: `verdict: FAIL after ${seconds} s (${problems.join('; ')})` }
-  const growth = judgesGrowth ? 'nothing keeps growing' : `growth is not judged in less than ${SOAK_SECONDS} s`
+  const growth = judgesGrowth ? 'nothing keeps growing' : `other growth is not judged in less than ${SOAK_SECONDS} s`
   const replaced = replacements.length > 0 ? `, ${replacements.length} replaced nodes` : ''
   return {
     passed: true,
-    line: `verdict: PASS ${seconds} s${replaced} and ${kills.length} kills without a loss or stall; ${growth}`,
+    line: `verdict: PASS ${seconds} s${replaced} and ${kills.length} kills without a loss, a stall or a leak on the disk; ${growth}`,
   }
 }
