@@ -1,48 +1,9 @@
 /** Complete nodes whose gets wait for the disk. No kind of request may block a node for long, or get another result. */
-import { expect, jest } from '@jest/globals'
+import { expect } from '@jest/globals'
 import { openBrokerState } from '@base-kv/broker-state/internal'
 import { decodeText } from '@base-kv/client/internal'
-import { noBalancers, type NodeCluster, sleep, startNodes, test } from '@base-kv/sim/nodes'
-
-const MISS_MS = 2
-/** Reading `COUNT` keys on the event loop takes five times as long. */
-const BLOCKED_MS_MAX = 100
-const COUNT = 250
-
-const times = <T>(make: (at: number) => T): T[] => Array.from({ length: COUNT }, (_, at) => make(at))
-const keys = times((at) => `key/${1_000 + at}`)
-
-const start = (...stores: string[]) =>
-  startNodes(3, { isSteady: true, settings: { ...noBalancers, stores: ['kv.store', ...stores] } })
-
-/** Runs `work` once the written data has left every cache. */
-async function onColdData<T>({ nodes }: NodeCluster, work: () => Promise<T>, coolingMs = 3_000): Promise<T> {
-  await sleep(coolingMs)
-  let blockedMs = 0
-  for (const { disk, machine } of nodes) {
-    disk.slowReads(MISS_MS, 0)
-    const block = machine.block.bind(machine)
-    jest.spyOn(machine, 'block').mockImplementation((durationMs) => {
-      block(durationMs)
-      blockedMs = Math.max(blockedMs, machine.aheadMs)
-    })
-  }
-  const startMs = performance.now()
-  const result = await work()
-  const tookMs = performance.now() - startMs
-  // The followers apply with the next heartbeat.
-  await sleep(500)
-  expect(blockedMs).toBeGreaterThan(0)
-  expect(blockedMs).toBeLessThan(BLOCKED_MS_MAX)
-  expect(tookMs).toBeLessThan((COUNT * MISS_MS) / 2)
-  return result
-}
-
-async function startFilled(lifetime = {}) {
-  const c = await start()
-  const { revision } = await c.client.txn({ writes: keys.map((key) => ({ put: { key, value: '1', ...lifetime } })) })
-  return { c, client: c.client, revision }
-}
+import { sleep, test } from '@base-kv/sim/nodes'
+import { COUNT, keys, onColdData, start, startFilled, times } from './cold-data.ts'
 
 test('gets', async () => {
   const { c, client } = await startFilled()
@@ -56,13 +17,6 @@ test('gets from a snapshot', async () => {
   await using snapshot = await client.snapshot()
   const values = await onColdData(c, () => Promise.all(keys.map((key) => snapshot.get(key))))
   expect(values.map((value) => decodeText(value))).toEqual(times(() => '1'))
-})
-
-test('increments, which see the earlier ones that were read ahead with them', async () => {
-  const { c, client } = await startFilled()
-  await onColdData(c, () => Promise.all([...keys, ...keys.slice(-40)].map((key) => client.increment(key))))
-  const values = await Promise.all(keys.map(async (key) => decodeText(await client.get(key))))
-  expect(values).toEqual(times((at) => (at < COUNT - 40 ? '2' : '3')))
 })
 
 test('one transaction with many checks, as the first slow request', async () => {

@@ -3,32 +3,9 @@ import { expect } from '@jest/globals'
 import { backlogLimits, deliveryCalls, inboxCalls, InboxCommand } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { sleep, test } from '@base-kv/sim/stores'
-import { type FailingBroker, lasting, startCluster, unavailable } from './failing-brokers.ts'
+import { lasting, unavailable } from './failing-brokers.ts'
 import { publish } from './servers.ts'
-
-const numbers = (count: number, from = 0): string[] => Array.from({ length: count }, (_, at) => String(from + at))
-const reads = ({ calls }: FailingBroker): number =>
-  calls.filter(({ write, kind }) => !write && kind === inboxCalls.fetch.kind).length
-
-async function start(options = {}, ignores: string[] = [], qos = 1) {
-  const cluster = await startCluster()
-  const [one, two] = await cluster.brokers(options)
-  const client = await (await two.connect('c', {}, ignores)).subscribe('a/b', qos)
-  const source = await one.connect('source')
-  await sleep(100)
-  return { cluster, one, two, client, source }
-}
-
-test('a subscriber that keeps up gets QoS 1 messages without a read, and with two writes a second', async () => {
-  const { two, client, source } = await start()
-  two.calls.length = 0
-  for (const payload of numbers(200)) {
-    source.send(publish(payload))
-    await sleep(20)
-  }
-  expect([client.payloads, reads(two)]).toEqual([numbers(200), 0])
-  expect(two.calls.filter(({ write }) => write).length).toBeLessThanOrEqual(10)
-})
+import { numbers, start } from './queued-subscriber.ts'
 
 test('no write for a QoS 2 delivery returns its payload', async () => {
   const { two, client, source } = await start({}, [], 2)
