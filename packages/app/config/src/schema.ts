@@ -325,9 +325,7 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'choice', of: ['leveldb', 'journal'] },
     default: 'leveldb',
     about: 'Where a new store keeps its Raft log. An existing store keeps the engine it was created with.',
-    tradeOff:
-      '`journal` uses append-only files, which need no compaction. Only such a store can be ' +
-      '[rolled back](reference/older-releases.md#rollback) to release 0.1.0.',
+    tradeOff: '`journal` uses append-only files, which need no compaction.',
   },
   {
     key: 'storage.scrubBytesPerSecond',
