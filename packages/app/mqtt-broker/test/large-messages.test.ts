@@ -298,19 +298,22 @@ test('a message that takes many drain timeouts arrives, and a link that stops is
 })
 
 test.each([
-  ['at QoS 2', 2, {}],
-  ['with an expiry', 1, { properties: { messageExpiryInterval: 86_400 } }],
-])('returning devices stay connected although a short message %s precedes their large one', async (_, qos, more) => {
+  ['returning', 'at QoS 2', 2, {}],
+  ['connected', 'at QoS 2', 2, {}],
+  ['returning', 'with an expiry', 1, { properties: { messageExpiryInterval: 86_400 } }],
+])('%s devices stay connected although a short message %s precedes their large one', async (state, _, qos, more) => {
   const { one, join } = await start()
-  await leave(await join(qos))
+  const links = new SlowLinks(32 * KIB)
+  let devices = await join(qos)
+  if (state === 'returning') await leave(devices)
+  else for (const device of devices) links.add(device)
   const source = await one.connect('images', { clean: true, protocolVersion: 5 })
   const messagesOf = (id: string) => ['notice', Buffer.alloc(200 * KIB, id)]
   source.send(
     ...ids.flatMap((id) => messagesOf(id).map((payload) => publish(payload, qos, { topic: `${id}/x`, ...more }))),
   )
   await source.expect(qos === 1 ? 'puback' : 'pubcomp', 2 * ids.length)
-  const links = new SlowLinks(32 * KIB)
-  const devices = ids.map((id) => links.connect(one, id))
+  if (state === 'returning') devices = ids.map((id) => links.connect(one, id))
   const isDone = (device: TestClient) => device.socket.destroyed || device.all('publish').length === 2
   await until('all have both', () => devices.every(isDone), 200_000)
   expect(one.errors).toEqual([])

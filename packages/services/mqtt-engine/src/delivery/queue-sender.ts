@@ -243,8 +243,8 @@ export class QueueSender {
     const { first } = this.ahead
     const freed = this.#freedByRelease
     const room = first && this.#needsRound(first) ? this.#roomWith(freed.length) : 0
-    // A round returns the unread messages that it marks, and a large one needs a reservation.
-    const limit = this.#deps.queue.largeBytes > 0 ? this.ahead.firstOnes(room).length : room
+    // A round would return the unread messages that it marks, but a large one needs a reservation.
+    const limit = this.ahead.firstOnes(room).length
     const isFull = this.#remove.length >= Math.min(PROGRESS_MESSAGES, this.#deps.attached.queueMax / 4)
     if (limit > 0 || this.#release.size > 0 || this.#progressWait === 'due' || (isFull && this.#remove.length > 0)) {
       const ended = this.#advance(limit, freed)
