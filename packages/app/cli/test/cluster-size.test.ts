@@ -271,16 +271,20 @@ test('can-stop does not advise waiting in a cluster of two nodes', async () => {
   })
 })
 
-test('nodes that name their common machine only after their size was accepted stay healthy', async () => {
-  const c = await startNodes(3)
-  await remove(c, 'n3')
-  await ok(c, 'cluster accept-size')
-  for (const node of c.nodes.slice(0, 2)) {
-    await node.stop()
-    node.settings = { 'node.machine': 'm1' }
-    await node.start()
-  }
-  await status(c, /^healthy: 2 of 2.*/)
-  await sleep(15_000)
-  await status(c, /^healthy: 2 of 2.*/)
-})
+test.each(['- - -', '- - m3 m4'])(
+  'nodes that name their common machine only after their size was accepted stay healthy: %s',
+  async (machines) => {
+    const c = await startOn(machines)
+    await status(c, /^healthy: (\d) of \1/)
+    for (const { name } of c.nodes.slice(2).reverse()) await remove(c, name)
+    await ok(c, 'cluster accept-size')
+    for (const node of c.nodes.slice(0, 2)) {
+      await node.stop()
+      node.settings = { 'node.machine': 'm1' }
+      await node.start()
+    }
+    await status(c, /^healthy: 2 of 2.*/)
+    await sleep(15_000)
+    await status(c, /^healthy: 2 of 2.*/)
+  },
+)

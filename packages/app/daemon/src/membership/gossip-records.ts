@@ -42,6 +42,8 @@ export interface Acceptance {
   readonly nodes: string[]
   /** The number of their machines. Release 0.7.0 does not record it. */
   readonly machines?: number
+  /** How many of those had a name. The others may turn out to be one machine. */
+  readonly namedMachines?: number
 }
 
 /** The stores that a retired service had. They are no longer members. */
@@ -154,8 +156,8 @@ export function acceptances(registers: ReadonlyMap<string, Uint8Array>): Map<str
   const own = [...registers].filter(([key, value]) => key.startsWith(ACCEPTANCE_PREFIX) && value.length > 0)
   return new Map(
     own.map(([key, value]) => {
-      const { nodes, machines } = parseObject(value)
-      const acceptance = { nodes: listOf(nodes).filter(isText), ...countsOf({ machines }) }
+      const { nodes, machines, namedMachines } = parseObject(value)
+      const acceptance = { nodes: listOf(nodes).filter(isText), ...countsOf({ machines, namedMachines }) }
       return [key.slice(ACCEPTANCE_PREFIX.length), acceptance]
     }),
   )

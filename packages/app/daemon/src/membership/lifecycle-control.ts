@@ -164,7 +164,11 @@ export class LifecycleControl implements Lifecycle {
     const writes = accepted
       .filter(({ changed }) => changed)
       .map(({ service, nodes }) =>
-        acceptanceRegister(service, { nodes, machines: countMachines(nodes, observation.machines) }),
+        acceptanceRegister(service, {
+          nodes,
+          machines: countMachines(nodes, observation.machines),
+          namedMachines: new Set(nodes.flatMap((node) => observation.machines?.get(node) ?? [])).size,
+        }),
       )
     if (writes.length > 0) await this.#store(new Map(writes))
     return accepted

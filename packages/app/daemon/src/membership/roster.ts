@@ -144,10 +144,9 @@ export class Roster {
   ): Record<'expectedNodes' | 'expectedMachines', Map<string, number>> {
     const expectedNodes = this.formerNodes(members, lifecycles)
     const expectedMachines = this.formerMachines(members, lifecycles)
-    for (const [service, { nodes, machines = 0 }] of acceptances(this.#overlay.choices())) {
+    for (const [service, { nodes, namedMachines = 0 }] of acceptances(this.#overlay.choices())) {
       expectedNodes.set(service, nodes.length)
-      // An accepted node without a machine name was counted as a machine, but may turn out to share one.
-      expectedMachines.set(service, Math.min(machines, expectedMachines.get(service) ?? 0))
+      expectedMachines.set(service, namedMachines)
     }
     return { expectedNodes, expectedMachines }
   }
