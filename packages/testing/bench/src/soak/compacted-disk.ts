@@ -5,10 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { openClient } from '@base-kv/client/internal'
 import { dataDirOf, diskUsageOf } from './sample.ts'
 
-/** Consumed tables and cleared replicas leave the disk in the background. */
-const SETTLED_MS = 15_000
-const SETTLE_MS_MAX = 300_000
-const POLL_MS = 1_000
+/** Consumed tables and cleared replicas leave the disk in the background. A table that a read still uses waits for the next compaction. */
+const PAUSE_MS = 15_000
+const ROUNDS_MAX = 10
 const NEGLIGIBLE_BYTES = 1e6
 
 /** By node name: the bytes in its directory, except for the Raft logs, whose size follows the recent writes. */
@@ -21,11 +20,27 @@ export interface CompactionPlan {
   readonly endpoint: string
 }
 
-/** @throws Error if a node fails to compact */
-export async function compactedDisk(
-  { folder, names, endpoint }: CompactionPlan,
-  signal: AbortSignal,
-): Promise<CompactedDisk> {
+/**
+ * Compacts until no node shrinks any further.
+ * @throws Error if a node fails to compact
+ */
+export async function compactedDisk(plan: CompactionPlan, signal: AbortSignal): Promise<CompactedDisk> {
+  const lowest: Record<string, number> = {}
+  for (let round = 0, hasShrunk = true; hasShrunk && round < ROUNDS_MAX; round++) {
+    await compact(plan)
+    await sleep(PAUSE_MS, undefined, { signal })
+    hasShrunk = false
+    for (const name of plan.names) {
+      const { diskBytes, logBytes } = diskUsageOf(dataDirOf(plan.folder, name))
+      const [bytes, before = Infinity] = [diskBytes - logBytes, lowest[name]]
+      hasShrunk ||= bytes < before - NEGLIGIBLE_BYTES
+      lowest[name] = Math.min(before, bytes)
+    }
+  }
+  return lowest
+}
+
+async function compact({ folder, names, endpoint }: CompactionPlan): Promise<void> {
   for (const storeName of readdirSync(join(dataDirOf(folder, names[0] as string), 'stores'))) {
     using client = openClient({ endpoints: [endpoint], storeName })
     const results = await client.compact()
@@ -34,16 +49,4 @@ export async function compactedDisk(
       if (error !== null) throw new Error(`${name} did not compact ${storeName}: ${error}`)
     }
   }
-  const lowest: Record<string, number> = {}
-  const startMs = performance.now()
-  for (let fellMs = startMs; performance.now() < Math.min(fellMs + SETTLED_MS, startMs + SETTLE_MS_MAX);) {
-    for (const name of names) {
-      const { diskBytes, logBytes } = diskUsageOf(dataDirOf(folder, name))
-      const [bytes, before = Infinity] = [diskBytes - logBytes, lowest[name]]
-      if (bytes < before - NEGLIGIBLE_BYTES) fellMs = performance.now()
-      lowest[name] = Math.min(before, bytes)
-    }
-    await sleep(POLL_MS, undefined, { signal })
-  }
-  return lowest
 }

@@ -87,7 +87,10 @@ export async function runSoak(options: BenchOptions, deps: BenchDeps): Promise<S
     const names = processes.flatMap((child) => (brokers.includes(child) ? [] : child.name))
     return compactedDisk({ folder: children.folder, names, endpoint: endpoints[0] as string }, deps.signal)
   }
-  const first = await compact()
+  const first = await compact().catch((thrown: unknown) => {
+    deps.say(`the logs are kept in ${keepLogs(processes)}`)
+    throw thrown
+  })
   const ending = new AbortController()
   const { signal } = ending
   try {
