@@ -27,14 +27,11 @@ type Opaque =
   | Date
   | RegExp
   | ReadonlySet<unknown>
-  | ReadonlyMap<unknown, unknown>
 type Call = (...args: never) => unknown
 type Construct = abstract new (...args: never) => unknown
 type RequiredKeys<T, Key = keyof T> = Key extends keyof T & string ? ({} extends Pick<T, Key> ? never : Key) : never
 /** False for a class with private fields and for a decoded protobuf message: a program gets those from the product. */
 type IsLiteral<T> = '$unknowns' extends keyof T ? false : { [Key in keyof T]: T[Key] } extends T ? true : false
-/** The fields of such an object come from the product too, but a subclass can override its methods. */
-type IsSupplied<Owner, Value> = IsLiteral<Owner> extends true ? true : [Value] extends [Call] ? true : false
 /** Unlike `keyof`, includes the keys that only some members of a union have. */
 type AnyKey<T> = T extends unknown ? keyof T & string : never
 type Member<T, Key> = T extends unknown ? (Key extends keyof T ? T[Key] : never) : never
@@ -50,19 +47,21 @@ type Compare<Old, New, Path extends string, IsInput extends boolean, Depth> = [O
   ? never
   : [Old, New] extends [readonly (infer OldItem)[], readonly (infer NewItem)[]]
     ? Walk<OldItem, NewItem, `${Path}[]`, IsInput, Depth>
-    : [Old, New] extends [(...args: infer OldArgs) => infer OldResult, (...args: infer NewArgs) => infer NewResult]
-      ? | Arguments<OldArgs, NewArgs, Path, IsInput extends true ? false : true, Depth>
-        | Walk<OldResult, NewResult, `${Path}()`, IsInput, Depth>
-      : [Old, New] extends [
-            abstract new (...args: infer OldArgs) => unknown,
-            abstract new (...args: infer NewArgs) => unknown,
-          ]
-        ? Arguments<OldArgs, NewArgs, `new ${Path}`, true, Depth>
-        : [Old, New] extends [Call | Construct, Call | Construct]
-          ? never
-          : [Old] extends [Call | Construct]
-            ? `${Path} cannot be called`
-            : Members<Old, New, Path, IsInput, Depth>
+    : [Old, New] extends [ReadonlyMap<unknown, infer OldValue>, ReadonlyMap<unknown, infer NewValue>]
+      ? Walk<OldValue, NewValue, `${Path}.get()`, IsInput, Depth extends unknown[] ? [0, ...Depth] : never>
+      : [Old, New] extends [(...args: infer OldArgs) => infer OldResult, (...args: infer NewArgs) => infer NewResult]
+        ? | Arguments<OldArgs, NewArgs, Path, IsInput extends true ? false : true, Depth>
+          | Walk<OldResult, NewResult, `${Path}()`, IsInput, Depth>
+        : [Old, New] extends [
+              abstract new (...args: infer OldArgs) => unknown,
+              abstract new (...args: infer NewArgs) => unknown,
+            ]
+          ? Arguments<OldArgs, NewArgs, `new ${Path}`, true, Depth>
+          : [Old, New] extends [Call | Construct, Call | Construct]
+            ? never
+            : [Old] extends [Call | Construct]
+              ? `${Path} cannot be called`
+              : Members<Old, New, Path, IsInput, Depth>
 
 type Members<Old, New, Path extends string, IsInput extends boolean, Depth> =
   | `${Path}.${Exclude<AnyKey<Old>, AnyKey<New>>} is missing`
@@ -70,13 +69,7 @@ type Members<Old, New, Path extends string, IsInput extends boolean, Depth> =
       ? `${Path}.${Exclude<RequiredKeys<New>, RequiredKeys<Old>>} is now required`
       : never)
   | {
-      [Key in AnyKey<Old> & AnyKey<New>]: Walk<
-        Member<Old, Key>,
-        Member<New, Key>,
-        `${Path}.${Key}`,
-        IsInput extends true ? IsSupplied<Old, Member<Old, Key>> : false,
-        Depth
-      >
+      [Key in AnyKey<Old> & AnyKey<New>]: Walk<Member<Old, Key>, Member<New, Key>, `${Path}.${Key}`, IsInput, Depth>
     }[AnyKey<Old> & AnyKey<New>]
 
 type Arguments<Old, New, Path extends string, IsInput extends boolean, Depth> =

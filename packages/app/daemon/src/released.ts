@@ -3,7 +3,7 @@ import { limits, type Timers, withMembers, type WithOptional } from '@base-kv/ba
 import { followFiles, type LoadOptions, type SettingSpec, type SettingType } from '@base-kv/config/internal'
 import type { startAdminServer } from '@base-kv/http'
 import { completeStorage, poolReads, type ReleasedStorage } from '@base-kv/storage/internal'
-import { type CopyRates, noCopyRates } from '@base-kv/store/internal'
+import type { CopyRates } from '@base-kv/store/internal'
 import * as working from './internal.ts'
 import type { NodeIoDeps as WorkingIoDeps } from './node-io.ts'
 
@@ -15,8 +15,10 @@ export interface NodeConfig extends Omit<working.NodeConfig, 'storage'> {
 }
 
 function completeConfig(config: NodeConfig): working.NodeConfig {
-  const { diskFreePercentMin } = limits
-  return { ...config, storage: { ...noCopyRates, diskFreePercentMin, ...config.storage } }
+  const { diskFreePercentMin = limits.diskFreePercentMin } = config.storage
+  const { copyBytesPerSecond = 0, repairBytesPerSecond = 0, scanBytesPerSecond = 0 } = config.storage
+  const added = { diskFreePercentMin, copyBytesPerSecond, repairBytesPerSecond, scanBytesPerSecond }
+  return { ...config, storage: { ...config.storage, ...added } }
 }
 
 const acceptingReleasedConfig =

@@ -28,5 +28,6 @@ test('a node runs on I/O dependencies without `poolReads`', async () => {
 test('a configuration without the later storage settings gets their defaults', () => {
   const config = loadNodeConfig({ env: {}, overrides: { 'node.name': 'n1', dataDir: tmpdir() } })
   const { diskFreePercentMin, scanBytesPerSecond: _added, ...storage } = config.storage
-  expect(effectiveSettings({ ...config, storage })['storage.diskFreePercentMin']).toBe(diskFreePercentMin)
+  for (const given of [storage, { ...storage, diskFreePercentMin: undefined }])
+    expect(effectiveSettings({ ...config, storage: given })['storage.diskFreePercentMin']).toBe(diskFreePercentMin)
 })

@@ -1,14 +1,18 @@
 /** A persistent subscriber on one broker, and a publisher on another. */
 import { inboxCalls } from '@base-kv/broker-state/internal'
 import { sleep } from '@base-kv/sim/stores'
-import { type FailingBroker, startCluster } from './failing-brokers.ts'
+import { type FailingBroker, startCluster, type TestClient } from './failing-brokers.ts'
 
 export const numbers = (count: number, from = 0): string[] =>
   Array.from({ length: count }, (_, at) => String(from + at))
 export const reads = ({ calls }: FailingBroker): number =>
   calls.filter(({ write, kind }) => !write && kind === inboxCalls.fetch.kind).length
 
-export async function start(options = {}, ignores: string[] = [], qos = 1) {
+interface Site extends Record<'one' | 'two', FailingBroker>, Record<'client' | 'source', TestClient> {
+  readonly cluster: Awaited<ReturnType<typeof startCluster>>
+}
+
+export async function start(options = {}, ignores: string[] = [], qos = 1): Promise<Site> {
   const cluster = await startCluster()
   const [one, two] = await cluster.brokers(options)
   const client = await (await two.connect('c', {}, ignores)).subscribe('a/b', qos)

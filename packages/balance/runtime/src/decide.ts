@@ -104,8 +104,8 @@ export interface Evaluation {
   readonly decisions: readonly Decision[]
   /** By class name. */
   readonly timestamps: ReadonlyMap<string, Timestamps>
-  /** For the next evaluation. */
-  readonly copies: CopyState
+  /** @internal For the next evaluation. Absent in one that a released program has built. */
+  readonly copies?: CopyState
   /** When to evaluate again if nothing changes; null: never. */
   readonly waitMs: number | null
 }

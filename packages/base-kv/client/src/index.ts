@@ -19,6 +19,6 @@ export {
   healthSeverities, type HintView, isAvailable, isFullyServed, isOutage, type KeysRecreation, lostMembers,
   missingReplicas, type NodeHealth, type NodeLifecycle, nodeOrStore, type NodeView, observeCluster, planRemoval,
   type RangeRecovery, type RangeView, type Recovery, recoveryRefusal, type RecoveryReport, type RecoveryRequest,
-  type ReplicaMove, type ReplicaView, type ServiceHealth, shortStore, showRef, showSpan, soundReplicas,
-  spareVoters, type StoreRef, surveyServices,
+  type ReplicaMove, type ReplicaView, type ServiceHealth, shortStore, showRef, showSpan, soundReplicas, spareVoters,
+  type StoreRef, surveyServices,
 } from '@base-kv/health/internal'

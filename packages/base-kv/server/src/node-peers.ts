@@ -220,7 +220,7 @@ export class NodePeers implements StoreTransport, OperationForwarder {
           if (peer.hello?.hostId === hostId) peer.status.reportedSlowUntilMs = performance.now() + SLOW_NOTICE_MS
       },
       snapshot: (request) => this.#snapshot(request),
-    }
+    } satisfies Required<PeerHandlers>
   }
 
   /** Failing the stream makes the sender repeat the handshake, which tells it why. */

@@ -1,18 +1,29 @@
-import { withArguments, withMembers, type WithOptional } from '@base-kv/base/internal'
+import { type Clock, type Timers, withArguments, withMembers, type WithOptional } from '@base-kv/base/internal'
+import type { Store } from '@base-kv/store/internal'
 import { AdmissionControl } from './admission-control.ts'
+import type { Directory } from './directory.ts'
 import { executeCommand } from './execute-command.ts'
 import * as working from './gateway.ts'
 
 export interface OperationForwarder extends WithOptional<working.OperationForwarder, 'hasOutlived'> {}
-interface GatewayDeps extends Omit<working.GatewayDeps, 'forwarder'> {
-  readonly forwarder: OperationForwarder
-}
 
 export type Gateway = working.Gateway
-export const Gateway = withArguments(working.Gateway, (options: working.GatewayOptions, deps: GatewayDeps) => {
-  const forwarder = withMembers<working.OperationForwarder>(deps.forwarder, { hasOutlived: () => false })
-  return [options, withMembers<working.GatewayDeps>(deps, {}, { forwarder })]
-})
+export const Gateway = withArguments(
+  working.Gateway,
+  (
+    options: working.GatewayOptions,
+    deps: {
+      readonly stores: ReadonlyMap<string, Store>
+      readonly forwarder: OperationForwarder
+      readonly directory: Directory
+      readonly clock: Clock
+      readonly timers: Timers
+    },
+  ) => {
+    const forwarder = withMembers<working.OperationForwarder>(deps.forwarder, { hasOutlived: () => false })
+    return [options, withMembers<working.GatewayDeps>(deps, {}, { forwarder })]
+  },
+)
 
 /** @deprecated Use `AdmissionControl`. */
 export const Intake = AdmissionControl

@@ -12,7 +12,7 @@ import { storeLabel } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { Range } from '@base-kv/range/internal'
 import type { CallContext, UnaryReply } from '@base-kv/rpc/internal'
-import type { Storage } from '@base-kv/storage/internal'
+import type { ReleasedStorage } from '@base-kv/storage/internal'
 import type { Recreation, Store } from '@base-kv/store/internal'
 import { rangeToWire } from './descriptor-wire.ts'
 import type { Directory } from './directory.ts'
@@ -20,7 +20,7 @@ import type { NodePeers } from './node-peers.ts'
 
 export interface StoreServiceDeps {
   readonly stores: ReadonlyMap<string, Store>
-  readonly storages: ReadonlyMap<string, Storage>
+  readonly storages: ReadonlyMap<string, ReleasedStorage>
   readonly peers: NodePeers
   readonly directory: Directory
   /**

@@ -126,20 +126,26 @@ test.each([
   ["a program's own storage", ownStorage],
 ])('a Gateway writes and reads through a Store on %s', async (_, wrap) => {
   const { time, deps } = await setUp()
-  const store = new Store(
-    { name: 'echo', node: 'n1', host: hostId('h1'), address: '', attributes: {}, tickMs: 50, range: rangeOptions },
-    {
-      ...deps,
-      storage: wrap(deps.storage),
-      transport: { send() {}, reachable: () => [], async *pullSnapshot() {} },
-      soon: (run) => void setImmediate(run),
-      makeCoprocessor: () => echo,
-      cpuUsage: () => 0,
-      loopBusyMs: () => 0,
-      loopCpuMs: () => 0,
-      changed() {},
-    },
-  )
+  const options = {
+    name: 'echo',
+    node: 'n1',
+    host: hostId('h1'),
+    address: '',
+    attributes: {},
+    tickMs: 50,
+    range: rangeOptions,
+  }
+  const store = new Store(options, {
+    ...deps,
+    storage: wrap(deps.storage),
+    transport: { send() {}, reachable: () => [], async *pullSnapshot() {} },
+    soon: (run) => void setImmediate(run),
+    makeCoprocessor: () => echo,
+    cpuUsage: () => 0,
+    loopBusyMs: () => 0,
+    loopCpuMs: () => 0,
+    changed() {},
+  })
   const gateway = new Gateway(defaultGatewayOptions, {
     ...deps,
     stores: new Map([['echo', store]]),
@@ -152,6 +158,7 @@ test.each([
     return store.range(ID)?.confirmed
   }, 5_000)
   expect(store.range(ID)).toBeInstanceOf(Range)
+  expect(store.options).toBe(options)
 
   for (const write of [true, false]) {
     const request = { store: 'echo', key: BODY, write, kind: 1, consistency: 0, body: BODY }

@@ -2,7 +2,7 @@
 // prettier-ignore
 export {
   decodeRecreation, encodeRecreation, type HeldEpoch, type RangeChoice, type RangePlace, type Recreation, type Renewed,
-  sameMembers, snapshotFromChunks, spansFromWire, type StoreBackup, type StoreTransport, type Vacancy, wireRange,
-  wireStore,
+  sameMembers, snapshotFromChunks, spansFromWire, type StoreBackup, type StoreOptions, type StoreTransport,
+  type Vacancy, wireRange, wireStore,
 } from './internal.ts'
-export { LevelMessage, Store, type StoreDeps, type StoreOptions } from './released.ts'
+export { LevelMessage, Store, type StoreDeps } from './released.ts'

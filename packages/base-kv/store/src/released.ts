@@ -4,21 +4,20 @@ import { type CopyRates, noCopyRates } from './snapshot/snapshot-pace.ts'
 import { Store as WorkingStore } from './store.ts'
 import type * as working from './store-deps.ts'
 
-export interface StoreOptions extends Omit<working.StoreOptions, 'copyRates'> {
-  readonly copyRates?: Partial<CopyRates>
-}
-
-export interface StoreDeps extends Omit<WithOptional<working.StoreDeps, 'gossipedStores'>, 'poolReads' | 'storage'> {
+export interface StoreDeps extends Omit<
+  WithOptional<working.StoreDeps, 'gossipedStores'>,
+  'poolReads' | 'copyRates' | 'storage'
+> {
   readonly storage: ReleasedStorage
 }
 
 export type Store = WorkingStore
-export const Store = withArguments(WorkingStore, (options: StoreOptions, deps: StoreDeps) => [
-  { ...options, copyRates: { ...noCopyRates, ...options.copyRates } },
+export const Store = withArguments(WorkingStore, (options: working.StoreOptions, deps: StoreDeps) => [
+  options,
   withMembers<working.StoreDeps>(
     deps,
     { poolReads, gossipedStores: () => [] },
-    { storage: completeStorage(deps.storage) },
+    { storage: completeStorage(deps.storage), copyRates: withMembers<CopyRates>(options.copyRates ?? {}, noCopyRates) },
   ),
 ])
 

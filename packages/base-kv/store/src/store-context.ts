@@ -47,7 +47,7 @@ export class StoreContext implements SchedulerHost {
     this.logger = deps.log
     this.peers = deps.transport.statuses ?? new PeerStatuses()
     this.electionTimeoutMs = options.range.raft.electionTimeoutMs
-    this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps, options.copyRates)
+    this.snapshotPace = new SnapshotPace(options.snapshotPace ?? defaultSnapshotPace, deps, deps.copyRates)
     const spareDelayMs = Math.min(SPARE_DELAY_MAX_MS, options.range.raft.heartbeatIntervalMs / 5)
     this.outbox = new Outbox({ store: this.id, spareDelayMs }, deps)
     this.scheduler = new Scheduler(this, deps)

@@ -19,7 +19,8 @@ export interface StoreOptions {
   readonly range: RangeOptions
   /** Throttling of snapshots in both directions. Default: `defaultSnapshotPace`. */
   readonly snapshotPace?: SnapshotPaceOptions
-  readonly copyRates: CopyRates
+  /** @deprecated Only the released constructor reads it, and passes it on as `StoreDeps.copyRates`. */
+  readonly copyRates?: Partial<CopyRates>
   /** The highest feature level that the store may enable. Default: `LATEST_LEVEL`. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
 }
@@ -57,6 +58,7 @@ export interface StoreDeps {
   readonly storage: Storage
   /** The queue of reads, which the stores of a process share. */
   readonly poolReads: ReadQueueStatus
+  readonly copyRates: CopyRates
   readonly clock: Clock
   readonly timers: Timers
   readonly random: Random

@@ -8,9 +8,11 @@ export type WithOptional<T, Added extends keyof T> = Omit<T, Added> & Partial<Pi
  * Unlike a spread, it keeps the getters and inherited methods of a class instance, and their `this`.
  */
 export function withMembers<T extends object>(given: object, defaults: Partial<T>, overrides: Partial<T> = {}): T {
+  const ownOrDefault = (name: string | symbol): unknown =>
+    name in defaults ? (Reflect.get(given, name) ?? Reflect.get(defaults, name)) : Reflect.get(given, name)
   return new Proxy({} as T, {
     get(_, name): unknown {
-      const member: unknown = Reflect.get(overrides, name) ?? Reflect.get(given, name) ?? Reflect.get(defaults, name)
+      const member: unknown = Reflect.get(overrides, name) ?? ownOrDefault(name)
       return typeof member === 'function' ? member.bind(given) : member
     },
     set: (_, name, value) => Reflect.set(given, name, value),

@@ -105,10 +105,10 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
     } else stream.write(emptyFrame)
   }, timing.heartbeatMs)
 
-  const onClosed = handlers.onStream(from)
+  const onClosed = handlers.onStream?.(from)
   call.onCancel(() => {
     stop()
-    onClosed()
+    onClosed?.()
   })
   stream.onMessage = (frame) => {
     watch.received()
@@ -121,7 +121,7 @@ function takeRaftStream({ handlers, timing, log, callers }: StreamDeps, call: Ca
   }
   stream.onEnd = () => {
     stream.onShutdown()
-    onClosed()
+    onClosed?.()
   }
   // This frame brings the caller's link up.
   stream.write(handlers.onPacked ? readsPackedFrame : emptyFrame)

@@ -82,9 +82,10 @@ export interface PeerHandlers {
   onPacked?(from: v1.HelloRequest, frame: Buffer): void
   /**
    * Called when a Raft stream opens. The function that it returns is called after the stream's last message, if the caller closes
-   * the stream or its connection breaks.
+   * the stream or its connection breaks. Absent in the handlers of a released program.
+   * @internal
    */
-  onStream(from: v1.HelloRequest): () => void
+  onStream?(from: v1.HelloRequest): () => void
   /** Called every second while the caller's probes of this node are late or lost. */
   onSlowLink?(from: v1.HelloRequest): void
   snapshot(request: v1.PullSnapshotRequest): AsyncIterable<v1.SnapshotChunk.$Properties>

@@ -2,16 +2,12 @@ import { withMembers, type WithOptional } from '@base-kv/base/internal'
 import * as working from './internal.ts'
 
 export interface PeerLinkOptions extends WithOptional<working.PeerLinkOptions, 'onGone' | 'onRoundTrip'> {}
-export interface PeerHandlers extends WithOptional<working.PeerHandlers, 'onStream'> {}
 
 const withListeners = (options: PeerLinkOptions): working.PeerLinkOptions =>
   withMembers<working.PeerLinkOptions>(options, { onGone() {}, onRoundTrip() {} })
 
 export const openPeerLink = (options: PeerLinkOptions, open?: working.ChannelOpener): working.PeerLink =>
   working.openPeerLink(withListeners(options), open)
-
-export const peerService = (handlers: PeerHandlers, options: working.PeerServiceOptions): working.ServiceTable =>
-  working.peerService(withMembers<working.PeerHandlers>(handlers, { onStream: () => () => {} }), options)
 
 export interface MemoryExchange extends Omit<working.MemoryExchange, 'openPeerLink'> {
   openPeerLink(from: string, options: PeerLinkOptions): working.PeerLink

@@ -56,7 +56,6 @@ export function peerContract(makeWorld: () => Promise<PeerWorld>): void {
         senders.push(from.hostId)
         received.push(...messages)
       },
-      onStream: () => () => {},
       async *snapshot() {},
       ...change,
     }

@@ -42,6 +42,7 @@ export async function openStores(node: NodeContext, core: Core, overlay: () => O
     const store = new Store(storeOptions(node, name, core.cpu), {
       storage,
       poolReads: io.poolReads,
+      copyRates: config.storage,
       clock: clusterClock,
       timers: realTimers,
       random: realRandom,
@@ -124,7 +125,7 @@ function storageOptions({ config, onPoison }: NodeContext, name: string) {
 }
 
 function storeOptions({ config, host, address, plan, supportedLevel }: NodeContext, name: string, cpu: CpuUsage) {
-  const { raft, storage } = config
+  const { raft } = config
   return {
     name,
     node: config.node.name,
@@ -132,7 +133,6 @@ function storeOptions({ config, host, address, plan, supportedLevel }: NodeConte
     address,
     attributes: config[serviceOf(name).section].attributes,
     tickMs: raft.tickMs,
-    copyRates: storage,
     supportedLevel,
     range: {
       raft: {

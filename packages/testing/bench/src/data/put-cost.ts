@@ -62,7 +62,6 @@ async function openStore(directory: string): Promise<Store> {
       attributes: {},
       tickMs: 50,
       range,
-      copyRates: noCopyRates,
     },
     {
       ...deps,
@@ -71,6 +70,7 @@ async function openStore(directory: string): Promise<Store> {
         deps,
       ),
       poolReads,
+      copyRates: noCopyRates,
       random: seededRandom(1),
       transport: { send() {}, reachable: () => [], pullSnapshot: fail },
       soon: (run) => void setImmediate(run),

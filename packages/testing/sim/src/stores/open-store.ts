@@ -40,7 +40,6 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
       address: `m${machine.number}:1`,
       attributes: {},
       tickMs: plan.tickMs,
-      copyRates: noCopyRates,
       range: {
         raft: { ...defaultRaftOptions, ...plan.raft },
         compaction: { ...defaultCompactionOptions, ...plan.compaction },
@@ -51,6 +50,7 @@ export async function openStore(process: Process, overrides: StoreOverrides = {}
     {
       storage,
       poolReads: process.reads.pool,
+      copyRates: noCopyRates,
       clock,
       timers,
       random: { below: (bound) => random.below(bound) },
