@@ -139,7 +139,7 @@ export const brokersMutants: readonly Mutant[] = [
         replace: 'false',
       },
     ],
-    seed: 1,
+    seed: 2,
   },
   {
     id: 'attached-session-expires',
