@@ -14,7 +14,7 @@ const LEVEL_1_DIFFERENCES = [
   // These concern only a program that writes its own stand-in for a call, a storage, a range's state, a node, a resolver
   // or a broker.
   /\(#[01]\)\.transport is now required$/,
-  /(storage|openStorage\(\))\.(compact|enableLevel|level|log\.stats\.syncLatency) is now required$/,
+  /(storage|storages\.get\(\)|openStorage\(\))\.(compact|enableLevel|level|log\.stats\.syncLatency) is now required$/,
   /^(RangeDeps\.(takeOver|mergeeReady)\(#1\)|sendSnapshot\(#0\))(\.state)?\.(floor|level) is now required$/,
   /startAdminServer\(#1\)\.node\.(health|lifecycle|missingReplicas|client\(\)\.\w+) is now required$/,
   /^(DatagramsOpener|openDatagrams)\(#1\)\.names\.now\(\)\./,
@@ -28,7 +28,11 @@ const LEVEL_1_DIFFERENCES = [
 /** 0.3.0 broke programs of 0.2.0. */
 const [BEFORE_BREAKS, WITH_BREAKS] = [releaseOf('0.2.0').commit, releaseOf('0.3.0').commit]
 /** It passed messages of a type that it did not export to `Store.receive`, which takes only protobuf messages again. */
-const REPAIRS = [/[sS]tore\.receive\(#0\)\[\]\./]
+const REPAIRS = [/([sS]tore|stores\.get\(\))\.receive\(#0\)\[\]\./]
+
+/** A built-in balancer's state is opaque: a program takes it from `initial`, and passes it on. Its shape has changed up to 0.4.0. */
+const BALANCER_STATE = /^(rangeLeader|rangeMerge|rangeSplit|replicaCount)\.(initial|balance\(#0\)|balance\(\)\.state)\./
+const WITH_EARLIER_STATE = ['0.1.0', '0.1.1', '0.2.0', '0.3.0']
 
 for (const { version, commit } of RELEASES.filter(isMixedWith)) {
   const isAvailable = hasRelease(commit)
@@ -61,7 +65,10 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
         release,
         entryPoints.filter((path) => !path.includes('/leaders-at-home/')),
       )
-      const known = version === '0.1.0' ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []
+      const known = [
+        ...(version === '0.1.0' ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []),
+        ...(WITH_EARLIER_STATE.includes(version) ? [BALANCER_STATE] : []),
+      ]
       expect(breaks.filter((line) => !known.some((pattern) => pattern.test(line)))).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })
