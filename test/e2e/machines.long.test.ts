@@ -160,6 +160,8 @@ test('a machine is decommissioned as a whole', async () => {
   expect((await run('node decommission n5')).stderr).toContain('node decommission --machine n5')
   expect(await ok('node decommission --machine n5')).toContain('n5, n5-2 are decommissioned')
   await cluster.stop('n5')
+  await cluster.health('n1', /^degraded: 4 of 4 .*no machine may/)
+  await ok('cluster accept-size')
   await cluster.health('n1', /^healthy: 4 of 4 /)
   await expectKeys()
 })

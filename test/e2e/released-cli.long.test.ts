@@ -104,8 +104,13 @@ if (isMixedWith(releaseOf('0.2.0')))
         const run = async (options: { checkout?: string }) => {
           const all = { env: { BASE_KV_ENDPOINTS: cluster.endpoints.join() }, ...options }
           const { code, stdout, stderr } = await runCli(line.split(' '), all)
-          // A hint names the current form of a command.
-          return { line, code, stdout, error: stderr.split(';')[0] }
+          // A hint names the current form of a command, and an earlier release warns of the harness's later settings.
+          return {
+            line,
+            code,
+            stdout,
+            error: stderr.replaceAll(/^warning: .*: unknown setting, ignored.*\n/gm, '').split(';')[0],
+          }
         }
         const before = await run({ checkout })
         expect(await run({})).toEqual({ ...before, code: exitCode })
