@@ -50,9 +50,13 @@ withCurl(
   'the commands in the guides work as written',
   async () => {
     const [certificates, ...security] = commandsOf('security.md')
+    const deploy = commandsOf('deploy.md')
+    // The advice on sizing comes first in its guide, but its commands need a running cluster.
+    const sizing = deploy.filter(({ name }) => name.startsWith('deploy.md: Sizing'))
     const blocks = [
       certificates!,
-      ...commandsOf('deploy.md'),
+      ...deploy.filter((block) => !sizing.includes(block)),
+      ...sizing,
       ...security,
       ...commandsOf('upgrade.md'),
       ...commandsOf('monitoring.md'),
