@@ -74,6 +74,16 @@ const NO_KEY = Uint8Array.of(0)
  * batch also deletes this key, which follows NO_KEY and precedes every stored key. Such a memtable fits no gap.
  */
 const ANCHOR_KEY = Buffer.from('\0anchor')
+/**
+ * A manual compaction repeats its pass over level 0 while a table there ends at or after the last input of the previous pass. Under steady writes
+ * it would never end, and each pass would rewrite a larger level 1. So those batches also delete a key that follows every stored key, and precedes
+ * that of the batch before. Each new table then ends before the earlier ones, so there are at most two passes.
+ */
+function lastKeyOf(batchNumber: number): Buffer {
+  const key = Buffer.alloc(7, 0xff)
+  key.writeUIntBE(2 ** 48 - 1 - batchNumber, 1, 6)
+  return key
+}
 const UNCACHED = { fillCache: false }
 export const NO_VALUE = new Uint8Array(0)
 
@@ -93,6 +103,7 @@ export class LevelDatabase {
   readonly #loadUncached = poolReads.lineOfGets((keys) => this.#readMany(keys, false), this.#gate)
   readonly #queued: ReadLine = poolReads.line(this.#gate)
   #compactions = 0
+  #batchesDuringCompactions = 0
   #lastBatchBytes = 0
 
   /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
@@ -192,7 +203,10 @@ export class LevelDatabase {
         this.#gate.write(() => {
           // A memtable wastes up to a quarter of its blocks.
           this.#lastBatchBytes = (bytes * 4) / 3
-          if (this.#compactions > 0) batch.del(ANCHOR_KEY)
+          if (this.#compactions > 0) {
+            batch.del(ANCHOR_KEY)
+            batch.del(lastKeyOf(this.#batchesDuringCompactions++))
+          }
           return batch.write(options)
         }),
     }
