@@ -3,7 +3,10 @@
  * is reported as StorageFailed, with that error as its cause.
  */
 
-/** Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. */
+/**
+ * Ordered byte keys on disk. One write may be in flight at a time: the flush loops are the only writers. Keys that begin
+ * with the byte 0 or 255 and end in `anchor` are reserved.
+ */
 export interface Engine {
   /**
    * The newest written value.

@@ -54,6 +54,6 @@ test('a manual compaction ends although memtables fill faster than it empties le
   for (let number = 0; number < written; number++) expect(engine.get(bytes(`k0-${number}`))).toHaveLength(value.length)
   await engine.close()
   const log = await readFile(join(folder.path, 'LOG'), 'latin1')
-  const passes = log.match(/Manual compaction at level-0 .* will stop at '/g)
-  expect([1, 2]).toContain(passes?.length)
+  // There are at most two passes, and a last line says that nothing is left.
+  expect([1, 2, 3]).toContain(log.match(/Manual compaction at level-0 from (?!'\\x00')/g)?.length)
 })

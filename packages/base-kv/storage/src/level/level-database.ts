@@ -75,12 +75,13 @@ const NO_KEY = Uint8Array.of(0)
  */
 const ANCHOR_KEY = Buffer.from('\0anchor')
 /**
- * A manual compaction repeats its pass over level 0 while a table there ends at or after the last input of the previous pass. Under steady writes
- * it would never end, and each pass would rewrite a larger level 1. So those batches also delete a key that follows every stored key, and precedes
- * that of the batch before. Each new table then ends before the earlier ones, so there are at most two passes.
+ * LevelDB repeats a manual compaction's pass over level 0 while a table there reaches the largest key of the last input. Under
+ * steady writes one always does, and each pass rewrites a larger level 1. So during a manual compaction every batch also deletes
+ * this key, which follows every stored key and is lower for each batch. A new table then cannot reach the largest key of an
+ * earlier such table, and the repetition stops.
  */
-function lastKeyOf(batchNumber: number): Buffer {
-  const key = Buffer.alloc(7, 0xff)
+function upperAnchorKey(batchNumber: number): Buffer {
+  const key = Buffer.from('\xff000000anchor', 'latin1')
   key.writeUIntBE(2 ** 48 - 1 - batchNumber, 1, 6)
   return key
 }
@@ -205,7 +206,7 @@ export class LevelDatabase {
           this.#lastBatchBytes = (bytes * 4) / 3
           if (this.#compactions > 0) {
             batch.del(ANCHOR_KEY)
-            batch.del(lastKeyOf(this.#batchesDuringCompactions++))
+            batch.del(upperAnchorKey(this.#batchesDuringCompactions++))
           }
           return batch.write(options)
         }),
