@@ -27,8 +27,10 @@ export interface FuzzFindings {
   readonly refused: number
 }
 
-/** CPU time, which other load on the machine does not inflate. */
+/** CPU time of this thread. Other load on the machine does not inflate it, nor do the garbage collector's helper threads. */
 const CPU_MS_MAX = 1_000
+/** The real function, which the simulator replaces during a run. */
+const { threadCpuUsage } = process
 const INPUTS_PER_BATCH = 10_000
 
 /** For a target so slow that `npm run fuzz` gives it one batch per `INPUTS_PER_BATCH`. Other runs have one batch. */
@@ -80,7 +82,7 @@ export async function fuzz(target: FuzzTarget): Promise<FuzzFindings> {
 }
 
 function cpuMs(): number {
-  const { user, system } = process.cpuUsage()
+  const { user, system } = threadCpuUsage()
   return (user + system) / 1_000
 }
 

@@ -1,4 +1,6 @@
-import { afterEach, expect, jest, test } from '@jest/globals'
+import { pbkdf2 } from 'node:crypto'
+import { promisify } from 'node:util'
+import { expect, test } from '@jest/globals'
 import { KvError } from '@base-kv/base/internal'
 import { fuzz } from '../src/internal.ts'
 
@@ -8,8 +10,7 @@ const shown = (promise: Promise<unknown>) =>
     () => 'fine',
     (thrown: Error) => thrown.message,
   )
-
-afterEach(() => void jest.restoreAllMocks())
+const isOverLimit = ({ user, system }: NodeJS.CpuUsage) => user + system > 1_010_000
 
 test('counts what is refused, and gives the same inputs for the same seed', async () => {
   const seen: string[][] = []
@@ -35,8 +36,16 @@ test('finds a crash, memory for an announced length, and a hang', async () => {
   )
   const trusts = (bytes: Uint8Array) => new Uint8Array((bytes[0] ?? 0) * 2 ** 20)
   expect(await shown(fuzz({ name: 'memory', corpus, take: trusts }))).toMatch(/takes \d{8,} bytes/)
-  let nowMs = 0
-  jest.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: nowMs * 1_000, system: 0 }))
-  const waits = (bytes: Uint8Array) => (nowMs += bytes.length === 3 ? 1_010 : 1)
-  expect(await shown(fuzz({ name: 'hang', corpus, take: waits }))).toMatch(/takes \d{4,} ms/)
+  const hangs = () => {
+    for (const start = process.threadCpuUsage(); !isOverLimit(process.threadCpuUsage(start)););
+  }
+  expect(await shown(fuzz({ name: 'hang', corpus, take: hangs, share: 1 }))).toMatch(/takes \d{4,} ms/)
+})
+
+test('does not count the CPU time of other threads', async () => {
+  const take = async () => {
+    for (const start = process.cpuUsage(); !isOverLimit(process.cpuUsage(start));)
+      await promisify(pbkdf2)('', '', 100_000, 32, 'sha256')
+  }
+  expect(await shown(fuzz({ name: 'helper threads', corpus, take, share: 1 }))).toBe('fine')
 })
