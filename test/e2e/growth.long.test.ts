@@ -7,6 +7,8 @@ import { TestCluster } from '../harness/cluster.ts'
 
 const RANGES = 12
 const VALUE_BYTES = 20_000
+/** Published means are whole numbers, so a lower load would leave the comparison of two means to rounding. */
+const GETS_PER_RANGE = 8
 const [OLD, NEW] = [
   ['n1', 'n2', 'n3'],
   ['n4', 'n5', 'n6'],
@@ -75,7 +77,9 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
   let isReading = true
   const reading = (async () => {
     for (; isReading; await sleep(100))
-      await Promise.allSettled(Array.from({ length: RANGES }, (_, i) => kv.get(Uint8Array.of(i, 1))))
+      await Promise.allSettled(
+        Array.from({ length: RANGES * GETS_PER_RANGE }, (_, i) => kv.get(Uint8Array.of(i % RANGES, 1, i))),
+      )
   })()
   try {
     await until(
