@@ -12,6 +12,8 @@ import { Terminal } from '../harness/terminal.ts'
 
 const BUILD_MS = 8 * 60_000
 const PORTS = [7701, 7702, 7703, 7704, 8091, 8092, 8093, 8094, 1883, 1884, 1885, 2273, 2274, 2275]
+/** The page says that the balancers can wait ten minutes for a node. */
+const REPEAT_MS = 660_000
 const PROJECT = 'base-kv-test'
 
 // For docker-compose.yml: where the engine listens.
@@ -77,9 +79,9 @@ if (why !== null) process.stderr.write(`skipped, nodes as containers: ${why}\n`)
         expect({ command, failed: code !== 0 }).toEqual({ command, failed: listing.startsWith('error') })
         return true
       }
-      await (command.includes('# repeat') ? until(command, check, 180_000) : check())
+      await (command.includes('# repeat') ? until(command, check, REPEAT_MS) : check())
     }
-  }, 1_200_000)
+  }, 1_800_000)
 
   test('serve on the published ports, survive a killed one, and stop on request', async () => {
     compose('up', '-d')
