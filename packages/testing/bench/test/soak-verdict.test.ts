@@ -105,6 +105,19 @@ test('a soak of any length fails unless each node returns to its first size afte
   )
 })
 
+test.each([
+  [5, 12, 'PASS'],
+  [5, 14, 'FAIL'],
+  [60, 45, 'PASS'],
+  [60, 47, 'FAIL'],
+  [90, 63, 'PASS'],
+  [120, 45, 'PASS'],
+  [120, 47, 'FAIL'],
+])('sessions that wait for a sweep are no leak: %i minutes that add %i MB give %s', (minutes, addedMb, verdict) => {
+  const compacted = { first: { n1: 1e6 }, last: { n1: 1e6 * (1 + addedMb) } }
+  expect(judge({ ...runWith({}, minutes), compacted }).line).toContain(verdict)
+})
+
 test('a short soak does not judge growth, but still fails for a loss', () => {
   const run = runWith({ memory: (minute) => 20 * minute }, 10)
   expect(judge(run)).toEqual({ passed: true, line: expect.stringContaining('growth is not judged') })

@@ -7,8 +7,13 @@ import { percentile } from '../statistics.ts'
 import type { CompactedDisk } from './compacted-disk.ts'
 import { type Sample, slowestMs } from './sample.ts'
 
-/** Some MQTT records are kept for an hour, so a shorter run would mistake them for a leak. */
-export const SOAK_SECONDS = 7_200
+/** How long an expired MQTT session stays on the disk, in case a clock is wrong. The first sweep can come half an hour later. */
+const KEPT_SECONDS = 3_600
+/** What the workloads add in that time: each second a session that expires with two messages of 4 kB, and the IDs of their writes. */
+const KEPT_MB_PER_SECOND = 0.01
+
+/** A shorter run would mistake the kept records for growth. */
+export const SOAK_SECONDS = 2 * KEPT_SECONDS
 
 /** A rise counts if it exceeds `amount`, and also `share` of the earlier value. */
 interface Tolerance {
@@ -112,10 +117,13 @@ export interface DiskChange {
 }
 
 /** Every node holds all the data, so one that has joined is compared with the first node that has left. */
-export function diskChangesOf({ compacted: { first, last }, replacements }: Observations): DiskChange[] {
+export function diskChangesOf({ seconds, compacted: { first, last }, replacements }: Observations): DiskChange[] {
+  const { amount, share } = TOLERANCES.compactedMb
+  const keptSeconds = seconds < SOAK_SECONDS ? seconds : KEPT_SECONDS
+  const tolerance = { amount: amount + KEPT_MB_PER_SECOND * keptSeconds, share }
   return Object.entries(last ?? {}).map(([name, bytes]) => {
     const [firstMb, lastMb] = [(first[name] ?? first[replacements[0]?.name ?? ''] ?? 0) / 1e6, bytes / 1e6]
-    return { name, firstMb, lastMb, isLeak: rises(firstMb, lastMb, TOLERANCES.compactedMb) }
+    return { name, firstMb, lastMb, isLeak: rises(firstMb, lastMb, tolerance) }
   })
 }
 
