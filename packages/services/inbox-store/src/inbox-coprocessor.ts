@@ -364,13 +364,13 @@ function clientQuery<Request extends ClientRequest, Reply>(
 function tenantQuery<Request extends { readonly tenant: string; readonly from: Uint8Array }, Reply>(
   decoder: Decoder<Request>,
   reply: Encoder<Reply>,
-  run: (request: Request, state: RangeReader) => Promise<Reply>,
+  run: (request: Request, state: RangeReader, clock: Clock) => Promise<Reply>,
 ): Query {
-  return async (body, state) => {
+  return async (body, state, clock) => {
     const request = queryMessage(decoder, body)
     const bad = checkTenant(request.tenant) ?? checkCursor(request.from, tenantKey(request.tenant), state.boundary)
     if (bad) throw bad
-    return reply.encode(await run(request, state)).finish()
+    return reply.encode(await run(request, state, clock)).finish()
   }
 }
 

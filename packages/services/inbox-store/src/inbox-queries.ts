@@ -1,5 +1,5 @@
 /** The queries of inbox.store, except for fetching and sweeping. */
-import { type Boundary, compareEnds, compareKeys, prefixEnd } from '@base-kv/base/internal'
+import { type Boundary, type Clock, compareEnds, compareKeys, prefixEnd } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
 import type { Pair, RangeView } from '@base-kv/storage/internal'
@@ -54,8 +54,11 @@ export async function getSession(
 const FIRST_PAIRS = 3
 /** The page size grows to this while clients have few keys. */
 const PAGE_PAIRS_MAX = 384
-/** Seeks for one page of a listing. Each takes two passes of the event loop, and a busy node must still reply in time. */
-const SEEKS_MAX = 400
+/**
+ * Ends a page of a listing. A seek takes two passes of the event loop, which are long on a busy node. A broker that gets no reply
+ * in time starts again, and each query that it has abandoned keeps the old values of all writes until it ends.
+ */
+const PAGE_MS = 1_000
 /** Ends a page of a listing or a step of a sweep. The first pairs of each client can include a large message. */
 export const STEP_BYTES = 4 * 1024 * 1024
 
@@ -66,8 +69,6 @@ export interface FoundClient {
   readonly entity: Uint8Array
   /** The client's first pairs, possibly followed by those of later clients. */
   readonly pairs: readonly Pair[]
-  /** Whether reaching the next client takes a seek. */
-  readonly needsSeek: boolean
   /** The size of all pairs that the scan has read so far. */
   readonly scannedBytes: number
 }
@@ -95,7 +96,7 @@ export async function* clientsFrom(
     if (!entity) return
     const next = prefixEnd(entity)
     const nextAt = next === null ? -1 : pairs.findIndex(([key]) => compareKeys(key, next) >= 0)
-    yield { entity, pairs, needsSeek: nextAt < 0, scannedBytes }
+    yield { entity, pairs, scannedBytes }
     if (nextAt < 0 && (isEnd || next === null)) return
     // A client whose keys fill the page may have many more, so seek past them and start with a small page.
     pageSize = nextAt < 0 ? FIRST_PAIRS : Math.min(2 * pageSize, PAGE_PAIRS_MAX)
@@ -113,9 +114,10 @@ export const recordsOf =
 export async function listWills(
   request: v1.ListWillsRequest,
   state: RangeReader,
+  clock: Clock,
 ): Promise<v1.ListWillsReply.$Properties> {
   const brokers = new Set(request.brokers)
-  const { found: wills, next } = await scanClients(request, state, (get, keys) => {
+  const { found: wills, next } = await scanClients(request, state, clock, (get, keys) => {
     const value = get(keys.will)
     const will = value && v1.Will.decode(value)
     return will && !brokers.has(will.broker) ? will : null
@@ -126,34 +128,35 @@ export async function listWills(
 export async function listSessions(
   request: v1.ListSessionsRequest,
   state: RangeReader,
+  clock: Clock,
 ): Promise<v1.ListSessionsReply.$Properties> {
-  const { found: sessions, next } = await scanClients(request, state, (get, keys, client) => {
+  const { found: sessions, next } = await scanClients(request, state, clock, (get, keys, client) => {
     const session = readSession(keys, { get })
     return session === null || session.endedMs > 0 ? null : { client, session }
   })
   return { sessions, next }
 }
 
-/** One page of the non-null results of `pick`. The clients examined, the seeks and the bytes read are bounded too. */
+/** One page of the non-null results of `pick`. The clients examined, the time and the bytes read are bounded too. */
 async function scanClients<Item>(
   { tenant, from, limit }: { readonly tenant: string; readonly from: Uint8Array; readonly limit: number },
   state: RangeReader,
+  clock: Clock,
   pick: (get: State['get'], keys: ClientKeys, client: string) => Item | null,
 ): Promise<{ readonly found: Item[]; readonly next: Uint8Array | null }> {
   const pageSize = Math.min(limit || itemsMax, itemsMax)
   const end = prefixEnd(tenantKey(tenant))
   const found: Item[] = []
+  const endMs = clock.monotonicMs() + PAGE_MS
   let examined = 0
-  let seeks = 0
   await using view = state.readView()
   for await (const client of clientsFrom(view, from, end)) {
     const { entity } = client
     const text = textOfBytes(entity)
     const item = pick(recordsOf(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
     if (item !== null) found.push(item)
-    if (client.needsSeek) seeks++
-    if (found.length >= pageSize || ++examined >= itemsMax || seeks >= SEEKS_MAX || client.scannedBytes >= STEP_BYTES)
-      return { found, next: prefixEnd(entity) }
+    const isFull = found.length >= pageSize || ++examined >= itemsMax || client.scannedBytes >= STEP_BYTES
+    if (isFull || clock.monotonicMs() >= endMs) return { found, next: prefixEnd(entity) }
   }
   return { found, next: nextRangeStart(state.boundary, end) }
 }

@@ -1,7 +1,11 @@
 /** Paginated queries respect their limit. */
 import { expect } from '@jest/globals'
+import { allPages, Inboxes } from '@base-kv/broker-state/internal'
 import { test } from '@base-kv/sim/stores'
+import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
+import { startService } from '../../serving/test/service-cluster.ts'
+import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 import { startInboxes } from './inbox-cluster.ts'
 
 const packet = Buffer.from('p')
@@ -52,23 +56,57 @@ test('a page of a queue respects the limit, and is shorter if messages have expi
   expect(await sizes()).toEqual([3, 4, 2])
 })
 
+/** A store in which each read of a scan takes `readMs`, as on a saturated node. `tookMs` has the duration of each query. */
+async function startSlowInboxes(readMs) {
+  let nowMs = 0
+  const tookMs = []
+  const service = await startService('inbox.store', (deps) => {
+    const clock = { ...deps.clock, monotonicMs: () => nowMs }
+    const options = { topics: defaultTopicLimits, ...inboxDefaults }
+    const coprocessor = new InboxCoprocessor(options, { clock, backlogs: new Backlogs() })
+    const query = coprocessor.query.bind(coprocessor)
+    coprocessor.query = async (kind, body, state) => {
+      const startMs = nowMs
+      const readView = () => withSlowScans(state.readView(), () => (nowMs += readMs))
+      const reply = await query(kind, body, { boundary: state.boundary, get: (key) => state.get(key), readView })
+      tookMs.push(nowMs - startMs)
+      return reply
+    }
+    return coprocessor
+  })
+  return { inboxes: new Inboxes(service.caller), tookMs }
+}
+
+function withSlowScans(view, wait) {
+  const scan = view.scan.bind(view)
+  view.scan = (space, options) => {
+    const pages = scan(space, options)
+    const next = pages.next.bind(pages)
+    return Object.assign(pages, { next: (step) => next(step).finally(wait) })
+  }
+  return view
+}
+
 test.each([
-  [4, [400, 50]],
-  [0, [450]],
-])('sessions with %i queued messages come in pages of %j, which bounds the seeks', async (queued, expected) => {
-  const { inboxes } = await startInboxes()
+  { readMs: 0, queries: 1 },
+  { readMs: 100, queries: 45 },
+])('with reads of $readMs ms, a listing takes $queries queries of at most a second', async ({ readMs, queries }) => {
+  const { inboxes, tookMs } = await startSlowInboxes(readMs)
   const tenant = 'seeks'
-  const messages = Array.from({ length: queued }, () => ({ topic: 'x', qos: 1, packet }))
-  const create = (client: string) =>
-    queued === 0
-      ? inboxes.attach({ tenant, client })
-      : inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: [...messages.keys()] }] })
-  await Promise.all(Array.from({ length: 450 }, (_, i) => create(`${i}`)))
-  const sizes = await pageSizes(
-    (from) => inboxes.listSessions({ tenant, from }),
-    (page) => page.sessions,
+  const messages = Array.from({ length: 4 }, () => ({ topic: 'x', qos: 1, packet }))
+  const clients = Array.from({ length: 445 }, (_, at) => `${at}`).sort()
+  await Promise.all(
+    clients.map(async (client) => {
+      await inboxes.insert({ tenant, create: true, messages, targets: [{ client, messages: [...messages.keys()] }] })
+      if (client === '99') await inboxes.putWill({ tenant, client, broker: 'dead', packet })
+    }),
   )
-  expect(sizes).toEqual(expected)
+  const sessions = await Array.fromAsync(allPages((from) => inboxes.listSessions({ tenant, from })))
+  expect(sessions.flatMap((page) => page.sessions.map(({ client }) => client))).toEqual(clients)
+  const wills = await Array.fromAsync(allPages((from) => inboxes.listWills({ tenant, from })))
+  expect(wills.flatMap((page) => page.wills.map(({ client }) => client))).toEqual(['99'])
+  expect(Math.max(...tookMs)).toBeLessThanOrEqual(1_000)
+  expect(tookMs).toHaveLength(2 * queries)
 })
 
 test('a page of a queue ends before a message over the size limit, and reports its size', async () => {
