@@ -2,6 +2,7 @@
 import { type Boundary, type Clock, compareEnds, compareKeys, prefixEnd } from '@base-kv/base/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeReader } from '@base-kv/range/internal'
+import { startPage } from '@base-kv/serving/internal'
 import type { Pair, RangeView } from '@base-kv/storage/internal'
 import { entityOf, nameOf, readEntityKey, stateLimits, tenantKey, textOfBytes, topicOf } from '@base-kv/topics/internal'
 import { ClientKeys } from './inbox-keys.ts'
@@ -54,11 +55,6 @@ export async function getSession(
 const FIRST_PAIRS = 3
 /** The page size grows to this while clients have few keys. */
 const PAGE_PAIRS_MAX = 384
-/**
- * Ends a page of a listing. A seek takes two passes of the event loop, which are long on a busy node. A broker that gets no reply
- * in time starts again, and each query that it has abandoned keeps the old values of all writes until it ends.
- */
-const PAGE_MS = 1_000
 /** Ends a page of a listing or a step of a sweep. The first pairs of each client can include a large message. */
 export const STEP_BYTES = 4 * 1024 * 1024
 
@@ -147,7 +143,7 @@ async function scanClients<Item>(
   const pageSize = Math.min(limit || itemsMax, itemsMax)
   const end = prefixEnd(tenantKey(tenant))
   const found: Item[] = []
-  const endMs = clock.monotonicMs() + PAGE_MS
+  const isLate = startPage(clock)
   let examined = 0
   await using view = state.readView()
   for await (const client of clientsFrom(view, from, end)) {
@@ -156,7 +152,7 @@ async function scanClients<Item>(
     const item = pick(recordsOf(client), new ClientKeys(text), nameOf(readEntityKey(text).path))
     if (item !== null) found.push(item)
     const isFull = found.length >= pageSize || ++examined >= itemsMax || client.scannedBytes >= STEP_BYTES
-    if (isFull || clock.monotonicMs() >= endMs) return { found, next: prefixEnd(entity) }
+    if (isFull || isLate()) return { found, next: prefixEnd(entity) }
   }
   return { found, next: nextRangeStart(state.boundary, end) }
 }

@@ -4,7 +4,7 @@ import { allPages, Inboxes } from '@base-kv/broker-state/internal'
 import { test } from '@base-kv/sim/stores'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import { pageSizes } from '../../serving/test/page-sizes.ts'
-import { startService } from '../../serving/test/service-cluster.ts'
+import { startSlowService } from '../../serving/test/slow-scans.ts'
 import { Backlogs, InboxCoprocessor, inboxDefaults } from '../src/internal.ts'
 import { startInboxes } from './inbox-cluster.ts'
 
@@ -56,42 +56,14 @@ test('a page of a queue respects the limit, and is shorter if messages have expi
   expect(await sizes()).toEqual([3, 4, 2])
 })
 
-/** A store in which each read of a scan takes `readMs`, as on a saturated node. `tookMs` has the duration of each query. */
-async function startSlowInboxes(readMs) {
-  let nowMs = 0
-  const tookMs = []
-  const service = await startService('inbox.store', (deps) => {
-    const clock = { ...deps.clock, monotonicMs: () => nowMs }
-    const options = { topics: defaultTopicLimits, ...inboxDefaults }
-    const coprocessor = new InboxCoprocessor(options, { clock, backlogs: new Backlogs() })
-    const query = coprocessor.query.bind(coprocessor)
-    coprocessor.query = async (kind, body, state) => {
-      const startMs = nowMs
-      const readView = () => withSlowScans(state.readView(), () => (nowMs += readMs))
-      const reply = await query(kind, body, { boundary: state.boundary, get: (key) => state.get(key), readView })
-      tookMs.push(nowMs - startMs)
-      return reply
-    }
-    return coprocessor
-  })
-  return { inboxes: new Inboxes(service.caller), tookMs }
-}
-
-function withSlowScans(view, wait) {
-  const scan = view.scan.bind(view)
-  view.scan = (space, options) => {
-    const pages = scan(space, options)
-    const next = pages.next.bind(pages)
-    return Object.assign(pages, { next: (step) => next(step).finally(wait) })
-  }
-  return view
-}
-
 test.each([
   { readMs: 0, queries: 1 },
   { readMs: 100, queries: 45 },
 ])('with reads of $readMs ms, a listing takes $queries queries of at most a second', async ({ readMs, queries }) => {
-  const { inboxes, tookMs } = await startSlowInboxes(readMs)
+  const options = { topics: defaultTopicLimits, ...inboxDefaults }
+  const makeCoprocessor = (clock) => new InboxCoprocessor(options, { clock, backlogs: new Backlogs() })
+  const { service, seen } = await startSlowService('inbox.store', makeCoprocessor, readMs)
+  const inboxes = new Inboxes(service.caller)
   const tenant = 'seeks'
   const messages = Array.from({ length: 4 }, () => ({ topic: 'x', qos: 1, packet }))
   const clients = Array.from({ length: 445 }, (_, at) => `${at}`).sort()
@@ -105,8 +77,8 @@ test.each([
   expect(sessions.flatMap((page) => page.sessions.map(({ client }) => client))).toEqual(clients)
   const wills = await Array.fromAsync(allPages((from) => inboxes.listWills({ tenant, from })))
   expect(wills.flatMap((page) => page.wills.map(({ client }) => client))).toEqual(['99'])
-  expect(Math.max(...tookMs)).toBeLessThanOrEqual(1_000)
-  expect(tookMs).toHaveLength(2 * queries)
+  expect(Math.max(...seen.tookMs)).toBeLessThanOrEqual(1_000)
+  expect(seen.tookMs).toHaveLength(2 * queries)
 })
 
 test('a page of a queue ends before a message over the size limit, and reports its size', async () => {

@@ -30,6 +30,7 @@ const FILTERS_AT_ONCE = 64
 const ITERATORS = 8
 /** Point reads before yielding to the event loop: a few milliseconds. */
 const LOOKED_UP_AT_ONCE = 1_000
+const NO_VALUE = new Uint8Array(0)
 
 type View = ReturnType<RangeReader['readView']>
 type Levels = readonly string[]
@@ -41,6 +42,8 @@ export interface RetainedSearch {
   readonly from: string
   /** The number of results requested. */
   readonly most: number
+  /** See `SkipScanOptions`. */
+  readonly isLate: () => boolean
 }
 
 /** A replica's in-memory indexes. */
@@ -55,20 +58,19 @@ export class MatchRetained {
   readonly #filter: Levels
   readonly #prefix: Uint8Array
   readonly #state: RangeReader
-  readonly #view: View
   readonly #memory: Memory
   /** Point reads since the last yield. */
   #lookedUp = 0
 
-  constructor(search: RetainedSearch, state: RangeReader, view: View, memory: Memory) {
+  constructor(search: RetainedSearch, state: RangeReader, memory: Memory) {
     this.#search = search
     this.#filter = levelsOf(search.filter)
     this.#prefix = tenantKey(search.tenant)
     this.#state = state
-    this.#view = view
     this.#memory = memory
   }
 
+  /** An entry with an empty value is not a match: it only shows how far the search has come. */
   async *topics(): Search {
     const filters: Levels[] = []
     for await (const more of this.#filters([])) {
@@ -80,7 +82,7 @@ export class MatchRetained {
         await new Promise((resolve) => void setImmediate(resolve))
       }
     }
-    yield* this.#follow(filters)
+    if (filters.length > 0) yield* this.#follow(filters)
   }
 
   /**
@@ -108,14 +110,16 @@ export class MatchRetained {
   }
 
   async *#follow(filters: readonly Levels[]): Search {
+    // Not one view for the whole search: it would stay open while names are collected, which can outlast many callers.
+    await using view = this.#state.readView()
     const topics = this.#named(filters)
     if (topics !== null) {
-      yield await this.#lookUp(topics)
+      yield await this.#lookUp(view, topics)
       return
     }
     const each = Math.ceil(filters.length / ITERATORS)
     const parts = Array.from({ length: Math.ceil(filters.length / each) }, (_, i) =>
-      this.#scan(filters.slice(i * each, (i + 1) * each)),
+      this.#scan(view, filters.slice(i * each, (i + 1) * each)),
     )
     yield* inOrder(parts)
   }
@@ -136,7 +140,7 @@ export class MatchRetained {
     })
   }
 
-  async #lookUp(topics: readonly PathText[]): Promise<Found[]> {
+  async #lookUp(view: View, topics: readonly PathText[]): Promise<Found[]> {
     const { boundary } = this.#state
     const candidates = topics
       .filter((path) => path >= this.#search.from)
@@ -144,23 +148,20 @@ export class MatchRetained {
       .filter(({ key }) => contains(boundary, key))
     this.#lookedUp += candidates.length
     const values = await getMany(
-      this.#view,
+      view,
       candidates.map(({ key }) => key),
     )
-    return candidates.flatMap(({ path }, at) => {
-      const value = values[at]
-      return value ? { text: path, path, value } : []
-    })
+    return candidates.map(({ path }, at) => ({ text: path, path, value: values[at] ?? NO_VALUE }))
   }
 
-  async *#scan(filters: readonly Levels[]): Search {
-    const { from, most } = this.#search
+  async *#scan(view: View, filters: readonly Levels[]): Search {
+    const { from, most, isLate } = this.#search
     const walk = new OneAfterAnother(filters.map((filter) => new TopicsOfFilter(pathOfLevels(filter))))
     if (walk.end !== null && from >= walk.end) return
     const start = from > walk.start ? from : walk.start
     // Read two pairs per seek: a filter's match, and the next key, which shows that there are no more.
     const first = filters.length > 1 ? { first: 2 } : {}
-    yield* skipScan(viewPages(this.#view), { prefix: this.#prefix, walk, from: start, most, ...first })
+    yield* skipScan(viewPages(view), { prefix: this.#prefix, walk, from: start, most, isLate, ...first })
   }
 
   #namesBelow(levels: Levels): Promise<readonly string[] | null> {

@@ -26,6 +26,7 @@ import {
   queryMessage,
   readMessage,
   checkCursor,
+  startPage,
   SweepIndex,
 } from '@base-kv/serving/internal'
 import {
@@ -154,7 +155,7 @@ export class RetainCoprocessor implements Coprocessor {
       checkTenant(tenant) ?? checkFilter(filter, this.#limits) ?? checkCursor(from, tenantKey(tenant), state.boundary)
     if (bad) throw bad
     request.nowMs = this.#clock.wallMs()
-    return match(request, state, { names: this.#names, tails: this.#tails.known })
+    return match(request, state, { names: this.#names, tails: this.#tails.known }, startPage(this.#clock))
   }
 
   isBackground(kind: number): boolean {
@@ -191,7 +192,12 @@ function retain({ tenant, messages }: v1.RetainRequest, state: RangeWriter, inde
   return v1.RetainReply.encode({ results }).finish()
 }
 
-async function match(request: v1.MatchRetainedRequest, state: RangeReader, memory: Memory): Promise<Uint8Array> {
+async function match(
+  request: v1.MatchRetainedRequest,
+  state: RangeReader,
+  memory: Memory,
+  isLate: () => boolean,
+): Promise<Uint8Array> {
   const { tenant, filter, from, nowMs } = request
   const limit = Math.min(request.limit || PAGE_MESSAGES, itemsMax)
   const path = pathOf(filter)
@@ -204,9 +210,12 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
   })
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
-  await using view = state.readView()
+  const pageUpTo = (text: string): Uint8Array => {
+    const next = Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')])
+    return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()
+  }
   const cursor = from.length > search.prefix.length ? textOfBytes(from, search.prefix.length) : ''
-  const found = new MatchRetained({ tenant, filter: path, from: cursor, most: limit }, state, view, memory)
+  const found = new MatchRetained({ tenant, filter: path, from: cursor, most: limit, isLate }, state, memory)
   for await (const some of found.topics()) {
     for (const { text, path, value } of some) {
       const { packet, expiresMs, version } = v1.StoredRetained.decode(value)
@@ -214,10 +223,10 @@ async function match(request: v1.MatchRetainedRequest, state: RangeReader, memor
       if (isOver(expiresMs, nowMs)) continue
       messages.push({ topic: topicOf(path), packet, expiresMs, version })
       bytes += value.length
-      if (messages.length < limit && bytes < PAGE_BYTES) continue
-      const next = Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')])
-      return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()
+      if (messages.length >= limit || bytes >= PAGE_BYTES) return pageUpTo(text)
     }
+    const last = some.at(-1)
+    if (last && isLate()) return pageUpTo(last.text)
   }
   const next = beyondRange(state.boundary.end, search)
   return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()

@@ -34,6 +34,8 @@ export interface SkipScanOptions {
   readonly most?: number
   /** Pairs to read after a seek. Use few if another seek is likely to follow. */
   readonly first?: number
+  /** While it returns true, each read yields a batch. Its last entry shows how far the scan has come, and is empty unless it matches. */
+  readonly isLate?: () => boolean
 }
 
 export interface Found {
@@ -56,7 +58,7 @@ export type Search = AsyncGenerator<readonly Found[], void, undefined>
 /** @param open scans from `start` (inclusive) to `end` (exclusive) */
 export async function* skipScan(
   open: (start: Uint8Array, end: Uint8Array | null) => PairPages,
-  { prefix, walk, from, most = MOST_PAIRS, first = FIRST_PAIRS }: SkipScanOptions,
+  { prefix, walk, from, most = MOST_PAIRS, first = FIRST_PAIRS, isLate }: SkipScanOptions,
 ): Search {
   let target = from ?? walk.start
   if (target === null) return
@@ -87,7 +89,9 @@ export async function* skipScan(
         bytes += value.length
       } else target = next ?? target
     }
-    if (found.length >= most || bytes >= HANDED_BYTES) {
+    const isDue = isLate?.() === true
+    if (isDue && found.at(-1)?.text !== text) found.push({ text, path: pathIn(text), value: new Uint8Array(0) })
+    if (isDue || found.length >= most || bytes >= HANDED_BYTES) {
       yield found
       found = []
       bytes = 0

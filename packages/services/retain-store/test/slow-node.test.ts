@@ -1,0 +1,56 @@
+/** A search on a saturated node replies before its caller gives up. */
+import { expect } from '@jest/globals'
+import { allPages, Retained } from '@base-kv/broker-state/internal'
+import { test } from '@base-kv/sim/stores'
+import { defaultTopicLimits } from '@base-kv/topics/internal'
+import { startSlowService } from '../../serving/test/slow-scans.ts'
+import { RetainCoprocessor } from '../src/internal.ts'
+
+const tenant = 'fleet'
+const packet = Buffer.from('p')
+const makeCoprocessor = (clock) => new RetainCoprocessor({ topics: defaultTopicLimits }, { clock })
+
+/** Only every 97th device has an alarm. */
+async function storeDevices(retained, count) {
+  const devices = Array.from({ length: count }, (_, at) => `dev/${10_000 + at}`)
+  const alarms = devices.filter((_, at) => at % 97 === 96).map((device) => `${device}/alarm`)
+  const topics = [...devices.flatMap((device) => ['a', 'b', 'c'].map((name) => `${device}/${name}`)), ...alarms]
+  while (topics.length > 0)
+    await retained.retain({ tenant, messages: topics.splice(0, 1_000).map((topic) => ({ topic, packet })) })
+  return alarms
+}
+
+async function topicsOf(retained, filter) {
+  const pages = await Array.fromAsync(allPages((from) => retained.match({ tenant, filter, from })))
+  return pages.flatMap(({ messages }) => messages.map(({ topic }) => topic))
+}
+
+test.each([
+  { how: 'by point reads', filter: 'dev/+/alarm', devices: 5_000 },
+  { how: 'by parallel scans', filter: 'dev/+/alarm/#', devices: 1_000 },
+  { how: 'by one scan', filter: 'dev/+/alarm', devices: 10_001 },
+])('a slow search $how comes in pages of about a second, and misses nothing', async ({ filter, devices }) => {
+  const { service, seen } = await startSlowService('retain.store', makeCoprocessor, 50)
+  const retained = new Retained(service.caller)
+  const alarms = await storeDevices(retained, devices)
+  // The first search also waits for the names of the level.
+  expect(await topicsOf(retained, filter)).toEqual(alarms)
+  seen.tookMs.length = 0
+  expect(await topicsOf(retained, filter)).toEqual(alarms)
+  expect(Math.max(...seen.tookMs)).toBeLessThan(2_000)
+  expect(seen.tookMs.length).toBeGreaterThan(1)
+})
+
+test('searches that wait for the names of a level keep no read view open', async () => {
+  let openViewsMax = 0
+  let reads = 0
+  const { service, seen } = await startSlowService('retain.store', makeCoprocessor, 0, () => {
+    // Collecting the names takes more reads than these.
+    if (++reads <= 50) openViewsMax = Math.max(openViewsMax, seen.openViews)
+  })
+  const retained = new Retained(service.caller)
+  const alarms = await storeDevices(retained, 200)
+  const found = await Promise.all(Array.from({ length: 5 }, () => topicsOf(retained, 'dev/+/alarm')))
+  expect(found).toEqual(Array(5).fill(alarms))
+  expect(openViewsMax).toBe(1)
+})
