@@ -1,13 +1,12 @@
 /** Finds MQTT clients for an operator. A client's stored session, clean or not, names the broker to ask. */
-import { KvError, prefixEnd, type Timers } from '@base-kv/base/internal'
+import { type Clock, KvError, prefixEnd, type Timers } from '@base-kv/base/internal'
 import { type Inboxes, isCleanSession, queueMaxOf, subscribedFilter } from '@base-kv/broker-state/internal'
 import type { ListedMqttClient, MqttClient, MqttClientPage } from '@base-kv/http/internal'
 import type { BrokerMonitor, LiveHub } from '@base-kv/live/internal'
 import type { v1 } from '@base-kv/protocol/internal'
+import { startPage } from '@base-kv/serving/internal'
 import { checkName, checkTenant, entityKey, nameText } from '@base-kv/topics/internal'
 
-/** Bounds the work for one page of clients if most sessions are offline. */
-const SESSION_PAGES_MAX = 10
 const PROTOCOLS: Readonly<Record<number, string>> = { 3: '3.1', 4: '3.1.1', 5: '5' }
 
 type Connection = v1.ClientConnection.$Properties
@@ -17,6 +16,7 @@ export interface MqttClientsDeps {
   inboxes(): Pick<Inboxes, 'getSession' | 'listSessions'>
   readonly monitor: Pick<BrokerMonitor, 'list'>
   readonly live: Pick<LiveHub, 'broker'>
+  readonly clock: Clock
   readonly timers: Timers
 }
 
@@ -73,7 +73,8 @@ export class MqttClients {
     const sessions: v1.ListedSession.$Properties[] = []
     let from = after ? prefixEnd(entityKey(tenant, nameText(after))) : null
     let last = after
-    for (let left = SESSION_PAGES_MAX; left > 0; left--) {
+    const isLate = startPage(this.#deps.clock)
+    do {
       const page = await this.#deps.inboxes().listSessions({ tenant, from })
       for (const one of page.sessions ?? []) {
         if (one.session?.broker && mayBeConnected(one.session) && !gone.has(one.session.broker)) {
@@ -84,7 +85,7 @@ export class MqttClients {
       }
       if (!page.next?.length) return { sessions, next: null }
       from = page.next
-    }
+    } while (!isLate())
     return { sessions, next: last }
   }
 

@@ -78,6 +78,7 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
     clock: realClock,
     clients: new MqttClients({
       live,
+      clock: realClock,
       timers: realTimers,
       monitor: brokers,
       inboxes() {
