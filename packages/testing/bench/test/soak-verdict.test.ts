@@ -111,6 +111,7 @@ test.each([
   [60, 45, 'PASS'],
   [60, 47, 'FAIL'],
   [90, 63, 'PASS'],
+  [110, 65, 'FAIL'],
   [120, 45, 'PASS'],
   [120, 47, 'FAIL'],
 ])('sessions that wait for a sweep are no leak: %i minutes that add %i MB give %s', (minutes, addedMb, verdict) => {

@@ -119,7 +119,7 @@ export interface DiskChange {
 /** Every node holds all the data, so one that has joined is compared with the first node that has left. */
 export function diskChangesOf({ seconds, compacted: { first, last }, replacements }: Observations): DiskChange[] {
   const { amount, share } = TOLERANCES.compactedMb
-  const keptSeconds = seconds < SOAK_SECONDS ? seconds : KEPT_SECONDS
+  const keptSeconds = seconds < SOAK_SECONDS ? Math.min(seconds, 1.5 * KEPT_SECONDS) : KEPT_SECONDS
   const tolerance = { amount: amount + KEPT_MB_PER_SECOND * keptSeconds, share }
   return Object.entries(last ?? {}).map(([name, bytes]) => {
     const [firstMb, lastMb] = [(first[name] ?? first[replacements[0]?.name ?? ''] ?? 0) / 1e6, bytes / 1e6]
