@@ -2,15 +2,15 @@ import { startService } from './service-cluster.ts'
 
 /**
  * A store in which each read of a view takes `readMs` of its coprocessor's time, as on a saturated node.
- * @param beforeRead may delay a read
+ * @param beforeRead is called before each read
  */
 export async function startSlowService(name, makeCoprocessor, readMs, beforeRead = () => {}) {
   let nowMs = 0
   const seen = { tookMs: [], openViews: 0 }
   const slowed = (target, method) => {
     const read = target[method].bind(target)
-    target[method] = async (...given) => {
-      await beforeRead()
+    target[method] = (...given) => {
+      beforeRead()
       nowMs += readMs
       return read(...given)
     }
