@@ -1,5 +1,5 @@
 # One base-kv node, or with the command `mqtt start` one MQTT broker, built from the npm package.
-FROM node:24-bookworm-slim AS base
+FROM node:26-bookworm-slim AS base
 WORKDIR /base-kv
 
 # Only the manifests reach the dependency stages, so that a source change does not invalidate their cache.

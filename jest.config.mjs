@@ -3,14 +3,11 @@ import { availableParallelism } from 'node:os'
 import { basename } from 'node:path'
 import vm from 'node:vm'
 import { become } from './scripts/launch/become.mjs'
-import { pinnedNode } from './scripts/launch/pinned-node.mjs'
 
 // Jest needs a Node.js flag for ES modules, which `npx jest` and editors do not pass. Other tools also load this file.
 if (!vm.SourceTextModule && ['jest', 'jest.js'].includes(basename(process.argv[1] ?? ''))) {
   const flags = ['--experimental-vm-modules', '--no-warnings', ...process.execArgv]
-  await become(pinnedNode(), [...flags, ...process.argv.slice(1)], { diesWith: null })
-  // A Node.js that cannot replace its process waits here, and exits with the child.
-  await new Promise(() => {})
+  become([...flags, ...process.argv.slice(1)], { diesWith: null })
 }
 
 // A file's name decides its project, and scripts/tasks/test-tiers.ts its tier.

@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { subfolders } from './launch/subfolders.mjs'
 import { derivedFields } from './package/root-manifest.mjs'
-import { entriesOf, shipped } from './package/workspaces.mjs'
+import { entriesOf } from './package/workspaces.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const write = process.argv.includes('--write')
@@ -16,9 +16,6 @@ const versions = JSON.parse(readFileSync(join(root, 'scripts/npm-versions.json')
 const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'))
 const folderOf = new Map(Object.keys(packages).map((folder) => [folder.split('/')[1], folder]))
 const differences = []
-
-// The installed package runs on Node 20, so it may use no newer built-ins.
-const LIBRARY_OF_NODE_20 = ['es2023', 'es2024.string', 'esnext.disposable']
 
 function put(path, text) {
   const old = existsSync(path) ? readFileSync(path, 'utf8') : ''
@@ -96,7 +93,6 @@ for (const [folder, spec] of Object.entries(packages)) {
         rootDir: 'src',
         outDir: 'dist',
         tsBuildInfoFile: 'dist/tsconfig.tsbuildinfo',
-        ...(shipped.has(folder) ? { lib: LIBRARY_OF_NODE_20 } : {}),
         ...(spec.pure ? { types: [] } : {}),
         ...(spec.browser ? { lib: ['es2023', 'dom'], types: [], jsx: 'react-jsx', jsxImportSource: 'preact' } : {}),
       },

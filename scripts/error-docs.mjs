@@ -1,4 +1,4 @@
-// Writes docs/errors.md from the error table of foundation/base; with --check compares. Runs on the pinned Node with
+// Writes docs/errors.md from the error table of foundation/base; with --check compares. Runs with
 // --conditions=source.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

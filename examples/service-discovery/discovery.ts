@@ -1,6 +1,6 @@
 // Service discovery: instances register under a lease, and a consumer keeps a live list of them with a watch.
 //   base-kv cluster up --detach
-//   node examples/service-discovery/discovery.ts                  # in a built clone, on Node.js 24
+//   node examples/service-discovery/discovery.ts                  # in a built clone
 //   node node_modules/base-kv/dist/examples/service-discovery.js  # in a project that has installed base-kv
 import { decodeText, KvError, type Lease, openClient, type SnapshotClient } from 'base-kv/client'
 

@@ -1,7 +1,7 @@
 // A work queue: each job is completed once, and the job of a worker that has crashed goes to another.
 // Jobs start in approximately the order in which they were added.
 //   base-kv cluster up --detach
-//   node examples/work-queue/queue.ts                      # in a built clone, on Node.js 24
+//   node examples/work-queue/queue.ts                      # in a built clone
 //   node node_modules/base-kv/dist/examples/work-queue.js  # in a project that has installed base-kv
 import { setTimeout as sleep } from 'node:timers/promises'
 import { decodeText, type KeyAt, type KeyValue, openClient, type SnapshotClient } from 'base-kv/client'

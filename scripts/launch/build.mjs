@@ -5,7 +5,6 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSy
 import { dirname, join } from 'node:path'
 import { LaunchError } from './launch-error.mjs'
 import { oneAtATime } from './one-at-a-time.mjs'
-import { pinnedNode } from './pinned-node.mjs'
 import { root } from './root.mjs'
 import { subfolders } from './subfolders.mjs'
 
@@ -24,7 +23,7 @@ export async function ensureBuilt(projects, { quiet }) {
     if (upToDate(stamp)) return
     const begun = Date.now()
     if (!quiet) say('building …')
-    const { status } = spawnSync(pinnedNode(), [join(root, 'scripts/tasks/build.mjs'), ...projects], {
+    const { status } = spawnSync(process.execPath, [join(root, 'scripts/tasks/build.mjs'), ...projects], {
       cwd: root,
       stdio: ['ignore', 2, 2],
     })

@@ -2,12 +2,11 @@
 // installed is kept inside node_modules, so that deleting that folder forgets it too.
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
 import { LaunchError } from './launch-error.mjs'
 import { oneAtATime } from './one-at-a-time.mjs'
-import { lockedBinary } from './pinned-node.mjs'
 import { root } from './root.mjs'
 
 const lockFile = join(root, 'package-lock.json')
@@ -19,8 +18,6 @@ export async function ensureInstalled() {
   await oneAtATime(say, async () => {
     if (installed()) return
     if (!installedByHand()) await install()
-    // npm scripts find this link before the user's Node.js, even where its target cannot run.
-    if (!lockedBinary()) rmSync(join(root, 'node_modules/.bin/node'), { force: true })
     writeFileSync(stamp, lockHash())
   })
 }
@@ -43,7 +40,7 @@ function installedByHand() {
 }
 
 async function install() {
-  say('downloading Node.js 24, build tools and libraries into node_modules (once; about 140 MB of packages) …')
+  say('downloading build tools and libraries into node_modules (once; about 140 MB of packages) …')
   if (existsSync(join(root, 'node_modules/classic-level-data/build/Release/base-kv-patched.node')))
     say('this removes the patched LevelDB; run `npm run build:leveldb` to build it again')
   // Every native module comes prebuilt, so no install script is needed. The log level overrides an inherited `--silent`.

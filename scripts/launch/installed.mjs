@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 const main = new URL('../../dist/app/cli/main.mjs', import.meta.url)
 
 /**
- * Runs the command of an installed package on the user's Node. Nothing is installed, built or written in the package.
+ * Runs the command of an installed package. Nothing is installed, built or written in the package.
  *
  * @param {string[]} args
  * @returns {Promise<void>}
@@ -21,5 +21,5 @@ export async function runInstalled(args) {
   const { flags, environment } = nodeProcess()
   for (const [name, value] of Object.entries(environment)) process.env[name] ??= value
   const { become } = await import('./become.mjs')
-  await become(process.execPath, [...flags, fileURLToPath(main), ...args], { diesWith: null })
+  become([...flags, fileURLToPath(main), ...args], { diesWith: null })
 }

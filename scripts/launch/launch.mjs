@@ -1,13 +1,11 @@
-// Every npm script runs through here, on whatever Node the user has (20 or newer), with built-ins alone. It installs when
-// the lock file changed, builds when a source changed, and then becomes the real command on the pinned Node, so that
-// signals reach it. What each command is stands in one table below.
+// Every npm script runs through here, with built-ins alone. It installs when the lock file changed, builds when a source
+// changed, and then becomes the real command, so that signals reach it. What each command is stands in one table below.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ensureBuilt } from './build.mjs'
 import { become } from './become.mjs'
 import { ensureInstalled } from './install.mjs'
 import { LaunchError } from './launch-error.mjs'
-import { pinnedNode, refuseWithoutNode } from './pinned-node.mjs'
 import { root } from './root.mjs'
 import { startedBy } from './started-by.mjs'
 
@@ -17,7 +15,7 @@ const bench = 'packages/testing/bench'
 const cliMain = `${cli}/main.mjs`
 const tool = (path) => `node_modules/${path}`
 
-// build: the projects that must be compiled first, [] for none. run: arguments for the pinned Node.
+// build: the projects that must be compiled first, [] for none. run: arguments for Node.js.
 const commands = {
   start: { build: [cli], run: (args) => [cliMain, 'cluster', 'up', ...args] },
   tour: { build: [cli], run: (args) => [cliMain, 'tour', ...args] },
@@ -70,7 +68,6 @@ export async function launch(name, args) {
         2,
       )
     }
-    refuseWithoutNode()
     await ensureInstalled()
     const run = command.run(args)
     const script = run.find((part) => !part.startsWith('-'))
@@ -93,7 +90,7 @@ export async function launch(name, args) {
       parts.unshift(...flags)
       for (const [name, value] of Object.entries(environment)) process.env[name] ??= value
     }
-    await become(pinnedNode(), parts, { diesWith: serves || brokers ? null : starter })
+    become(parts, { diesWith: serves || brokers ? null : starter })
   } catch (thrown) {
     if (!(thrown instanceof LaunchError)) throw thrown
     console.error(`error ${thrown.code}: ${thrown.message}; ${thrown.hint}`)

@@ -79,7 +79,7 @@ async function bundleCommonJs(name) {
 
 /** @param {import('esbuild').BuildOptions} options */
 async function compile(options) {
-  const common = { absWorkingDir: root, target: 'node20.15', tsconfigRaw: {} }
+  const common = { absWorkingDir: root, target: 'node26', tsconfigRaw: {} }
   const { outputFiles } = await build({ ...options, ...common, platform: 'node', logLevel: 'warning', write: false })
   for (const { path, contents } of outputFiles) write(path, contents)
 }

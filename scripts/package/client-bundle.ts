@@ -15,7 +15,7 @@ const COMMON_JS = {
   bundle: true,
   format: 'cjs',
   platform: 'node',
-  target: 'node20.15',
+  target: 'node26',
   tsconfigRaw: {},
   logLevel: 'warning',
   write: false,

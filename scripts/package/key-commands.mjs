@@ -27,7 +27,7 @@ export async function bundleKeyCommands() {
     external: ['yaml'],
     format: 'cjs',
     platform: 'node',
-    target: 'node20.15',
+    target: 'node26',
     // A script that is compiled with node:vm has no import().
     supported: { 'dynamic-import': false },
     tsconfigRaw: {},

@@ -2,12 +2,6 @@
 import { commonJsLibraries, folderOf, libraries, shipped, workspaces } from './workspaces.mjs'
 
 /**
- * Indirect dependencies that the package also names, because npm ignores the `overrides` of an installed package.
- * Fastify accepts any light-my-request 6, but those after 6.6 need a `cookie` that warns on Node 20.
- */
-const PINNED = ['light-my-request']
-
-/**
  * The fields of the root package.json that follow from architecture.json.
  *
  * @param {Record<string, string>} versions of third-party packages, by name
@@ -15,7 +9,7 @@ const PINNED = ['light-my-request']
  */
 export function derivedFields(versions) {
   const specs = [...shipped].flatMap((folder) => workspaces[folder] ?? [])
-  const dependencies = [...specs.flatMap(({ npm = [] }) => npm), ...PINNED].sort((a, b) => a.localeCompare(b, 'en'))
+  const dependencies = specs.flatMap(({ npm = [] }) => npm).sort((a, b) => a.localeCompare(b, 'en'))
   const optional = specs.flatMap((spec) => spec.optional ?? [])
   const peers = specs.flatMap((spec) => Object.entries(spec.peers ?? {}))
   const names = Object.keys(libraries)

@@ -1,6 +1,6 @@
 // @ts-check
 // The workspaces of architecture.json, and which of them the root package ships.
-// This directory is JavaScript with JSDoc types because npm runs it on the user's Node, which may be 20.
+// This directory is JavaScript with JSDoc types because npm may run it below node_modules, where Node.js strips no types.
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 

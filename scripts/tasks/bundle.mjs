@@ -31,7 +31,7 @@ async function write({ entry, file, conditions = [] }) {
     outfile: file,
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     conditions,
     // Not an ES module: as one it would load each of Node's modules with all that they only load when asked for.
     format: 'cjs',

@@ -14,4 +14,4 @@ const script = runsSeeds
 // With little room for what is short-lived, clearing it away took an eighth of the time.
 const room = ['--min-semi-space-size=64', '--max-semi-space-size=64']
 room.push('--external-memory-accounted-in-global-limit', '--initial-old-space-size=512')
-await become(process.execPath, ['--no-warnings', ...room, ...script, ...words], { diesWith: startedBy() })
+become(['--no-warnings', ...room, ...script, ...words], { diesWith: startedBy() })

@@ -1,7 +1,7 @@
 /** What an application combines with the installed package: Keyv, cache-manager, test runners, a logger and a bundler. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
@@ -46,8 +46,6 @@ function example(page: string, text: string): string {
 
 // The suite's dependencies include a native SQLite, so they are installed here instead of in every clone.
 beforeAll(async () => {
-  // Keyv 6 does not support Node.js 20.
-  project.nodeDirectory = dirname(process.execPath)
   const [full] = await project.pack()
   const packing = ['scripts/tasks/pack-client.ts', '--pack-destination', project.path]
   const clientOnly = join(project.path, (await project.run('node', packing, root)).trim())

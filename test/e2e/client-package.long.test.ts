@@ -1,4 +1,4 @@
-/** The client-only package, packed and installed on the user's Node.js. */
+/** The client-only package, packed and installed. */
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

@@ -36,15 +36,12 @@ test(
   'every @base-kv package imports when packed',
   async () => {
     using project = new UserProject()
-    await project.install(
-      ...(await project.pack('--workspaces')).filter((path) => !path.includes('development-runtime')),
-    )
+    await project.install(...(await project.pack('--workspaces')))
     const names = readdirSync(join(project.path, 'node_modules/@base-kv'))
     expect(names).toEqual(readdirSync(join(root, 'node_modules/@base-kv')))
-    // The simulator and the benchmark are development tools, which need the clone's Node. The dashboard needs a browser.
+    // The dashboard needs a browser.
     const imports = (list: string[]) => list.map((name) => `import '@base-kv/${name}'`).join('\n')
-    await project.evaluate(imports(names.filter((name) => !['sim', 'bench', 'dashboard'].includes(name))))
-    await project.run(process.execPath, ['--input-type=module', '-e', imports(['sim', 'bench'])])
+    await project.evaluate(imports(names.filter((name) => name !== 'dashboard')))
   },
   TIMEOUT_MS,
 )

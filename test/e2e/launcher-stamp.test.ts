@@ -20,7 +20,6 @@ test('it builds once, and again only after a source changed or an output was del
     cpSync(join(root, path), at(path), { recursive: true })
   mkdirSync(at('packages/app/cli/src'), { recursive: true })
   writeFileSync(at('scripts/tasks/build.mjs'), BUILD)
-  writeFileSync(at('scripts/launch/pinned-node.mjs'), 'export const pinnedNode = () => process.execPath')
   const buildsAfterLaunch = () => {
     execFileSync(process.execPath, ['--input-type=module', '-e', LAUNCH], { cwd: clone.path })
     return readFileSync(at('builds')).length

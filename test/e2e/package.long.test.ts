@@ -1,4 +1,4 @@
-/** The packed and installed package, on the user's Node.js and on the lowest release of each range in `engines`. */
+/** The packed and installed package, on this Node.js and on the lowest release in `engines`. */
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -12,7 +12,8 @@ import { compileErrors, RESOLUTIONS, TYPESCRIPT_5 } from '../harness/module-reso
 
 const { version, engines, devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const TIMEOUT_MS = 600_000
-const lowest = (engines.node as string).split('||').map((range) => /\d+\.\d+\.\d+/.exec(range)![0])
+const lowest = (engines.node as string).replace('>=', '')
+const REFUSAL = `use Node.js ${parseInt(lowest)} or later`
 const runtimes = new UserProject()
 const project = new UserProject()
 const installed = join(project.path, 'node_modules/base-kv')
@@ -20,10 +21,6 @@ const baseKv = (...args: string[]) => project.run('base-kv', args)
 
 beforeAll(async () => {
   await project.install(...(await project.pack()), `@types/node@${devDependencies['@types/node']}`, TYPESCRIPT_5)
-  // The oldest supported versions of Node.js cannot require() an ES module. This flag makes newer ones behave the same.
-  const flag = '--no-experimental-require-module'
-  const hasFlag = await project.evaluate(`console.log(process.allowedNodeEnvironmentFlags.has('${flag}'))`)
-  if (hasFlag === 'true\n') project.environment.NODE_OPTIONS = flag
 }, TIMEOUT_MS)
 afterAll(() => {
   runtimes[Symbol.dispose]()
@@ -65,7 +62,7 @@ test('three installed nodes keep what base-kv/client wrote when the leader is ki
   expect(packageFiles()).toEqual(before)
 })
 
-test('the commands and routes that load code on first use work without require() of ES modules', async () => {
+test('the commands and routes that load code on first use work', async () => {
   const port = await freeBasePort(1)
   const cluster = ['--data', 'lazy']
   await baseKv('cluster', 'up', '--detach', '--nodes', '1', '--base-port', String(port), ...cluster)
@@ -83,26 +80,10 @@ test('the commands and routes that load code on first use work without require()
   }
 })
 
-test.each([
-  ...['18.20.8', '20.9.0', '20.14.0', '21.7.3', '22.1.0', '22.7.0'].map((node) => ({ node, prints: engines.node })),
-  ...['20.15.0', '22.2.0', '22.6.0', '22.8.0', '22.10.0', '24.0.0'].map((node) => ({ node, prints: version })),
-])('on Node.js $node, base-kv --version prints $prints', async ({ node, prints }) => {
-  const printed = await project
-    .evaluate(
-      `Object.defineProperty(process.versions, 'node', { value: '${node}' })
-      process.argv = ['node', 'base-kv', '--version']
-      process.execArgv = []
-      await import('./node_modules/base-kv/bin/base-kv.mjs')`,
-    )
-    .catch(String)
-  expect(printed).toContain(prints)
-})
-
-test('the package has its version and the .proto files, and brings no Node binary', async () => {
+test('the package has its version and the .proto files', async () => {
   expect(await baseKv('--version')).toContain(version)
   const proto = await project.evaluate(`console.log(import.meta.resolve('base-kv/proto/basekv/v1/kv.proto'))`)
   expect(readFileSync(new URL(proto.trim()), 'utf8')).toContain('service KV')
-  expect(existsSync(join(project.path, 'node_modules/.bin/node'))).toBe(false)
   await expect(baseKv('sim')).rejects.toThrow('clone the repository')
 })
 
@@ -158,7 +139,7 @@ test('every link and anchor in the installed pages resolves inside the package',
   expect(deadLinks(installed)).toEqual([])
 })
 
-test('require() gives the same exports as import, and the same classes where Node.js can require an ES module', async () => {
+test('require() gives the same exports as import, and the same classes unless the loader, like Jest\'s, needs CommonJS', async () => {
   const compare = `const { createRequire } = await import('node:module')
     const require = createRequire(process.cwd() + '/')
     for (const name of ['base-kv', 'base-kv/client', 'base-kv/balancer']) {
@@ -166,9 +147,9 @@ test('require() gives the same exports as import, and the same classes where Nod
       const [key] = Object.keys(imported)
       console.log(String(Object.keys(required).sort()) === String(Object.keys(imported)), required[key] === imported[key])
     }`
-  expect(await project.evaluate(compare)).toBe('true false\n'.repeat(3))
-  const withRequireModule = ['--experimental-require-module', '--input-type=module', '-e', compare]
-  expect(await project.run(process.execPath, withRequireModule)).toBe('true true\n'.repeat(3))
+  expect(await project.evaluate(compare)).toBe('true true\n'.repeat(3))
+  const onlyCommonJs = ['--no-require-module', '--input-type=module', '-e', compare]
+  expect(await project.run('node', onlyCommonJs)).toBe('true false\n'.repeat(3))
 })
 
 test.each(RESOLUTIONS)('TypeScript finds the types with $resolution resolution', async (resolution) => {
@@ -217,24 +198,20 @@ async function testOn(version: string, name: string, body: () => Promise<void>):
   ;(directory ? test : test.skip)(
     `on Node.js ${version}, ${name}`,
     async () => {
-      const { NODE_OPTIONS = '' } = project.environment
       project.nodeDirectory = directory
-      // Old releases reject the flag that disables require() of ES modules.
-      project.environment.NODE_OPTIONS = ''
       try {
         expect(await project.run('node', ['--version'])).toBe(`v${version}\n`)
         await body()
       } finally {
         project.nodeDirectory = undefined
-        project.environment.NODE_OPTIONS = NODE_OPTIONS
       }
     },
     TIMEOUT_MS,
   )
 }
 
-for (const version of lowest) await testOn(version, 'commands and libraries work', () => exerciseInstallation(project))
+await testOn(lowest, 'commands and libraries work', () => exerciseInstallation(project))
 
-await testOn('20.14.0', 'the command names the supported versions', () =>
-  expect(project.run('base-kv', ['node', 'start'])).rejects.toThrow(`use Node.js ${engines.node}`),
+await testOn('20.15.0', 'the command names the supported versions', () =>
+  expect(project.run('base-kv', ['node', 'start'])).rejects.toThrow(REFUSAL),
 )

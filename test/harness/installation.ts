@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path'
 import { ownEnvironment, root } from './cli.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-/** An empty project of a user. Commands run on the user's own Node, not on the one that the clone pins. */
+/** An empty project of a user. Its commands do not find the clone's tools. */
 export class UserProject implements Disposable {
   readonly #folder = temporaryFolder()
   readonly path = this.#folder.path

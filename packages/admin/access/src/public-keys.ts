@@ -1,10 +1,13 @@
 /** Reads the public keys of a token issuer from a file or a JWKS server. */
-import { createPublicKey, type JsonWebKey } from 'node:crypto'
+import { createPublicKey, type webcrypto } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { KvError } from '@base-kv/base/internal'
 import type { Issuer, KeySource } from './issuers.ts'
+
+/** The type of Node.js lacks members of RFC 7517, such as `kid`. */
+type JsonWebKey = Omit<webcrypto.JsonWebKey, 'alg'> & Readonly<Record<string, unknown>>
 
 const FETCH_WITHIN_MS = 5_000
 const BYTES_MAX = 1024 * 1024

@@ -1,7 +1,4 @@
-/**
- * Runs an HTTP request against a handler in this process, over an in-memory connection. Fastify's `inject` is a test
- * helper, and it needs a version of Node.js that can require() ES modules.
- */
+/** Runs an HTTP request against a handler in this process, over an in-memory connection. Fastify's `inject` is a test helper. */
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -90,7 +87,7 @@ function pathOf({ path }: AdminCall): string {
   }
 }
 
-/** One end of an in-memory connection. `stream.duplexPair` is newer than Node.js 20.15. */
+/** One end of an in-memory connection. Unlike those of `stream.duplexPair`, it has the members of a socket that a server uses. */
 class Connection extends Duplex {
   /** The gRPC server has checked the caller's certificate, so the checks for remote HTTP clients do not apply. */
   readonly remoteAddress = '127.0.0.1'

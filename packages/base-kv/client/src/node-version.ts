@@ -1,15 +1,16 @@
 import { KvError } from '@base-kv/base/internal'
 
+/** The same as `engines` in the root package.json. */
+const NODE_MAJOR_MIN = 26
+
 /**
- * Refuses the versions of Node.js on which the client cannot work, because a caller such as Keyv would hide that every call fails.
- * The other unsupported versions lack only what a node needs.
+ * Refuses an unsupported Node.js at once, because a caller such as Keyv would hide that its calls fail.
  * @throws KvError BadConfig
  */
 export function checkNodeVersion(): void {
   const version = process.versions.node
-  // Before Node.js 20, strings lack `isWellFormed`. Node.js 22.7 sometimes encodes them as Latin-1 instead of UTF-8.
-  if (Number.parseInt(version) >= 20 && !version.startsWith('22.7.')) return
-  throw new KvError('BadConfig', `the client does not work on Node.js ${version}`, {
-    hint: 'use Node.js 20.15 or a later 20.x, or 22.8 or later',
+  if (Number.parseInt(version) >= NODE_MAJOR_MIN) return
+  throw new KvError('BadConfig', `the client does not support Node.js ${version}`, {
+    hint: `use Node.js ${NODE_MAJOR_MIN} or later`,
   })
 }

@@ -4,9 +4,5 @@ export interface Resolvers<T> {
   readonly reject: (reason?: unknown) => void
 }
 
-/** `Promise.withResolvers()`, which Node 20 lacks. */
-export function withResolvers<T = void>(): Resolvers<T> {
-  let settle!: Omit<Resolvers<T>, 'promise'>
-  const promise = new Promise<T>((resolve, reject) => (settle = { resolve, reject }))
-  return { promise, ...settle }
-}
+/** `Promise.withResolvers()`, by default for a promise without a value. */
+export const withResolvers = <T = void>(): Resolvers<T> => Promise.withResolvers<T>()

@@ -1,7 +1,7 @@
 /** The gRPC server, on grpc-js. Handlers receive and return encoded messages. */
 import { KvError, limits, PendingMap } from '@base-kv/base/internal'
 import grpc from '@grpc/grpc-js'
-import type { Http2Session, ServerHttp2Session } from 'node:http2'
+import type { Http2Session, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import { asBuffer } from './as-buffer.ts'
 import { ConnectionPings } from './connection-pings.ts'
 import { createInjector } from './grpc-internals.ts'
@@ -97,7 +97,7 @@ class GrpcServer {
       maxSessionRejectedStreams: UNLIMITED,
       maxSessionInvalidFrames: UNLIMITED,
     })
-    http2Server.prependListener('stream', (stream, headers) => {
+    http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const connection = stream.session && this.#sessions.get(stream.session)
       this.#incoming = connection && {
         stream,

@@ -1,6 +1,6 @@
 /**
- * Keeps V8's compiled code for one script between runs. Node's own compile cache needs Node 22, and defaults to a directory
- * that all users share. The cache is optional: any failure to read or write it only costs time.
+ * Keeps V8's compiled code for one script between runs. Node's own compile cache defaults to a directory that all users share.
+ * The cache is optional: any failure to read or write it only costs time.
  */
 import { createRequire } from 'node:module'
 

@@ -22,9 +22,9 @@ export const realRandom: Random = {
 /** Total time since start-up for which the event loop was not idle. */
 export const realLoopBusyMs = (): number => performance.eventLoopUtilization().active
 
-/** CPU time of this thread, which is the event loop's. Node.js 20 has only that of the whole process. */
+/** CPU time of this thread, which is the event loop's. */
 export function realLoopCpuMs(): number {
-  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1_000
 }
 
