@@ -139,7 +139,7 @@ test('every link and anchor in the installed pages resolves inside the package',
   expect(deadLinks(installed)).toEqual([])
 })
 
-test('require() gives the same exports as import, and the same classes unless the loader, like Jest\'s, needs CommonJS', async () => {
+test("require() gives the same exports as import, and the same classes unless the loader, like Jest's, needs CommonJS", async () => {
   const compare = `const { createRequire } = await import('node:module')
     const require = createRequire(process.cwd() + '/')
     for (const name of ['base-kv', 'base-kv/client', 'base-kv/balancer']) {
