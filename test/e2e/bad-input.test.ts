@@ -21,7 +21,7 @@ describe('wrong usage exits 2', () => {
     [['cluster', 'up', '--detahc'], /; did you mean --detach\?/],
     [['cluster', 'kill'], /missing required argument 'node'/],
     [['put', 'key'], /put requires exactly one value; .*--file/],
-    [['put', 'a', 'b', 'c'], /too many arguments.*; see `base-kv put --help`/],
+    [['put', 'a', 'b', 'c'], /too many arguments.* but got 3; see `base-kv put --help`/],
     [['get'], /missing required argument 'key'/],
     [['get', 'a', '--timeout', 'soon'], /"soon" is not a valid duration; .*5s/],
     [['get', 'a', '-o', 'xml'], /unknown output format "xml"; .*json/],

@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { openBrokerState } from '@base-kv/broker-state/internal'
 import { freePorts, until } from '@base-kv/test-kit/internal'
 import mqtt, { type IClientOptions, type MqttClient } from 'mqtt'
-import mqttPacket from 'mqtt-packet'
+import * as mqttPacket from 'mqtt-packet'
 import { WebSocket } from 'ws'
 import { hashPassword } from '../../packages/app/mqtt-broker/src/internal.ts'
 import type { RunningCli } from '../harness/cli.ts'

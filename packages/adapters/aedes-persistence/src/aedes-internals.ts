@@ -45,7 +45,7 @@ import {
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import type { Aedes, Client as AedesClient, SubscribePacket, UnsubscribePacket } from 'aedes'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import type { Client, Done, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 
 /** Must equal the peer dependency. */
@@ -129,7 +129,8 @@ export function checkAedes(given: object): AedesBroker {
       for (const key of keys) assume(typeof Reflect.get(owner, key) === type, `${name}.${key} is not of type ${type}`)
     }
   }
-  assume(String(broker.version).startsWith('1.'), 'the major version is not 1')
+  // With aedes 1.3, subscriptions would be acknowledged but not stored.
+  assume(/^1\.[0-2]\./.test(String(broker.version)), 'the adapter needs version 1.2')
   checkMembers('broker', broker, BROKER_MEMBERS)
   const probe = broker.handle(new PassThrough()) as PrivateClient
   let sawClose = false

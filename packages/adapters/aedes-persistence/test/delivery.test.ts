@@ -72,7 +72,8 @@ test('sessionExpirySeconds may be a numeric string', async () => {
 })
 
 test.each<[string, unknown, string]>([
-  ['version', '2.0.0', 'major version'],
+  ['version', '1.3.0', 'needs version 1.2'],
+  ['version', '2.0.0', 'needs version 1.2'],
   ['unregisterClient', undefined, 'broker.unregisterClient'],
   ['handle', () => ({ close() {} }), 'client._eos'],
 ])('start fails if aedes has an unexpected %s', async (name, value, message) => {

@@ -67,6 +67,8 @@ function usageFailed(error: CommanderError, root: Command, args: readonly string
   }
   const [what = '', guess] = error.message
     .replace(/^error: /, '')
+    // Excess arguments can be a password or a long value.
+    .replace(/^(too many arguments.*? but got \d+): [^]*/, '$1')
     .replaceAll(/\s*\n\s*/g, ' ')
     .split(/ \(Did you mean |\?\)$|\.$/)
   const hint =

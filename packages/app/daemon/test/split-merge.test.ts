@@ -56,7 +56,8 @@ test('ranges merge under load, although a leader crashes during one merge', asyn
   await load.progress()
 
   const victim = (await c.leaderOf(c.random.pick(['writers/3/', 'writers/7/']))).node
-  const interrupted = Promise.allSettled([c.client.merge(await rangesMeetingAt(c.client, 'writers/7/'))])
+  const neighbours = await rangesMeetingAt(c.client, 'writers/7/')
+  const interrupted = Promise.allSettled([c.client.merge(neighbours)])
   await sleep(c.random.between(0, 30))
   victim.crash()
   await load.progress()

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
 import { test } from '@base-kv/sim/stores'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import { inboxDefaults } from '../../../services/inbox-store/src/internal.ts'
 import {
   exchange,

@@ -1,7 +1,7 @@
 /** Valid packets of every kind that a client sends, and tools for byte streams. */
 import assert from 'node:assert/strict'
 import type { Random } from '@base-kv/base/internal'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import { fixedHeader } from '../../../services/mqtt-engine/test/raw-packets.ts'
 
 export const encode = (packet: object, protocolVersion: number): Buffer =>

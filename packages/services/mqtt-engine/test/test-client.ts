@@ -1,7 +1,7 @@
 /** A packet-level MQTT client on a simulated socket. */
 import type { Duplex } from 'node:stream'
 import { until } from '@base-kv/test-kit/internal'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import type { Packet } from '../src/internal.ts'
 import { socketPair } from './socket-pair.ts'
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, test } from '@jest/globals'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import { fleetTable, hasServedFleet } from '../src/fleet/fleet-report.ts'
 import { takeLongestStallMs, withStallProbe } from '../src/fleet/loop-stalls.ts'
 import { skimPackets } from '../src/fleet/packet-skimmer.ts'

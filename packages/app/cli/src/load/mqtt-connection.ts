@@ -2,7 +2,7 @@
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls, TLSSocket } from 'node:tls'
 import { KvError, withResolvers } from '@base-kv/base/internal'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import type { BrokerAddress, MqttSettings } from './mqtt-settings.ts'
 
 const KEEP_ALIVE_SECONDS = 60

@@ -15,7 +15,7 @@ import {
   type Subscription,
   violation,
 } from '@base-kv/mqtt-engine/internal'
-import type mqtt from 'mqtt-packet'
+import type * as mqtt from 'mqtt-packet'
 import { ClientSocket } from './client-socket.ts'
 import { type Encoded, MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
 import { PacketReader } from './packet-reader.ts'

@@ -13,7 +13,7 @@ import {
   violation,
   withReason,
 } from '@base-kv/mqtt-engine/internal'
-import type mqtt from 'mqtt-packet'
+import type * as mqtt from 'mqtt-packet'
 import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import { MQTT_5, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
 import { isBridgeState, isReserved } from './reserved-topics.ts'

@@ -16,7 +16,7 @@ import {
   RetainedMessages,
   Sessions,
 } from '@base-kv/mqtt-engine/internal'
-import type mqtt from 'mqtt-packet'
+import type * as mqtt from 'mqtt-packet'
 import { ClientLink, type ClientLinkDeps } from './client-link.ts'
 import { Handshake } from './handshake.ts'
 import { LiveFilters } from './live-filters.ts'

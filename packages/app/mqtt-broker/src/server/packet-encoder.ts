@@ -9,7 +9,7 @@ import {
   reasonOf,
   SHARED_PAYLOAD_BYTES,
 } from '@base-kv/mqtt-engine/internal'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 
 export const MQTT_5 = 5
 /** In each direction. */

@@ -9,7 +9,7 @@ import {
   tooLarge,
   withReason,
 } from '@base-kv/mqtt-engine/internal'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import { writeVarint } from './packet-encoder.ts'
 
 const PUBLISH = 3
@@ -28,9 +28,18 @@ export interface PacketReaderDeps {
   skipsOversized(isDuplicate: boolean): boolean
 }
 
+/** A parser keeps a buffer of 8 bytes. If that came from Node's pool, each connection could hold on to 64 KiB of the pool. */
+function newParser(): PrivateParser {
+  const { poolSize } = Buffer
+  Buffer.poolSize = 0
+  const parser = mqtt.parser()
+  Buffer.poolSize = poolSize
+  return parser as unknown as PrivateParser
+}
+
 export class PacketReader {
   readonly #deps: PacketReaderDeps
-  readonly #parser = mqtt.parser() as unknown as PrivateParser
+  readonly #parser = newParser()
   /** The fixed header of the current packet, as far as it has arrived. */
   #header: number[] = []
   #length = 0

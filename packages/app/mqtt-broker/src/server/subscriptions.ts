@@ -25,7 +25,7 @@ import {
   withPrincipal,
 } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits, stateLimits } from '@base-kv/topics/internal'
-import type mqtt from 'mqtt-packet'
+import type * as mqtt from 'mqtt-packet'
 import { type ClientLink, propertiesOf, replyTooLarge } from './client-link.ts'
 import type { LiveFilters } from './live-filters.ts'
 import { MQTT_5, type Reply } from './packet-encoder.ts'

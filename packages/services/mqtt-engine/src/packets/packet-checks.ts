@@ -16,7 +16,7 @@ export const MQTT_3_1 = 3
 const MQTT_3_1_1 = 4
 export const MQTT_5 = 5
 /** Set in the protocol level by bridges, which mqtt-packet supports. */
-const BRIDGE_BIT = 0x80
+export const BRIDGE_BIT = 0x80
 const PROTOCOLS = [
   { name: Buffer.from('\0\x04MQTT'), levels: [MQTT_3_1, MQTT_3_1_1, MQTT_5] },
   { name: Buffer.from('\0\x06MQIsdp'), levels: [MQTT_3_1] },
@@ -38,7 +38,8 @@ export class ConnectRefused extends Error {
   }
 }
 
-const malformed = (problem: string): Error => violation(problem, Reason.malformedPacket)
+export const malformed = (problem: string): Error => violation(problem, Reason.malformedPacket)
+export const noFilter = (cmd: string): Error => violation(`${cmd} has no filter`)
 const badClientId = (message: string): Error =>
   withReason(Reason.clientIdInvalid, new ConnectRefused(IDENTIFIER_REJECTED, message))
 
@@ -122,7 +123,7 @@ export function checkPacket(packet: ParsedPacket, unread: number, level: number)
 
 /** Only the syntax. The host refuses a filter that it cannot serve. */
 function checkFilters(cmd: string, filters: readonly string[]): Error | null {
-  if (filters.length === 0) return violation(`${cmd} has no filter`)
+  if (filters.length === 0) return noFilter(cmd)
   for (const filter of filters) {
     if (filter !== '' && !STRAY_WILDCARD.test(filter)) continue
     const error = checkFilter(filter, passingTopicLimits)

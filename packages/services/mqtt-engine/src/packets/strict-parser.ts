@@ -1,17 +1,25 @@
-/** Adds the checks of packet-checks.ts and properties.ts to a parser of mqtt-packet, through its private members. */
+/**
+ * Adds the checks of packet-checks.ts and properties.ts to a parser of mqtt-packet, through its private members. The parser is of
+ * version 10, or of version 9 in aedes.
+ */
 import type { EventEmitter } from 'node:events'
 import type { Packet as ParsedPacket } from 'mqtt-packet'
 import {
+  BRIDGE_BIT,
   checkHeader,
   checkPacket,
   checkProtocolLevel,
   checkString,
   isSuspectString,
+  malformed,
   MQTT_3_1,
+  noFilter,
 } from './packet-checks.ts'
 import { readProperties, type ReadProperties } from './properties.ts'
 
 const DUP = 0x08
+const USER_NAME_FLAG = 0x80
+const PASSWORD_FLAG = 0x40
 /** PUBREL, SUBSCRIBE and UNSUBSCRIBE with DUP, which MQTT 3.1 sets when it repeats them. Later versions forbid it [MQTT-2.2.2-1]. */
 const REPEATED_IN_MQTT_3_1 = [0x6a, 0x8a, 0xaa]
 
@@ -33,12 +41,21 @@ export interface PrivateParser extends EventEmitter {
    */
   _parsePayload(): boolean
   _parseString(): string | null
+  _parseBuffer(): Buffer | null
   _parseProperties(): ReadProperties
   _emitError(error: Error): void
 }
 
 export const PARSER_MEMBERS = {
-  function: ['parse', '_parseHeader', '_parsePayload', '_parseString', '_parseProperties', '_emitError'],
+  function: [
+    'parse',
+    '_parseHeader',
+    '_parsePayload',
+    '_parseString',
+    '_parseBuffer',
+    '_parseProperties',
+    '_emitError',
+  ],
   object: ['packet', 'settings', 'error', '_list'],
 }
 
@@ -75,6 +92,8 @@ export function makeStrict(parser: PrivateParser, levelMax: number): void {
     const kind = packet.cmd === 'connect' && packet.clientId !== undefined ? 'will' : packet.cmd
     const [properties, bytes] = readProperties(parser._list.slice(parser._pos, packet.length), kind)
     parser._pos += bytes
+    // mqtt-packet would call this packet malformed, but it is a protocol error.
+    if (kind.endsWith('subscribe') && parser._pos === packet.length) throw noFilter(kind)
     return properties
   }
 
@@ -89,11 +108,34 @@ export function makeStrict(parser: PrivateParser, levelMax: number): void {
     if (!passes(checkHeader(packet.cmd, packet.length, level)) || list.length < packet.length) return false
     if (level === undefined && !passes(checkProtocolLevel(list.slice(0, packet.length), levelMax))) return false
     try {
+      const hasLonePassword = level === undefined && takeLonePasswordFlag(parser)
       parsePayload.call(parser)
+      if (hasLonePassword && !parser.error) readPassword(parser)
     } catch (thrown) {
       return passes(thrown as Error)
     }
     if (parser.error) return false
     return passes(badString ?? checkPacket(packet, packet.length - parser._pos, parser.settings.protocolVersion ?? 0))
   }
+}
+
+/**
+ * mqtt-packet refuses a password without a user name even in MQTT 3.1, which allows it.
+ * @returns whether the CONNECT has such a password. Its flag is then cleared.
+ */
+function takeLonePasswordFlag({ _list: list, packet }: PrivateParser): boolean {
+  const levelAt = packet.length < 2 ? Infinity : 2 + list.slice(0, 2).readUInt16BE()
+  if (levelAt + 2 > packet.length) return false
+  const [level = 0, flags = 0] = list.slice(levelAt, levelAt + 2)
+  if ((level & ~BRIDGE_BIT) !== MQTT_3_1 || (flags & (USER_NAME_FLAG | PASSWORD_FLAG)) !== PASSWORD_FLAG) return false
+  // A single byte is always a view.
+  list.slice(levelAt + 1, levelAt + 2).writeUInt8(flags & ~PASSWORD_FLAG)
+  return true
+}
+
+/** @throws if the packet ends before the password does */
+function readPassword(parser: PrivateParser): void {
+  const password = parser._parseBuffer()
+  if (!password) throw malformed('connect is truncated')
+  Object.assign(parser.packet, { password })
 }

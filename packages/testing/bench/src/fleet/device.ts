@@ -1,6 +1,6 @@
 /** An MQTT 3.1.1 device on a raw socket. It acknowledges each message at once, and reconnects if it is refused or disconnected. */
 import { connect, type Socket } from 'node:net'
-import mqtt from 'mqtt-packet'
+import * as mqtt from 'mqtt-packet'
 import { type SkimmedPacket, skimPackets } from './packet-skimmer.ts'
 
 const [CONNACK, PUBLISH, SUBACK] = [2, 3, 9]
