@@ -12,6 +12,8 @@
  * | `Client.prototype._connectTimer`     | Make the parser strict before it reads the first byte               |
  * | `authenticate`                       | Take over the session before CONNACK                                |
  * | `authorizeSubscribe`                 | Store only granted filters; set Session Present without filters     |
+ * | `addSubscriptions`                   | Get the subscription that was authorized, instead of a copy         |
+ * | `emit`                               | Know when the listeners of `subscribe` have run                     |
  * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
@@ -22,6 +24,7 @@
  *
  * `checkAedes` verifies at start that these members exist.
  */
+import type { EventEmitter } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { PassThrough } from 'node:stream'
 import { KvError } from '@base-kv/base/internal'
@@ -49,9 +52,9 @@ import * as mqtt from 'mqtt-packet'
 import type { Client, Done, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 
 /** Must equal the peer dependency. */
-export const TESTED_AEDES = '~1.2.0'
+export const TESTED_AEDES = '~1.2.0 || ~1.3.0 || ~2.2.1'
 
-/** aedes refuses MQTT 5. */
+/** The adapter does not pass the properties of MQTT 5 between aedes and the engine. */
 const PROTOCOL_LEVEL_MAX = 4
 
 /** A broker's options, hooks and events, with the adapter's packet type. */
@@ -71,6 +74,11 @@ export interface AedesBroker extends Pick<Aedes, 'id' | 'closed' | 'emit'>, Subs
 /** Global, so that copies of this module can share one aedes. */
 const ON_CLIENT = Symbol.for('base-kv.aedes.onClient')
 
+interface SubscriptionStore {
+  addSubscriptions(client: Client, subscriptions: readonly Subscription[]): Promise<void>
+  removeSubscriptions(client: Client, filters: readonly string[]): Promise<void>
+}
+
 interface PrivateBroker extends AedesBroker, Pick<Aedes, 'handle' | 'preConnect' | 'authenticate' | 'on'> {
   [ON_CLIENT]?: (client: PrivateClient) => void
   readonly version: string
@@ -78,6 +86,9 @@ interface PrivateBroker extends AedesBroker, Pick<Aedes, 'handle' | 'preConnect'
   readonly opts: AedesBroker['opts'] & { readonly drainTimeout: number }
   /** In seconds; 0: none. */
   readonly keepaliveLimit: number
+  /** From aedes 1.3. 0: none. */
+  readonly maxSubscriptions: number | undefined
+  readonly persistence: SubscriptionStore
   counter: number
   registerClient(client: Client): void
   unregisterClient(client: Client): void
@@ -129,8 +140,8 @@ export function checkAedes(given: object): AedesBroker {
       for (const key of keys) assume(typeof Reflect.get(owner, key) === type, `${name}.${key} is not of type ${type}`)
     }
   }
-  // With aedes 1.3, subscriptions would be acknowledged but not stored.
-  assume(/^1\.[0-2]\./.test(String(broker.version)), 'the adapter needs version 1.2')
+  // A minor release can change how aedes calls the persistence, which the checks below would not notice.
+  assume(/^(?:1\.[0-3]|2\.2)\./.test(String(broker.version)), 'the adapter has not been tested with this version')
   checkMembers('broker', broker, BROKER_MEMBERS)
   const probe = broker.handle(new PassThrough()) as PrivateClient
   let sawClose = false
@@ -245,6 +256,11 @@ export const SESSION_PRESENT: Subscription = Object.freeze({ topic: '$SYS/sessio
 const SUBSCRIPTION_REFUSED = 0x80
 const returnCodes = new WeakMap<Subscription, number>()
 const whenAuthorized = new WeakMap<Subscription, () => void>()
+/** The subscription whose authorization aedes is being told at this moment. */
+let answering: Subscription | undefined
+const originals = new WeakMap<Subscription, Subscription>()
+/** From 1.3, aedes passes the persistence a copy of the subscription that was authorized. */
+export const originalOf = (given: Subscription): Subscription => originals.get(given) ?? given
 /** Each client's latest write of subscriptions. */
 export const subscriptionWrites = new WeakMap<Client, Promise<void>>()
 /** An application's hook may never answer for a client that has closed. */
@@ -258,7 +274,13 @@ export const recordingGrant =
   (asked: Subscription, done: SubscribeDone): SubscribeDone =>
   (error, granted) => {
     returnCodes.set(asked, granted ? (granted.qos ?? 0) : SUBSCRIPTION_REFUSED)
-    done(error, granted)
+    const outer = answering
+    answering = asked
+    try {
+      done(error, granted)
+    } finally {
+      answering = outer
+    }
     whenAuthorized.get(asked)?.()
   }
 
@@ -270,9 +292,9 @@ export interface BrokerHandlers {
   /** The client is authenticated. Rejecting refuses the connection. */
   open(client: Client): Promise<void>
   granted(asked: Subscription, granted: Subscription): void
-  /** aedes opens the stream of retained messages in the same tick. */
+  subscriptionsChanged(client: Client): void
+  /** The application's listeners of `subscribe` have run. aedes opens the stream of retained messages in the same tick. */
   subscribed(client: Client): void
-  unsubscribed(client: Client): void
   /** Another broker has announced a connection with this client ID, which may be older than the one here. */
   connectedElsewhere(clientId: string): void
   publish(packet: Packet, client: Client | null, done: Done): void
@@ -331,8 +353,20 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       recordingGrant(asked, done)(error, granted)
     })
   })
-  broker.on('subscribe', (_subscriptions, client) => handlers.subscribed(client))
-  broker.on('unsubscribe', (_filters, client) => handlers.unsubscribed(client))
+  wrapHook(broker.persistence, 'addSubscriptions', (own) => (client, given) => {
+    const [only] = given
+    if (answering && only && given.length === 1) originals.set(only, answering)
+    return own(client, only && given.length === 1 ? [originalOf(only)] : given)
+  })
+  broker.on('subscribe', (_subscriptions, client) => handlers.subscriptionsChanged(client))
+  broker.on('unsubscribe', (_filters, client) => handlers.subscriptionsChanged(client))
+  const emitter = broker as unknown as EventEmitter
+  const emit = emitter.emit.bind(emitter)
+  emitter.emit = (event, ...args) => {
+    const hasListeners = emit(event, ...args)
+    if (event === 'subscribe') handlers.subscribed(args[1] as Client)
+    return hasListeners
+  }
 
   const register = broker.registerClient.bind(broker)
   const unregister = broker.unregisterClient.bind(broker)
@@ -491,10 +525,17 @@ class AedesLink implements Link {
     const error = filters.map((filter) => checkFilter(filter, passingTopicLimits)).find(Boolean)
     if (error) done(error)
     else if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
-    else {
-      // On a closed connection, writing UNSUBACK fails after the change is stored.
-      this.#client.unsubscribe(packet as UnsubscribePacket, (thrown) => done(this.#client.closed ? null : thrown))
-    }
+    else this.#unsubscribe(packet as UnsubscribePacket, done)
+  }
+
+  #unsubscribe(packet: UnsubscribePacket, done: Done): void {
+    const client = this.#client
+    client.unsubscribe(packet, (error) => {
+      if (!client.closed) return done(error)
+      // From 1.3, aedes drops the request of a closed connection.
+      if (!error || client.clean) return done()
+      client.broker.persistence.removeSubscriptions(client, packet.unsubscriptions).then(() => done(), done)
+    })
   }
 
   /** aedes sends no SUBACK for a request without a packet identifier. Of a repeated filter, it handles the last. */
@@ -502,16 +543,21 @@ class AedesLink implements Link {
     const last = new Map(subscriptions.map((one) => [one.topic, one as Subscription]))
     // Copied first, because hooks may change a subscription in place.
     const requests = subscriptions.map((one) => ({ qos: one.qos, handled: last.get(one.topic), one }))
-    const authorized = Array.from(
-      last.values(),
-      (one) => new Promise<void>((resolve) => whenAuthorized.set(one, resolve)),
-    )
+    const client = this.#client
+    const authorized = Array.from(last.values(), (one) => this.#storeIfClosed(one))
     this.#completeClosed = async () => {
       await within(CLOSED_AUTHORIZE_MS, Promise.all(authorized))
-      await Promise.resolve(subscriptionWrites.get(this.#client)).then(() => done(), done)
+      await Promise.resolve(subscriptionWrites.get(client)).then(() => done(), done)
     }
-    if (this.#client.closed) void this.#completeClosed()
-    this.#client.subscribe(subscriptions, (error) => {
+    if (client.closed) {
+      // From 1.3, aedes drops the request. It is stored here instead, unless it may exceed a limit that aedes would enforce.
+      const { maxSubscriptions, maxTopicLevels } = client.broker
+      if (maxSubscriptions || subscriptions.some(({ topic }) => topic.split('/').length > maxTopicLevels)) return done()
+      for (const one of last.values()) client.broker.authorizeSubscribe(client, one, () => {})
+      return void this.#completeClosed()
+    }
+    client.subscribe(subscriptions, (error) => {
+      if (client.closed) return
       this.#completeClosed = null
       if (error) return done(error)
       const granted = requests.map(({ qos, handled, one }) => {
@@ -519,6 +565,21 @@ class AedesLink implements Link {
         return handled === one || code === SUBSCRIPTION_REFUSED ? code : Math.min(code, qos)
       })
       this.write({ cmd: 'suback', messageId, granted } as Packet, done)
+    })
+  }
+
+  /**
+   * From 1.3, aedes does not store a subscription that is granted after its connection has closed.
+   * @returns a promise that resolves when the hook has answered
+   */
+  #storeIfClosed(asked: Subscription): Promise<void> {
+    const client = this.#client
+    return new Promise((resolve) => {
+      whenAuthorized.set(asked, () => {
+        // A failure is reported through `subscriptionWrites`.
+        if (client.closed && !client.clean) client.broker.persistence.addSubscriptions(client, [asked]).catch(() => {})
+        resolve()
+      })
     })
   }
 

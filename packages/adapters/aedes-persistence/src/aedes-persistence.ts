@@ -69,13 +69,10 @@ export class AedesPersistence {
   /** For `shareSubscriptions`: subscriptions that are authorized and not yet stored. */
   readonly granted = new WeakSet<Subscription>()
   readonly #grantedAs = new WeakMap<Subscription, Subscription>()
-  /** The pending write for each SUBSCRIBE packet. */
-  readonly #subscribing = new WeakMap<readonly Subscription[], Promise<void>>()
-  /**
-   * The connection whose SUBSCRIBE completed in this tick. aedes emits `subscribe`, announces the subscription on `$SYS`
-   * and then asks for the retained messages. A request before the announcement is from a listener of the application.
-   */
-  #subscriber: { readonly connection: Connection | undefined; isAnnounced: boolean } | undefined
+  /** What `addSubscriptions` has been given for each client in this tick. Its `subscriptionWrites` entry stores it. */
+  readonly #subscribing = new WeakMap<Client, Set<readonly Subscription[]>>()
+  /** The connection whose SUBSCRIBE completed in this tick, and for which aedes asks for the retained messages next. */
+  #subscriber: Connection | undefined
   readonly #sessions: Sessions
   readonly #inFlightMax: number
   #broker: Broker = { id: '' }
@@ -141,18 +138,13 @@ export class AedesPersistence {
         this.granted.add(asked)
         this.#grantedAs.set(asked, granted)
       },
+      subscriptionsChanged: (client) => connections.of(client)?.subscriptionsChanged(),
       subscribed: (client) => {
-        const connection = connections.of(client)
-        connection?.subscriptionsChanged()
-        this.#subscriber = { connection, isAnnounced: false }
+        this.#subscriber = connections.of(client)
         queueMicrotask(() => (this.#subscriber = undefined))
       },
-      unsubscribed: (client) => connections.of(client)?.subscriptionsChanged(),
       connectedElsewhere: (clientId) => engine.connectedElsewhere(clientId),
-      publish: (packet, client, done) => {
-        if (this.#subscriber && packet.topic === `$SYS/${broker.id}/new/subscribes`) this.#subscriber.isAnnounced = true
-        engine.publish(packet, client, done)
-      },
+      publish: (packet, client, done) => engine.publish(packet, client, done),
       closing: () => engine.close(),
     })
     return engine
@@ -184,7 +176,7 @@ export class AedesPersistence {
   }
 
   createRetainedStreamCombi(filters: readonly string[]): Readable {
-    const connection = this.#subscriber?.isAnnounced ? this.#subscriber.connection : undefined
+    const connection = this.#subscriber
     if (!connection) return Readable.from(this.#retained.matching(filters))
     this.#subscriber = undefined
     if (!this.isOverridden('createRetainedStreamCombi')) {
@@ -206,7 +198,7 @@ export class AedesPersistence {
 
   // ---- subscriptions ----
 
-  /** aedes passes all of a packet's filters once per filter. Each granted filter is written once. */
+  /** aedes calls this once per filter, and 1.2 passes the whole packet each time. The granted filters of a tick are written together. */
   async addSubscriptions(client: Client, given: readonly Subscription[]): Promise<void> {
     const store = (some: readonly Subscription[]) =>
       this.#sessions.subscribe(
@@ -214,18 +206,21 @@ export class AedesPersistence {
         some.map((one) => storedSubscription(one, this.#grantedAs.get(one))),
       )
     if (!this.#connection(client)) return store(given)
-    const pending =
-      this.#subscribing.get(given) ??
-      nextTick().then(() => {
-        this.#subscribing.delete(given)
-        return store(given.filter((one) => this.granted.delete(one)))
+    if (!this.#subscribing.get(client)?.add(given)) {
+      const lists = new Set([given])
+      this.#subscribing.set(client, lists)
+      const write = nextTick().then(() => {
+        this.#subscribing.delete(client)
+        return store([...lists].flat().filter((one) => this.granted.delete(one)))
       })
-    this.#subscribing.set(given, pending)
-    subscriptionWrites.set(client, pending)
-    await pending
+      subscriptionWrites.set(client, write)
+    }
+    await subscriptionWrites.get(client)
   }
 
   async removeSubscriptions(client: Client, filters: readonly string[]): Promise<void> {
+    // From 1.3, aedes removes each stored subscription that is not granted again when a session resumes.
+    if (filters.length === 1 && filters[0] === SESSION_PRESENT.topic && !client.connackSent) return
     await this.#sessions.unsubscribe(this.#owned(client), filters)
   }
 

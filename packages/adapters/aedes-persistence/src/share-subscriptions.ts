@@ -2,7 +2,7 @@
 import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
 import type { Aedes } from 'aedes'
-import { beforeUnsubscribe, engines, recordingGrant, sharingBrokers, wrapHook } from './aedes-internals.ts'
+import { beforeUnsubscribe, engines, originalOf, recordingGrant, sharingBrokers, wrapHook } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
@@ -89,7 +89,8 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
       await own(client, subscriptions)
     } catch (thrown) {
       const routes = new Map<string, Route>()
-      for (const one of subscriptions) if (joined.has(one)) routes.set(one.topic, joined.get(one) as Route)
+      for (const one of subscriptions.map(originalOf))
+        if (joined.has(one)) routes.set(one.topic, joined.get(one) as Route)
       const cleanUp = cleanUps.get(thrown as Error) ?? members.leaveUnstored(client, routes).catch(failed)
       cleanUps.set(thrown as Error, cleanUp)
       await cleanUp

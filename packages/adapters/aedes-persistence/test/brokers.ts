@@ -1,6 +1,7 @@
 /** Real aedes brokers on simulated stores and sockets. */
 import { currentSimulation } from '@base-kv/sim/stores'
-import { Aedes, type AedesOptions } from 'aedes'
+import type { AedesOptions } from 'aedes'
+import { Aedes } from './aedes.ts'
 import { startMqttStores, tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type BrokerOptions, defaultHooks, type StartServices } from '../../../services/mqtt-engine/test/suites/host.ts'
 import { clientsOf } from '../../../services/mqtt-engine/test/test-client.ts'

@@ -1,9 +1,10 @@
 /** The shared suite, and the cases that concern only aedes. */
 import { expect } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { Aedes, type AedesOptions } from 'aedes'
+import type { AedesOptions } from 'aedes'
+import { Aedes } from './aedes.ts'
 import { AedesPersistence } from '../src/internal.ts'
-import { CLEAN, connect, connect31, PASSWORD, raw } from '../../../services/mqtt-engine/test/raw-packets.ts'
+import { CLEAN, connect, connect31, raw } from '../../../services/mqtt-engine/test/raw-packets.ts'
 import { socketPair } from '../../../services/mqtt-engine/test/socket-pair.ts'
 import {
   exchange,
@@ -42,7 +43,7 @@ test('a server that got `handle` before `listen` is strict, and a broker without
     await broker.listen()
     const [near, far] = socketPair()
     handle(far)
-    near.resume().write(connect(CLEAN | PASSWORD, 'c', 'pw'))
+    near.resume().write(connect(CLEAN, 'c\0'))
     await settle()
     isClosed.push(near.destroyed)
     await new Promise<void>((resolve) => broker.close(resolve))

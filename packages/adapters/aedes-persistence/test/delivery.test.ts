@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, jest } from '@jest/globals'
 import { test } from '@base-kv/sim/stores'
-import { Aedes, type Client, type PublishPacket } from 'aedes'
+import type { Client, PublishPacket } from 'aedes'
+import { Aedes } from './aedes.ts'
 import { TESTED_AEDES } from '../src/aedes-internals.ts'
 import { AedesPersistence } from '../src/internal.ts'
 import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
@@ -72,8 +73,8 @@ test('sessionExpirySeconds may be a numeric string', async () => {
 })
 
 test.each<[string, unknown, string]>([
-  ['version', '1.3.0', 'needs version 1.2'],
-  ['version', '2.0.0', 'needs version 1.2'],
+  ['version', '1.4.0', 'has not been tested'],
+  ['version', '3.0.0', 'has not been tested'],
   ['unregisterClient', undefined, 'broker.unregisterClient'],
   ['handle', () => ({ close() {} }), 'client._eos'],
 ])('start fails if aedes has an unexpected %s', async (name, value, message) => {
