@@ -70,7 +70,7 @@ try {
     run([command, 'put', 'key', 'value', '--timeout', '30s'])
     const version = run(['--version']).trim()
     measure(`Node ${version}`, {})
-    // Node 20 reads these certificates at every start, also of an empty process.
+    // Reading these certificates can slow every start, also that of an empty process.
     if (NODE_EXTRA_CA_CERTS) measure(`Node ${version} with NODE_EXTRA_CA_CERTS`, { NODE_EXTRA_CA_CERTS })
   } finally {
     run([command, 'cluster', 'down'])

@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls'
 import { issuerIn, parseCertificates } from '@base-kv/rpc/internal'
 
 /**
- * `unknown`: some CA was removed, and the certificate comes from an intermediate CA that the client sent. Node.js 24 discards
+ * `unknown`: some CA was removed, and the certificate comes from an intermediate CA that the client sent. Node.js discards
  * those after the handshake, so only a new handshake shows where the chain leads.
  */
 export type CaState = 'trusted' | 'removed' | 'unknown'
