@@ -13,6 +13,8 @@
  * | `authenticate`                       | Take over the session before CONNACK                                |
  * | `authorizeSubscribe`                 | Store only granted filters; set Session Present without filters     |
  * | `addSubscriptions`                   | Get the subscription that was authorized, instead of a copy         |
+ * | `removeSubscriptions`                | Keep a subscription that is refused when its session resumes        |
+ * | `client.subscribe`                   | Give each call subscription objects of its own                      |
  * | `emit`                               | Know when the listeners of `subscribe` have run                     |
  * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
@@ -86,12 +88,11 @@ interface PrivateBroker extends AedesBroker, Pick<Aedes, 'handle' | 'preConnect'
   readonly opts: AedesBroker['opts'] & { readonly drainTimeout: number }
   /** In seconds; 0: none. */
   readonly keepaliveLimit: number
-  /** From aedes 1.3. 0: none. */
-  readonly maxSubscriptions: number | undefined
   readonly persistence: SubscriptionStore
   counter: number
   registerClient(client: Client): void
   unregisterClient(client: Client): void
+  unsubscribe(filter: string, listener: Listener, done: () => void): void
 }
 
 interface PrivateClient extends AedesClient {
@@ -103,7 +104,7 @@ interface PrivateClient extends AedesClient {
   /** From CONNECT. aedes copies it to `will` when it accepts the connection. */
   readonly _will: Packet | null | undefined
   will: Packet | null
-  readonly subscriptions: Readonly<Record<string, Omit<Subscription, 'topic'>>>
+  readonly subscriptions: Record<string, Omit<Subscription, 'topic'> & { readonly func: Listener }>
   /** aedes reads from the socket only while this is 0. */
   _parsingBatch: number
   /** Called once and synchronously by `close`, before aedes reads the will. */
@@ -114,6 +115,9 @@ interface PrivateClient extends AedesClient {
   pause(): void
   resume(): void
 }
+
+/** aedes would count shared subscriptions wrongly, and does not see the packets that the engine handles. */
+const UNSUPPORTED_OPTIONS = ['maxSubscriptions', 'maximumPacketSize']
 
 const BROKER_MEMBERS = {
   function: ['handle', 'publish', 'registerClient', 'unregisterClient', 'preConnect', 'authenticate', 'published'],
@@ -141,8 +145,17 @@ export function checkAedes(given: object): AedesBroker {
     }
   }
   // A minor release can change how aedes calls the persistence, which the checks below would not notice.
-  assume(/^(?:1\.[0-3]|2\.2)\./.test(String(broker.version)), 'the adapter has not been tested with this version')
+  assume(
+    /^(?:1\.[0-3]\.|2\.2\.(?!0))/.test(String(broker.version)),
+    'the adapter has not been tested with this version',
+  )
   checkMembers('broker', broker, BROKER_MEMBERS)
+  for (const option of UNSUPPORTED_OPTIONS) {
+    if (!Reflect.get(broker, option)) continue
+    throw new KvError('BadConfig', `the adapter does not support aedes's option ${option}`, {
+      hint: 'remove it, and use the hook authorizeSubscribe or authorizePublish for limits of your own',
+    })
+  }
   const probe = broker.handle(new PassThrough()) as PrivateClient
   let sawClose = false
   try {
@@ -234,6 +247,21 @@ export const engines = new WeakMap<object, Engine>()
 export const isListening = (client: Client, filter: string): boolean =>
   (client as PrivateClient).subscriptions[filter] !== undefined
 
+/** As `client.unsubscribe`, which from aedes 1.3 waits for the SUBSCRIBE in progress, and so must not be awaited by one. */
+export function stopListening(given: Client, filter: string, done: () => void): void {
+  const client = given as PrivateClient
+  const { broker, subscriptions } = client
+  const held = subscriptions[filter]
+  if (!held) return done()
+  delete subscriptions[filter]
+  broker.unsubscribe(filter, held.func, () => {
+    done()
+    broker.emit('unsubscribe', [filter], client)
+    const payload = Buffer.from(JSON.stringify({ clientId: client.id, subs: [filter] }))
+    broker.publish({ topic: `$SYS/${broker.id}/new/unsubscribes`, payload })
+  })
+}
+
 /**
  * Runs a step before aedes handles the client's UNSUBSCRIBE packets and `client.unsubscribe` calls. If it rejects, the
  * request fails.
@@ -255,9 +283,9 @@ export const SESSION_PRESENT: Subscription = Object.freeze({ topic: '$SYS/sessio
 
 const SUBSCRIPTION_REFUSED = 0x80
 const returnCodes = new WeakMap<Subscription, number>()
-const whenAuthorized = new WeakMap<Subscription, () => void>()
-/** The subscription whose authorization aedes is being told at this moment. */
-let answering: Subscription | undefined
+const whenAuthorized = new WeakMap<Subscription, Done>()
+/** The answer of `authorizeSubscribe` that aedes is being given at this moment. */
+let answering: { readonly client: Client; readonly asked: Subscription; readonly topic: string | undefined } | undefined
 const originals = new WeakMap<Subscription, Subscription>()
 /** From 1.3, aedes passes the persistence a copy of the subscription that was authorized. */
 export const originalOf = (given: Subscription): Subscription => originals.get(given) ?? given
@@ -271,18 +299,28 @@ const CLOSED_AUTHORIZE_MS = 5_000
  * QoS. Every wrapper of that hook must use it; the outermost is called last and decides.
  */
 export const recordingGrant =
-  (asked: Subscription, done: SubscribeDone): SubscribeDone =>
+  (client: Client, asked: Subscription, done: SubscribeDone): SubscribeDone =>
   (error, granted) => {
     returnCodes.set(asked, granted ? (granted.qos ?? 0) : SUBSCRIPTION_REFUSED)
     const outer = answering
-    answering = asked
+    answering = { client, asked, topic: granted?.topic }
     try {
       done(error, granted)
     } finally {
       answering = outer
     }
-    whenAuthorized.get(asked)?.()
+    whenAuthorized.get(asked)?.(error)
   }
+
+/** Grants are recorded by object, and an application may pass one object for several clients. */
+function copySubscriptions(client: PrivateClient): void {
+  const own = client.subscribe.bind(client)
+  const copy = (one: Subscription): Subscription => (whenAuthorized.has(one) ? one : { ...one })
+  client.subscribe = (request, done) => {
+    const packet = 'subscriptions' in request ? request : { subscriptions: [request].flat() }
+    own({ ...packet, subscriptions: (packet.subscriptions as Subscription[]).map(copy) } as SubscribePacket, done)
+  }
+}
 
 export interface BrokerHandlers {
   /** Stands in for each client's Receive Maximum. */
@@ -314,6 +352,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }
   onNewClient(broker, (client) => {
+    copySubscriptions(client)
     makeStrict(client._parser, PROTOCOL_LEVEL_MAX)
     client._parser
       .removeAllListeners('error')
@@ -345,18 +384,24 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
     })
   })
   wrapHook(broker, 'authorizeSubscribe', (own) => (client, asked, done) => {
-    if (asked === SESSION_PRESENT) return done(null, null)
+    if (asked === SESSION_PRESENT) return recordingGrant(client, asked, done)(null, null)
     own(client, asked, (error, answer) => {
       // A hook may refuse by setting the QoS to the return code.
       const granted = answer && answer.qos > 2 ? null : answer
       if (!error && granted) handlers.granted(asked, granted)
-      recordingGrant(asked, done)(error, granted)
+      recordingGrant(client, asked, done)(error, granted)
     })
   })
   wrapHook(broker.persistence, 'addSubscriptions', (own) => (client, given) => {
     const [only] = given
-    if (answering && only && given.length === 1) originals.set(only, answering)
-    return own(client, only && given.length === 1 ? [originalOf(only)] : given)
+    if (!only || given.length > 1 || answering?.client !== client || answering.topic !== only.topic)
+      return own(client, given)
+    originals.set(only, answering.asked)
+    return own(client, [answering.asked])
+  })
+  wrapHook(broker.persistence, 'removeSubscriptions', (own) => (client, filters) => {
+    const isRefusedOnResume = answering?.client === client && !client.connackSent
+    return isRefusedOnResume ? Promise.resolve() : own(client, filters)
   })
   broker.on('subscribe', (_subscriptions, client) => handlers.subscriptionsChanged(client))
   broker.on('unsubscribe', (_filters, client) => handlers.subscriptionsChanged(client))
@@ -525,17 +570,19 @@ class AedesLink implements Link {
     const error = filters.map((filter) => checkFilter(filter, passingTopicLimits)).find(Boolean)
     if (error) done(error)
     else if (packet.cmd === 'subscribe') this.#subscribe(packet as SubscribePacket, done)
-    else this.#unsubscribe(packet as UnsubscribePacket, done)
+    else this.#unsubscribe(packet as UnsubscribePacket).then(() => done(), done)
   }
 
-  #unsubscribe(packet: UnsubscribePacket, done: Done): void {
+  /** From 1.3, aedes removes from the store only the filters that an open connection listens to. */
+  async #unsubscribe(packet: UnsubscribePacket): Promise<void> {
     const client = this.#client
-    client.unsubscribe(packet, (error) => {
-      if (!client.closed) return done(error)
-      // From 1.3, aedes drops the request of a closed connection.
-      if (!error || client.clean) return done()
-      client.broker.persistence.removeSubscriptions(client, packet.unsubscriptions).then(() => done(), done)
-    })
+    const remove = async (filters: readonly string[]): Promise<void> => {
+      if (filters.length > 0 && !client.clean) await client.broker.persistence.removeSubscriptions(client, filters)
+    }
+    await remove(packet.unsubscriptions.filter((filter) => !isListening(client, filter)))
+    const error = await new Promise<Error | undefined>((resolve) => client.unsubscribe(packet, resolve))
+    if (error && !client.closed) throw error
+    if (error) await remove(packet.unsubscriptions)
   }
 
   /** aedes sends no SUBACK for a request without a packet identifier. Of a repeated filter, it handles the last. */
@@ -544,15 +591,15 @@ class AedesLink implements Link {
     // Copied first, because hooks may change a subscription in place.
     const requests = subscriptions.map((one) => ({ qos: one.qos, handled: last.get(one.topic), one }))
     const client = this.#client
-    const authorized = Array.from(last.values(), (one) => this.#storeIfClosed(one))
+    let failure: Error | undefined
+    const authorized = Array.from(last.values(), (one) => this.#storeIfClosed(one).then((error) => (failure ??= error)))
     this.#completeClosed = async () => {
       await within(CLOSED_AUTHORIZE_MS, Promise.all(authorized))
-      await Promise.resolve(subscriptionWrites.get(client)).then(() => done(), done)
+      await Promise.resolve(subscriptionWrites.get(client)).then(() => done(failure), done)
     }
     if (client.closed) {
-      // From 1.3, aedes drops the request. It is stored here instead, unless it may exceed a limit that aedes would enforce.
-      const { maxSubscriptions, maxTopicLevels } = client.broker
-      if (maxSubscriptions || subscriptions.some(({ topic }) => topic.split('/').length > maxTopicLevels)) return done()
+      // From 1.3, aedes would drop the request.
+      if (subscriptions.some(({ topic }) => topic.split('/').length > client.broker.maxTopicLevels)) return done()
       for (const one of last.values()) client.broker.authorizeSubscribe(client, one, () => {})
       return void this.#completeClosed()
     }
@@ -570,15 +617,15 @@ class AedesLink implements Link {
 
   /**
    * From 1.3, aedes does not store a subscription that is granted after its connection has closed.
-   * @returns a promise that resolves when the hook has answered
+   * @returns the hook's error, if any, once it has answered
    */
-  #storeIfClosed(asked: Subscription): Promise<void> {
+  #storeIfClosed(asked: Subscription): Promise<Error | undefined> {
     const client = this.#client
     return new Promise((resolve) => {
-      whenAuthorized.set(asked, () => {
+      whenAuthorized.set(asked, (error) => {
         // A failure is reported through `subscriptionWrites`.
         if (client.closed && !client.clean) client.broker.persistence.addSubscriptions(client, [asked]).catch(() => {})
-        resolve()
+        resolve(error ?? undefined)
       })
     })
   }

@@ -219,8 +219,6 @@ export class AedesPersistence {
   }
 
   async removeSubscriptions(client: Client, filters: readonly string[]): Promise<void> {
-    // From 1.3, aedes removes each stored subscription that is not granted again when a session resumes.
-    if (filters.length === 1 && filters[0] === SESSION_PRESENT.topic && !client.connackSent) return
     await this.#sessions.unsubscribe(this.#owned(client), filters)
   }
 

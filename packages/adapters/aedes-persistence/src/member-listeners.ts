@@ -3,7 +3,7 @@
  * it joins the group until some time after it has left. A message that is not queued would otherwise be lost.
  */
 import { DRAIN_MS, type Listener } from '@base-kv/mqtt-engine/internal'
-import { isListening } from './aedes-internals.ts'
+import { isListening, stopListening } from './aedes-internals.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 
 export interface ListeningBroker {
@@ -13,7 +13,6 @@ export interface ListeningBroker {
 
 interface Member extends Client {
   publish(packet: Packet, done: () => void): void
-  unsubscribe(filters: readonly string[], done: () => void): void
 }
 
 interface Drain {
@@ -57,7 +56,7 @@ export class MemberListeners {
     if (!isListening(client, topic) || drains.has(topic)) return
     const stop = (): void => {
       if (client.closed) return
-      const stopped = new Promise<void>((resolve) => (client as Member).unsubscribe([topic], () => resolve()))
+      const stopped = new Promise<void>((resolve) => stopListening(client, topic, resolve))
       drain.stopped = stopped.then(() => void drains.delete(topic))
     }
     const drain: Drain = { timer: setTimeout(stop, DRAIN_MS).unref() }

@@ -47,7 +47,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
   sharingBrokers.add(broker)
 
   wrapHook(broker, 'authorizeSubscribe', (own) => (client, subscription, callback) => {
-    const done = recordingGrant(subscription, callback)
+    const done = recordingGrant(client, subscription, callback)
     const { topic } = subscription
     // A resumed session restores the member's private filter.
     const before = membershipOf(client.id, topic)

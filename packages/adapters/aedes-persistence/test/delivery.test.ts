@@ -74,6 +74,8 @@ test('sessionExpirySeconds may be a numeric string', async () => {
 
 test.each<[string, unknown, string]>([
   ['version', '1.4.0', 'has not been tested'],
+  ['maxSubscriptions', 10, 'option maxSubscriptions'],
+  ['maximumPacketSize', 100, 'option maximumPacketSize'],
   ['version', '3.0.0', 'has not been tested'],
   ['unregisterClient', undefined, 'broker.unregisterClient'],
   ['handle', () => ({ close() {} }), 'client._eos'],

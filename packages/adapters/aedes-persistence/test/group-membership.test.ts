@@ -65,7 +65,11 @@ test('a member does not join again before the removal of its listener has finish
   const client = {
     id: 'worker',
     subscriptions: { topic: {} },
-    unsubscribe: (_filters: string[], done: () => void) => void removed.promise.then(done),
+    broker: {
+      unsubscribe: (_filter: string, _listener: unknown, done: () => void) => void removed.promise.then(done),
+      emit() {},
+      publish() {},
+    },
   }
   const listeners = new MemberListeners({ subscribe() {}, unsubscribe() {} })
   listeners.afterLeave(client, 'topic')

@@ -1,13 +1,16 @@
 /** What is stored for a SUBSCRIBE does not depend on how a version of aedes calls the persistence. */
 import { expect, jest } from '@jest/globals'
+import { DRAIN_MS } from '@base-kv/mqtt-engine/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import { tenant } from '../../../services/mqtt-engine/test/stores.ts'
 import { type Broker, publish, startServices, subscribe } from './brokers.ts'
 
-async function filtersOf({ persistence }: Broker): Promise<unknown[]> {
-  const { subscriptions } = await persistence.state.inboxes.getSession({ tenant, client: 'c' })
+async function filtersOf({ persistence }: Broker, client = 'c'): Promise<unknown[]> {
+  const { subscriptions } = await persistence.state.inboxes.getSession({ tenant, client })
   return subscriptions!.map(({ filter }) => filter)
 }
+
+const serverSide = ({ aedes }: Broker, id: string) => Reflect.get(aedes, 'clients')[id]
 
 /** The client hangs up while its first SUBSCRIBE is being stored, so that the others have their turn after the close. */
 async function subscribeAndHangUp(one: Broker, filters: string[]): Promise<void> {
@@ -41,11 +44,60 @@ test('a close does not let a filter past maxTopicLevels', async () => {
   expect(await filtersOf(one)).toEqual(['a'])
 })
 
-test('a close does not let a filter past maxSubscriptions', async () => {
+test("a hook's error after a close stops the later requests", async () => {
   const one = await (await startServices()).broker()
-  Object.assign(one.aedes, { maxSubscriptions: 1 })
-  await subscribeAndHangUp(one, ['a', 'b'])
+  one.aedes.authorizeSubscribe = (_client, asked, done) => done(asked.topic === 'bad' ? new Error('no') : null, asked)
+  await subscribeAndHangUp(one, ['a', 'bad', 'b'])
   expect(await filtersOf(one)).toEqual(['a'])
+})
+
+test('UNSUBSCRIBE removes a stored filter that the connection no longer listens to', async () => {
+  const one = await (await startServices()).broker()
+  const client = await (await one.connect('c')).subscribe('a', 1)
+  await new Promise((resolve) => serverSide(one, 'c').unsubscribe(['a'], resolve))
+  client.send({ cmd: 'unsubscribe', unsubscriptions: ['a'] })
+  await client.expect('unsuback')
+  expect(await filtersOf(one)).toEqual([])
+})
+
+test('a filter that is refused when its session resumes stays stored, and delivers nothing', async () => {
+  const one = await (await startServices()).broker()
+  ;(await (await one.connect('c')).subscribe('a/b', 1)).socket.destroy()
+  one.aedes.authorizeSubscribe = (_client, _asked, done) => done(null, null)
+  const resumed = await one.connect('c')
+  ;(await one.connect('p')).send(publish('m', 1))
+  await sleep(1_000)
+  expect([await filtersOf(one), resumed.payloads]).toEqual([['a/b'], []])
+})
+
+test('the application can subscribe two clients with one object', async () => {
+  const one = await (await startServices()).broker()
+  await Promise.all([one.connect('b'), one.connect('c')])
+  const subscription = { topic: 'a', qos: 1 }
+  await Promise.all(['b', 'c'].map((id) => new Promise((done) => serverSide(one, id).subscribe(subscription, done))))
+  expect([await filtersOf(one, 'b'), await filtersOf(one)]).toEqual([['a'], ['a']])
+})
+
+test('a listener of subscribe can store another filter for another client', async () => {
+  const one = await (await startServices()).broker()
+  const client = await (await one.connect('clean', { clean: true })).subscribe('a', 1)
+  one.aedes.on('subscribe', () => void one.persistence.addSubscriptions({ id: 'c' }, [{ topic: 'other', qos: 1 }]))
+  await client.subscribe('a', 1)
+  await sleep(500)
+  expect(await filtersOf(one)).toEqual(['other'])
+})
+
+test('a member can join its group again while its old listener is being removed', async () => {
+  const one = await (await startServices()).broker()
+  const client = await (await one.connect('c', { clean: true, keepalive: 0 })).subscribe('$share/g/a/b', 1)
+  one.aedes.authorizeSubscribe = (_client, asked, done) => setTimeout(done, 200, null, asked)
+  client.send({ cmd: 'unsubscribe', unsubscriptions: ['$share/g/a/b'] })
+  await client.expect('unsuback')
+  await sleep(DRAIN_MS - 100)
+  await client.subscribe('$share/g/a/b', 1)
+  await sleep(1_000)
+  ;(await one.connect('p')).send(publish('job', 1))
+  expect(await client.payloadsUpTo('job')).toEqual(['job'])
 })
 
 test('a session without subscriptions resumes without a write to them', async () => {
