@@ -42,7 +42,7 @@ export interface RetainedSearch {
   readonly from: string
   /** The number of results requested. */
   readonly most: number
-  /** See `SkipScanOptions`. */
+  /** Whether the page has used up its time. The search then reports how far it has come after each read. */
   readonly isLate: () => boolean
 }
 
@@ -75,14 +75,20 @@ export class MatchRetained {
     const filters: Levels[] = []
     for await (const more of this.#filters([])) {
       filters.push(...more)
-      while (filters.length >= FILTERS_AT_ONCE) {
-        yield* this.#follow(filters.splice(0, FILTERS_AT_ONCE))
-        if (this.#lookedUp < LOOKED_UP_AT_ONCE) continue
-        this.#lookedUp = 0
-        await new Promise((resolve) => void setImmediate(resolve))
-      }
+      if (filters.length >= FILTERS_AT_ONCE) yield* this.#followAll(filters.splice(0))
     }
-    if (filters.length > 0) yield* this.#follow(filters)
+    if (filters.length > 0) yield* this.#followAll(filters)
+  }
+
+  /** Not one view for the whole search: it would stay open while names are collected, which can take longer than the caller's timeout. */
+  async *#followAll(filters: readonly Levels[]): Search {
+    await using view = this.#state.readView()
+    for (let at = 0; at < filters.length; at += FILTERS_AT_ONCE) {
+      yield* this.#follow(view, filters.slice(at, at + FILTERS_AT_ONCE))
+      if (this.#lookedUp < LOOKED_UP_AT_ONCE) continue
+      this.#lookedUp = 0
+      await new Promise((resolve) => void setImmediate(resolve))
+    }
   }
 
   /**
@@ -109,9 +115,7 @@ export class MatchRetained {
     else for (const each of named) yield* this.#filters(each)
   }
 
-  async *#follow(filters: readonly Levels[]): Search {
-    // Not one view for the whole search: it would stay open while names are collected, which can outlast many callers.
-    await using view = this.#state.readView()
+  async *#follow(view: View, filters: readonly Levels[]): Search {
     const topics = this.#named(filters)
     if (topics !== null) {
       yield await this.#lookUp(view, topics)
@@ -176,7 +180,7 @@ export class MatchRetained {
   }
 }
 
-const isWild = (level: string): boolean => level === '+' || level === '#'
+export const isWild = (level: string): boolean => level === '+' || level === '#'
 
 /** Concatenates the walks of filters whose matches are in ascending order. */
 class OneAfterAnother implements Walk {

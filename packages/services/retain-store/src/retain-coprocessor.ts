@@ -36,6 +36,7 @@ import {
   checkTenant,
   checkTopic,
   entityKey,
+  levelsOf,
   pathOf,
   readEntityKey,
   stateLimits,
@@ -45,7 +46,7 @@ import {
   topicOf,
   TopicsOfFilter,
 } from '@base-kv/topics/internal'
-import { MatchRetained, type Memory } from './match-retained.ts'
+import { isWild, MatchRetained, type Memory } from './match-retained.ts'
 import { TopicLevelCache } from './topic-level-cache.ts'
 import { checkReplace, completeReplace, replace, type TopicIndex } from './replace.ts'
 import { TopicTails } from './topic-tails.ts'
@@ -211,6 +212,8 @@ async function match(
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
   const pageUpTo = (text: string): Uint8Array => {
+    // A broker that reads one topic takes an empty page for the removal of its message.
+    if (!levelsOf(path).some(isWild)) return v1.MatchRetainedReply.encode({ messages, nowMs }).finish()
     const next = Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')])
     return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()
   }
@@ -218,6 +221,7 @@ async function match(
   const found = new MatchRetained({ tenant, filter: path, from: cursor, most: limit, isLate }, state, memory)
   for await (const some of found.topics()) {
     for (const { text, path, value } of some) {
+      if (value.length === 0) continue
       const { packet, expiresMs, version } = v1.StoredRetained.decode(value)
       if (packet.length === 0) continue
       if (isOver(expiresMs, nowMs)) continue

@@ -39,6 +39,32 @@ test.each([
   expect(await topicsOf(retained, filter)).toEqual(alarms)
   expect(Math.max(...seen.tookMs)).toBeLessThan(2_000)
   expect(seen.tookMs.length).toBeGreaterThan(1)
+  seen.tookMs.length = 0
+  expect(await topicsOf(retained, filter.replace('alarm', 'absent'))).toEqual([])
+  expect(Math.max(...seen.tookMs)).toBeLessThan(2_000)
+  expect(seen.openViews).toBe(0)
+})
+
+// A broker would take the empty page after a cursor for the removal of the message.
+test.each([
+  { readMs: 1_000, bytes: 1 },
+  { readMs: 0, bytes: 1024 * 1024 },
+])('one topic is one page, also with reads of $readMs ms and $bytes bytes', async ({ readMs, bytes }) => {
+  const { service } = await startSlowService('retain.store', makeCoprocessor, readMs)
+  const retained = new Retained(service.caller)
+  await retained.retain({ tenant, messages: [{ topic: 'door/1', packet: Buffer.alloc(bytes) }] })
+  const pages = await Array.fromAsync(allPages((from) => retained.match({ tenant, filter: 'door/1', from })))
+  expect(pages.map(({ messages }) => messages.length)).toEqual([1])
+})
+
+test('a page reads from one view, because each view seals the write buffer', async () => {
+  const { service, seen } = await startSlowService('retain.store', makeCoprocessor, 0)
+  const retained = new Retained(service.caller)
+  await storeDevices(retained, 1_000)
+  await topicsOf(retained, 'dev/+/alarm')
+  const before = seen.views
+  await topicsOf(retained, 'dev/+/alarm/#')
+  expect(seen.views - before).toBe(1)
 })
 
 test('searches that wait for the names of a level keep no read view open', async () => {

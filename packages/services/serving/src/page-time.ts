@@ -6,7 +6,7 @@ import type { Clock } from '@base-kv/base/internal'
  */
 const PAGE_MS = 1_000
 
-/** @returns whether the page that starts now has used up its time, and should end with a cursor even if it is empty */
+/** @returns a function that tells whether the page that starts now has used up its time, and should end with a cursor even if it is empty */
 export function startPage(clock: Clock): () => boolean {
   const endMs = clock.monotonicMs() + PAGE_MS
   return () => clock.monotonicMs() >= endMs

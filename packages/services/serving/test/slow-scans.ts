@@ -6,7 +6,7 @@ import { startService } from './service-cluster.ts'
  */
 export async function startSlowService(name, makeCoprocessor, readMs, beforeRead = () => {}) {
   let nowMs = 0
-  const seen = { tookMs: [], openViews: 0 }
+  const seen = { tookMs: [], views: 0, openViews: 0 }
   const slowed = (target, method) => {
     const read = target[method].bind(target)
     target[method] = (...given) => {
@@ -18,6 +18,7 @@ export async function startSlowService(name, makeCoprocessor, readMs, beforeRead
   }
   function watched(view) {
     const [scan, close] = [view.scan.bind(view), view.close.bind(view)]
+    seen.views++
     seen.openViews++
     view.scan = (space, options) => slowed(scan(space, options), 'next')
     view[Symbol.asyncDispose] = () => close().finally(() => seen.openViews--)

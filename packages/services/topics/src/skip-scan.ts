@@ -34,7 +34,7 @@ export interface SkipScanOptions {
   readonly most?: number
   /** Pairs to read after a seek. Use few if another seek is likely to follow. */
   readonly first?: number
-  /** While it returns true, each read yields a batch. Its last entry shows how far the scan has come, and is empty unless it matches. */
+  /** While it returns true, each read yields a batch. Its last entry shows how far the scan has come, and has an empty value unless it matches. */
   readonly isLate?: () => boolean
 }
 
