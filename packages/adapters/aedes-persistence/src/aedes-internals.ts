@@ -14,7 +14,6 @@
  * | `authorizeSubscribe`                 | Store only granted filters; set Session Present without filters     |
  * | `addSubscriptions`                   | Get the subscription that was authorized, instead of a copy         |
  * | `removeSubscriptions`                | Keep a subscription that is refused when its session resumes        |
- * | `client.subscribe`                   | Give each call subscription objects of its own                      |
  * | `emit`                               | Know when the listeners of `subscribe` have run                     |
  * | SUBACK                               | Report the granted QoS, also of a filter that is repeated           |
  * | `publish`, `counter`                 | Store in order and in batches; keep numbers rising across restarts  |
@@ -312,16 +311,6 @@ export const recordingGrant =
     whenAuthorized.get(asked)?.(error)
   }
 
-/** Grants are recorded by object, and an application may pass one object for several clients. */
-function copySubscriptions(client: PrivateClient): void {
-  const own = client.subscribe.bind(client)
-  const copy = (one: Subscription): Subscription => (whenAuthorized.has(one) ? one : { ...one })
-  client.subscribe = (request, done) => {
-    const packet = 'subscriptions' in request ? request : { subscriptions: [request].flat() }
-    own({ ...packet, subscriptions: (packet.subscriptions as Subscription[]).map(copy) } as SubscribePacket, done)
-  }
-}
-
 export interface BrokerHandlers {
   /** Stands in for each client's Receive Maximum. */
   readonly inFlightMax: number
@@ -329,7 +318,7 @@ export interface BrokerHandlers {
   accept(link: AedesLink): void
   /** The client is authenticated. Rejecting refuses the connection. */
   open(client: Client): Promise<void>
-  granted(asked: Subscription, granted: Subscription): void
+  granted(client: Client, asked: Subscription, granted: Subscription): void
   subscriptionsChanged(client: Client): void
   /** The application's listeners of `subscribe` have run. aedes opens the stream of retained messages in the same tick. */
   subscribed(client: Client): void
@@ -339,6 +328,9 @@ export interface BrokerHandlers {
   /** Resolves when closed connections no longer need the emitter. */
   closing(): Promise<void>
 }
+
+/** The versions of aedes that remove every filter of an UNSUBSCRIBE from the store. */
+const REMOVES_ALL_FILTERS = /^1\.[0-2]\./
 
 const SERVER_UNAVAILABLE = 3
 /** More than a broker can publish. */
@@ -352,7 +344,6 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }
   onNewClient(broker, (client) => {
-    copySubscriptions(client)
     makeStrict(client._parser, PROTOCOL_LEVEL_MAX)
     client._parser
       .removeAllListeners('error')
@@ -388,20 +379,20 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
     own(client, asked, (error, answer) => {
       // A hook may refuse by setting the QoS to the return code.
       const granted = answer && answer.qos > 2 ? null : answer
-      if (!error && granted) handlers.granted(asked, granted)
+      if (!error && granted) handlers.granted(client, asked, granted)
       recordingGrant(client, asked, done)(error, granted)
     })
   })
-  wrapHook(broker.persistence, 'addSubscriptions', (own) => (client, given) => {
+  wrapHook(broker.persistence, 'addSubscriptions', (own) => (client, given, ...rest) => {
     const [only] = given
     if (!only || given.length > 1 || answering?.client !== client || answering.topic !== only.topic)
-      return own(client, given)
+      return own(client, given, ...rest)
     originals.set(only, answering.asked)
     return own(client, [answering.asked])
   })
-  wrapHook(broker.persistence, 'removeSubscriptions', (own) => (client, filters) => {
+  wrapHook(broker.persistence, 'removeSubscriptions', (own) => (client, ...rest) => {
     const isRefusedOnResume = answering?.client === client && !client.connackSent
-    return isRefusedOnResume ? Promise.resolve() : own(client, filters)
+    return isRefusedOnResume ? Promise.resolve() : own(client, ...rest)
   })
   broker.on('subscribe', (_subscriptions, client) => handlers.subscriptionsChanged(client))
   broker.on('unsubscribe', (_filters, client) => handlers.subscriptionsChanged(client))
@@ -579,7 +570,8 @@ class AedesLink implements Link {
     const remove = async (filters: readonly string[]): Promise<void> => {
       if (filters.length > 0 && !client.clean) await client.broker.persistence.removeSubscriptions(client, filters)
     }
-    await remove(packet.unsubscriptions.filter((filter) => !isListening(client, filter)))
+    if (!REMOVES_ALL_FILTERS.test(client.broker.version))
+      await remove(packet.unsubscriptions.filter((filter) => !isListening(client, filter)))
     const error = await new Promise<Error | undefined>((resolve) => client.unsubscribe(packet, resolve))
     if (error && !client.closed) throw error
     if (error) await remove(packet.unsubscriptions)

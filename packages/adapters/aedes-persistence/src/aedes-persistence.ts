@@ -68,7 +68,8 @@ export class AedesPersistence {
   readonly relied = new Map<string, number>()
   /** For `shareSubscriptions`: subscriptions that are authorized and not yet stored. */
   readonly granted = new WeakSet<Subscription>()
-  readonly #grantedAs = new WeakMap<Subscription, Subscription>()
+  /** What the hook has granted for each subscription that is not yet stored. An application may pass one object for several clients. */
+  readonly #grants = new WeakMap<Client, WeakMap<Subscription, Subscription>>()
   /** What `addSubscriptions` has been given for each client in this tick. Its `subscriptionWrites` entry stores it. */
   readonly #subscribing = new WeakMap<Client, Set<readonly Subscription[]>>()
   /** The connection whose SUBSCRIBE completed in this tick, and for which aedes asks for the retained messages next. */
@@ -134,9 +135,8 @@ export class AedesPersistence {
         link.onMessage((packet, atQos0, done) => connection.deliver(packet, atQos0, done))
       },
       open: (client) => connections.open(client),
-      granted: (asked, granted) => {
-        this.granted.add(asked)
-        this.#grantedAs.set(asked, granted)
+      granted: (client, asked, granted) => {
+        this.#grants.set(client, (this.#grants.get(client) ?? new WeakMap()).set(asked, granted))
       },
       subscriptionsChanged: (client) => connections.of(client)?.subscriptionsChanged(),
       subscribed: (client) => {
@@ -200,18 +200,22 @@ export class AedesPersistence {
 
   /** aedes calls this once per filter, and 1.2 passes the whole packet each time. The granted filters of a tick are written together. */
   async addSubscriptions(client: Client, given: readonly Subscription[]): Promise<void> {
-    const store = (some: readonly Subscription[]) =>
-      this.#sessions.subscribe(
-        this.#owned(client),
-        some.map((one) => storedSubscription(one, this.#grantedAs.get(one))),
-      )
-    if (!this.#connection(client)) return store(given)
+    if (!this.#connection(client)) {
+      const stored = given.map((one) => storedSubscription(one))
+      return this.#sessions.subscribe(this.#owned(client), stored)
+    }
+    const takeGrant = (asked: Subscription): ReturnType<typeof storedSubscription>[] => {
+      const grants = this.#grants.get(client)
+      const granted = grants?.get(asked)
+      grants?.delete(asked)
+      return this.granted.delete(asked) || granted ? [storedSubscription(asked, granted)] : []
+    }
     if (!this.#subscribing.get(client)?.add(given)) {
       const lists = new Set([given])
       this.#subscribing.set(client, lists)
       const write = nextTick().then(() => {
         this.#subscribing.delete(client)
-        return store([...lists].flat().filter((one) => this.granted.delete(one)))
+        return this.#sessions.subscribe(this.#owned(client), [...lists].flat().flatMap(takeGrant))
       })
       subscriptionWrites.set(client, write)
     }

@@ -60,6 +60,15 @@ test('UNSUBSCRIBE removes a stored filter that the connection no longer listens 
   expect(await filtersOf(one)).toEqual([])
 })
 
+test('UNSUBSCRIBE of an unknown filter writes once', async () => {
+  const one = await (await startServices()).broker()
+  const client = await one.connect('c')
+  const writes = jest.spyOn(one.persistence.state.inboxes, 'unsubscribe')
+  client.send({ cmd: 'unsubscribe', unsubscriptions: ['a'] })
+  await client.expect('unsuback')
+  expect(writes).toHaveBeenCalledTimes(1)
+})
+
 test('a filter that is refused when its session resumes stays stored, and delivers nothing', async () => {
   const one = await (await startServices()).broker()
   ;(await (await one.connect('c')).subscribe('a/b', 1)).socket.destroy()
