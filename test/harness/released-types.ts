@@ -66,9 +66,19 @@ export function typeBreaks(release: string, entryPoints: readonly string[], toda
   ]
   using folder = temporaryFolder()
   writeFileSync(join(folder.path, 'uses.mts'), lines.map((line) => `${line};\n`).join(''))
-  const flags = ['--noEmit', '--skipLibCheck', '--strict', '--noErrorTruncation', '--module', 'nodenext']
-  const nodeTypes = ['--typeRoots', join(root, 'node_modules/@types'), '--types', 'node']
-  const tsc = [join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...nodeTypes, 'uses.mts']
+  const compilerOptions = {
+    noEmit: true,
+    skipLibCheck: true,
+    strict: true,
+    noErrorTruncation: true,
+    module: 'nodenext',
+    typeRoots: [join(root, 'node_modules/@types')],
+    types: ['node'],
+    // aedes is a peer dependency, so a program keeps its own version when it upgrades base-kv.
+    paths: { aedes: [join(root, 'node_modules/aedes-1.2/aedes.d.ts')] },
+  }
+  writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['uses.mts'] }))
+  const tsc = [join(root, 'node_modules/typescript/bin/tsc')]
   const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: folder.path, encoding: 'utf8' })
   if (status === 0) return []
   const errors = (stdout + stderr).trim().split(/\n(?! )/)
