@@ -55,7 +55,7 @@ for (const [folder, spec] of Object.entries(packages)) {
       if (!folderOf.has(other)) throw new Error(`architecture.json: ${folder} imports unknown package ${other}`)
       return [`@base-kv/${other}`, version]
     }),
-    ...(spec.npm ?? []).map(pinned),
+    ...(spec.npm ?? []).map((name) => (spec.peers?.[name] ? [name, spec.peers[name]] : pinned(name))),
   ])
   const unusedPeers = Object.keys(spec.peers ?? {}).filter((peer) => !(peer in dependencies))
   put(

@@ -25,7 +25,8 @@ export function derivedFields(versions) {
     // For TypeScript's node10 resolution, which ignores `exports`.
     types: client.types,
     typesVersions: { '*': Object.fromEntries(names.map((name) => [name, [entryPoint(name).types]])) },
-    dependencies: Object.fromEntries(dependencies.map((name) => [name, versions[name]])),
+    // A dependency that is also a peer has the peer's range, so that npm uses the project's own version.
+    dependencies: Object.fromEntries(dependencies.map((name) => [name, new Map(peers).get(name) ?? versions[name]])),
     optionalDependencies: Object.fromEntries(optional.map((name) => [name, versions[name]])),
     ...(peers.length > 0 && {
       peerDependencies: Object.fromEntries(peers),

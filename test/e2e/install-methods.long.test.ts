@@ -33,6 +33,17 @@ test(
 )
 
 test(
+  'a project that has aedes 1.2 shares it with the adapter, whose types name it',
+  async () => {
+    using project = new UserProject()
+    await project.install('--ignore-scripts', 'aedes@1.2.0')
+    await project.install('--ignore-scripts', ...(await project.pack()))
+    expect(globSync('node_modules/{.,*/node_modules}/aedes', { cwd: project.path })).toEqual(['node_modules/aedes'])
+  },
+  TIMEOUT_MS,
+)
+
+test(
   'every @base-kv package imports when packed',
   async () => {
     using project = new UserProject()
