@@ -32,7 +32,7 @@ const DIFFERENCES_FROM_REDIS = {
   'a key that ends in half an emoji': ['undefined', "'new'"],
   'deleteMany of a present and an absent key': [false, true],
   'the result of setMany': [[true], 'undefined'],
-  'mdel of 20,000 keys deletes them all': [false, true],
+  '20,000 concurrent calls of del delete every key': [false, true],
   'a set after disconnect': [false, true],
   'set and clear in one tick': ['new', 'undefined'],
   'mset and clear in one tick': ['new', 'undefined'],

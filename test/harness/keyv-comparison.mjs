@@ -75,6 +75,15 @@ const inOneTick = (write, follower) => async (open) => {
   return (await Promise.all([writes[write](cache), followers[follower](cache)]))[1]
 }
 
+/** @type {(remove: (cache: Cache, keys: string[]) => Promise<unknown>) => Scenario} */
+const deleteAll = (remove) => async (open) => {
+  const { cache } = await open()
+  const keys = Array.from({ length: 20_000 }, (_, at) => String(at))
+  await cache.mset(keys.map((key) => ({ key, value: 1 })))
+  await remove(cache, keys)
+  return (await cache.mget(keys)).every((value) => value === undefined)
+}
+
 /** @type {Record<string, Scenario>} */
 const scenarios = {
   ...Object.fromEntries(histories.map((steps, at) => [`history ${at}`, replay(steps)])),
@@ -103,13 +112,8 @@ const scenarios = {
     return keyv.deleteMany(['present', 'absent'])
   },
   'the result of setMany': async (open) => (await open()).keyv.setMany([{ key: 'key', value: 1 }]),
-  'mdel of 20,000 keys deletes them all': async (open) => {
-    const { cache } = await open()
-    const keys = Array.from({ length: 20_000 }, (_, at) => String(at))
-    await cache.mset(keys.map((key) => ({ key, value: 1 })))
-    await cache.mdel(keys)
-    return (await cache.mget(keys)).every((value) => value === undefined)
-  },
+  'mdel of 20,000 keys deletes them all': deleteAll((cache, keys) => cache.mdel(keys)),
+  '20,000 concurrent calls of del delete every key': deleteAll((cache, keys) => Promise.all(keys.map(cache.del))),
   'deleted keys that a memory tier serves with nonBlocking': async (open) => {
     const { cache } = await open({ hasMemoryTier: true })
     let stale = 0
