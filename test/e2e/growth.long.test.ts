@@ -85,7 +85,7 @@ test('all nodes compute the same plan, and what-if predicts the result', async (
     await until(
       'leaders are even, and sizes and load are known',
       async () => {
-        const { nodes, ranges } = await ask<Placement>('n1', '/store/load')
+        const { nodes, ranges } = await ask<Placement>('n2', '/store/load')
         // A recorded history of new load is lower on the longer time scales.
         const isKnown = ranges.every(
           ({ bytes, meanLoad }) => bytes! >= VALUE_BYTES && meanLoad[1]!.weightedLoad > meanLoad[4]!.weightedLoad,
