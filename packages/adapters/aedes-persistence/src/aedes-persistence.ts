@@ -29,17 +29,10 @@ import {
   Wills,
 } from '@base-kv/mqtt-engine/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import {
-  type AedesBroker,
-  checkAedes,
-  engines,
-  hostOf,
-  patchBroker,
-  SESSION_PRESENT,
-  sharingBrokers,
-  subscriptionWrites,
-} from './aedes-internals.ts'
+import { engines, hostOf, patchBroker, sharingBrokers } from './aedes-internals.ts'
+import { SESSION_PRESENT, subscriptionWrites } from './aedes-subscriptions.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
+import { type AedesBroker, checkAedes } from './private-members.ts'
 import { inPublishedOrder } from './published-order.ts'
 
 export interface PersistenceOptions<Token extends string | TokenFunction = string> extends Omit<

@@ -3,7 +3,7 @@
  * it joins the group until some time after it has left. A message that is not queued would otherwise be lost.
  */
 import { DRAIN_MS, type Listener } from '@base-kv/mqtt-engine/internal'
-import { isListening, stopListening } from './aedes-internals.ts'
+import { isListening, stopListening } from './aedes-subscriptions.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 
 export interface ListeningBroker {

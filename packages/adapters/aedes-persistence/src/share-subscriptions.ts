@@ -2,10 +2,12 @@
 import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
 import type { Aedes } from 'aedes'
-import { beforeUnsubscribe, engines, originalOf, recordingGrant, sharingBrokers, wrapHook } from './aedes-internals.ts'
+import { engines, sharingBrokers } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
+import { beforeUnsubscribe, originalOf, recordingGrant } from './aedes-subscriptions.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
 import { type ListeningBroker, MemberListeners } from './member-listeners.ts'
+import { wrapHook } from './wrap-hook.ts'
 
 /** The members of an aedes broker that shared subscriptions rely on. */
 export interface SharingBroker extends SubscribingBroker, ListeningBroker {
