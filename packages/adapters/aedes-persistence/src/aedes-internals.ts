@@ -80,6 +80,14 @@ export const sharingBrokers = new WeakSet<object>()
 /** The engine of each broker that runs on this adapter. */
 export const engines = new WeakMap<object, Engine>()
 
+/** The brokers whose persistence was destroyed. That interrupts their background calls, which is no error. */
+export const destroyedBrokers = new WeakSet<object>()
+
+/** Reports a failed background call. */
+export function reportFailure(broker: { emit(event: 'error', error: unknown): unknown }, error: unknown): void {
+  if (!destroyedBrokers.has(broker)) broker.emit('error', error)
+}
+
 export interface BrokerHandlers extends SubscriptionHandlers {
   /** Stands in for each client's Receive Maximum. */
   readonly inFlightMax: number
@@ -192,7 +200,7 @@ export function hostOf(given: AedesBroker): Host {
     },
     // Applications rely on a refusal closing the connection.
     discardsRefused: () => false,
-    failed: (error) => void broker.emit('error', error),
+    failed: (error) => reportFailure(broker, error),
     acknowledged: (packet, client) => void broker.emit('ack', packet, client),
     pinged: (packet, client) => void broker.emit('ping', packet, client),
   }

@@ -29,7 +29,7 @@ import {
   Wills,
 } from '@base-kv/mqtt-engine/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import { engines, hostOf, patchBroker, sharingBrokers } from './aedes-internals.ts'
+import { destroyedBrokers, engines, hostOf, patchBroker, reportFailure, sharingBrokers } from './aedes-internals.ts'
 import { SESSION_PRESENT, subscriptionWrites } from './aedes-subscriptions.ts'
 import type { Broker, Client, ClientSubscription, Packet, Subscription } from './aedes-types.ts'
 import { type AedesBroker, checkAedes } from './private-members.ts'
@@ -146,6 +146,7 @@ export class AedesPersistence {
   /** Disconnects from the cluster. Close the broker first. */
   async destroy(): Promise<void> {
     await this.#served?.engine.close()
+    destroyedBrokers.add(this.#broker)
     this.state.close()
   }
 
@@ -178,7 +179,9 @@ export class AedesPersistence {
       return Readable.from([])
     }
     // aedes does not listen for errors of this stream, so one would end the process.
-    const onError = (thrown: unknown): void => void this.#served?.broker.emit('error', thrown)
+    const onError = (thrown: unknown): void => {
+      if (this.#served) reportFailure(this.#served.broker, thrown)
+    }
     const stream = Readable.from(this.#retained.matching(filters, onError))
     connection.sendingRetained(stream)
     return stream

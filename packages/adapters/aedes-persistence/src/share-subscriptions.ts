@@ -2,7 +2,7 @@
 import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
 import type { Aedes } from 'aedes'
-import { engines, sharingBrokers } from './aedes-internals.ts'
+import { engines, reportFailure, sharingBrokers } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
 import { beforeUnsubscribe, originalOf, recordingGrant } from './aedes-subscriptions.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
@@ -31,7 +31,7 @@ export interface SharingBroker extends SubscribingBroker, ListeningBroker {
 export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: AedesPersistence): void {
   const broker = aedes as SharingBroker
   const { tenant, state } = persistence
-  const failed = (error: unknown): void => void broker.emit('error', error)
+  const failed = (error: unknown): void => reportFailure(broker, error)
   const members = new GroupMembers(broker.id, {
     tenant,
     state,
@@ -121,5 +121,5 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     })
   })
 
-  broker.on('clientDisconnect', (client) => void members.disconnected(client))
+  broker.on('clientDisconnect', (client) => members.disconnected(client))
 }

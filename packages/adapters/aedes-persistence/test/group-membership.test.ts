@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
-import { withResolvers } from '@base-kv/base/internal'
+import { KvError, withResolvers } from '@base-kv/base/internal'
 import { sleep, test } from '@base-kv/sim/stores'
 import type { Client } from 'aedes'
 import { DRAIN_MS } from '@base-kv/mqtt-engine/internal'
@@ -58,6 +58,20 @@ test('a clean client that disconnects before it has joined does not become a mem
   grant()
   await member(one, 'other', true)
   expect(await members(one)).toEqual(['other'])
+})
+
+test('a background call that destroy interrupts is not reported as an error', async () => {
+  const one = await (await startServices()).broker()
+  await member(one, 'worker', false)
+  const interrupted = withResolvers<Uint8Array>()
+  one.faults.aroundRoutes = (call, run) => (call.write ? run() : interrupted.promise)
+  one.aedes.publish({ topic: 'a/b', payload: Buffer.from('job'), qos: 0 } as never, () => {})
+  await sleep(10)
+  await one.close()
+  await one.persistence.destroy()
+  interrupted.reject(new KvError('Unreachable', 'the client was closed'))
+  await sleep(100)
+  expect(one.errors).toEqual([])
 })
 
 test('a member does not join again before the removal of its listener has finished', async () => {

@@ -117,10 +117,14 @@ export class Engine {
     void this.connections.byId(clientId)?.recheck()
   }
 
-  /** Closes the connections, and resolves when they no longer need the emitter. Delayed wills are left to other brokers. */
+  /**
+   * Closes the connections, and resolves when they no longer need the emitter and the clean ones have left their groups.
+   * Delayed wills are left to other brokers.
+   */
   async close(): Promise<void> {
     this.#scan.close()
     await this.connections.close()
     this.wills.close()
+    await this.departures.settled()
   }
 }

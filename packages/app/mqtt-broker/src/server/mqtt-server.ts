@@ -54,8 +54,6 @@ export class MqttServer {
   readonly #links = new Set<ClientLink>()
   readonly #lingering = new Set<ClientLink>()
   readonly #subscriptions = new WeakMap<ClientLink, Subscriptions>()
-  /** Clean clients that are leaving their groups. */
-  readonly #leaving = new Set<Promise<void>>()
   /** The IDs of MQTT 5 clients that were disconnected for an oversized message. */
   readonly #oversized = new Set<string>()
   #clients = 0
@@ -164,7 +162,6 @@ export class MqttServer {
     this.#isClosed = true
     for (const link of this.#links) link.close(reasonError(Reason.shuttingDown, 'the broker is shutting down'))
     await this.#engine.close()
-    await Promise.all(this.#leaving)
     clearInterval(this.#heartbeat)
     // The others take over its delayed wills without waiting for missed heartbeats.
     await this.#announce('stopped', this.#options.id)
@@ -258,11 +255,7 @@ export class MqttServer {
   #closed(link: ClientLink): void {
     this.#links.delete(link)
     this.#lingering.delete(link)
-    const left = this.#subscriptions.get(link)?.close()
-    if (left) {
-      this.#leaving.add(left)
-      void left.then(() => this.#leaving.delete(left))
-    }
+    this.#subscriptions.get(link)?.close()
     if (!link.connackSent) return
     this.#deps.events.disconnected(link)
     this.#clients--

@@ -160,12 +160,12 @@ export class Subscriptions {
     await this.#reply({ cmd: 'unsuback', messageId, granted })
   }
 
-  /** Call it when the connection has closed. Resolves when a clean client has left its groups. */
-  async close(): Promise<void> {
+  /** Call it when the connection has closed. */
+  close(): void {
     const filters = Object.keys(this.#link.subscriptions)
     for (const filter of filters) this.#stopListening(filter)
     if (this.#link.clean) this.#announceRemoval(filters)
-    await this.#deps.groups?.disconnected(this.#link)
+    this.#deps.groups?.disconnected(this.#link)
   }
 
   /** As the client gave them. */

@@ -45,6 +45,7 @@ export class Departures implements GroupUpkeep {
   #cleared = new Set<string>()
   /** The offline sessions that the last scan found to have all permissions for their groups. */
   #permitted = new Set<string>()
+  readonly #removals = new Set<Promise<void>>()
 
   constructor(deps: DeparturesDeps) {
     this.#deps = deps
@@ -70,6 +71,17 @@ export class Departures implements GroupUpkeep {
     }
     broker.mq.on(privateFilter(member), listener, () => {})
     setTimeout(() => broker.mq.removeListener(privateFilter(member), listener), DRAIN_MS).unref()
+  }
+
+  /** Notes the removal of a clean client from its groups, which must not reject. */
+  leaving(removal: Promise<void>): void {
+    this.#removals.add(removal)
+    void removal.then(() => this.#removals.delete(removal))
+  }
+
+  /** Resolves when the removals that have begun have ended. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#removals)
   }
 
   /** @returns null if another broker does this work */

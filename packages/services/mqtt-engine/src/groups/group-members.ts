@@ -47,6 +47,7 @@ export const packetBytesMaxOf = (member: Route): number => Number(optionsOf(memb
 export interface GroupUpkeep {
   makeRoom(member: Membership): Promise<void>
   catchLateJobs(route: Route): void
+  leaving(removal: Promise<void>): void
 }
 
 export interface GroupMembersDeps {
@@ -133,11 +134,14 @@ export class GroupMembers {
     await this.#remove([...joined].flatMap(([filter, route]) => (stored.has(filter) ? [] : route)))
   }
 
-  /** Removes a clean client from its groups. Never rejects. */
-  async disconnected(client: Client): Promise<void> {
+  /** Starts to remove a clean client from its groups. */
+  disconnected(client: Client): void {
     const routes = this.#cleanRoutes.get(client)
-    for (const route of routes?.values() ?? []) if (route.qos) this.#deps.departures()?.catchLateJobs(route)
-    if (routes) await this.#untilDone(() => this.#remove([...routes.values()]))
+    if (!routes) return
+    const departures = this.#deps.departures()
+    for (const route of routes.values()) if (route.qos) departures?.catchLateJobs(route)
+    const removal = this.#untilDone(() => this.#remove([...routes.values()]))
+    departures?.leaving(removal)
   }
 
   async #remove(routes: Route[]): Promise<void> {

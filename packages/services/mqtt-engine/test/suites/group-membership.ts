@@ -36,6 +36,15 @@ const add = { kind: DistCommand.add, write: true }
 const match = { kind: DistQuery.match, write: false }
 
 export function groupMembershipSuite(startServices: StartServices): void {
+  test('a broker has removed its clean members when it has closed', async () => {
+    const stores = await startServices()
+    const [one, two] = await stores.twoBrokers()
+    await Promise.all([member(one, 'clean', true), member(two, 'other', true)])
+    one.faults.aroundRoutes = (call, run) => (call.write ? sleep(500).then(run) : run())
+    await one.close()
+    expect(await members(two)).toEqual(['other'])
+  })
+
   describe.each([true, false])('a member (clean: %s)', (clean) => {
     test('has left its group when it gets UNSUBACK', async () => {
       const stores = await startServices()
