@@ -211,12 +211,11 @@ async function match(
   })
   const messages: v1.RetainedMessage.$Properties[] = []
   let bytes = 0
-  const pageUpTo = (text: string): Uint8Array => {
-    // A broker that reads one topic takes an empty page for the removal of its message.
-    if (!levelsOf(path).some(isWild)) return v1.MatchRetainedReply.encode({ messages, nowMs }).finish()
-    const next = Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')])
-    return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()
-  }
+  // One topic gets no cursor, because a broker would take the empty page after it for the removal of the message.
+  const page = (next: Uint8Array | null): Uint8Array =>
+    v1.MatchRetainedReply.encode({ messages, next: levelsOf(path).some(isWild) ? next : null, nowMs }).finish()
+  const pageUpTo = (text: string): Uint8Array =>
+    page(Buffer.concat([search.prefix, Buffer.from(`${text}\0`, 'latin1')]))
   const cursor = from.length > search.prefix.length ? textOfBytes(from, search.prefix.length) : ''
   const found = new MatchRetained({ tenant, filter: path, from: cursor, most: limit, isLate }, state, memory)
   for await (const some of found.topics()) {
@@ -232,8 +231,7 @@ async function match(
     const last = some.at(-1)
     if (last && isLate()) return pageUpTo(last.text)
   }
-  const next = beyondRange(state.boundary.end, search)
-  return v1.MatchRetainedReply.encode({ messages, next, nowMs }).finish()
+  return page(beyondRange(state.boundary.end, search))
 }
 
 const isOver = (expiresMs: number, nowMs: number): boolean => expiresMs > 0 && expiresMs <= nowMs

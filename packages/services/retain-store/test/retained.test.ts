@@ -218,6 +218,15 @@ test('a topic keeps its message when a split is requested inside its key', async
   expect(await found(retained, 'c', 'a/+')).toEqual(['a/b=new'])
 })
 
+// A broker would take the empty page after a cursor for the removal of the message.
+test('one topic is one page, also after a split at a key that is not a topic', async () => {
+  const { service, retained } = await start()
+  await retained.retain({ tenant: 'c', messages: [{ topic: 'dev/1', packet: Buffer.from('p') }] })
+  await service.split(Buffer.concat([tenantKey('c'), Buffer.from('e')]))
+  const pages = await Array.fromAsync(allPages((from) => retained.match({ tenant: 'c', filter: 'dev/1', from })))
+  expect(pages.map(({ messages }) => messages!.length)).toEqual([1])
+})
+
 test('a page has no more messages than were asked for', async () => {
   const { retained } = await start()
   const tenant = 'pages'
