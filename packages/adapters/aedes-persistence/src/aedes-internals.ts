@@ -21,6 +21,7 @@
  * | `deliver0`, `deliverQoS`             | Serve persistent sessions from their queue only                     |
  * | `_eos`, `will`                       | Publish the will after earlier messages, unless another broker has  |
  * | `registerClient`, `unregisterClient` | Keep a closed connection from displacing its successor              |
+ * | `client.subscribe`                   | Let the application reuse the object of a shared subscription       |
  * | `client.unsubscribe`                 | Leave a shared subscription's group before UNSUBACK                 |
  * | `mq.on`, `mq.close`                  | Ignore stale takeover notices; finish closing connections first     |
  *
@@ -37,7 +38,7 @@ import {
 } from '@base-kv/mqtt-engine/internal'
 import * as mqtt from 'mqtt-packet'
 import { AedesLink } from './aedes-link.ts'
-import { patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'
+import { copySharedSubscriptions, patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 import { type AedesBroker, ON_CLIENT, type PrivateBroker, type PrivateClient } from './private-members.ts'
 import { wrapHook } from './wrap-hook.ts'
@@ -114,6 +115,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
     else handlers.publish(packet, client ?? null, done ?? (() => {}))
   }
   onNewClient(broker, (client) => {
+    copySharedSubscriptions(client)
     makeStrict(client._parser, PROTOCOL_LEVEL_MAX)
     client._parser
       .removeAllListeners('error')

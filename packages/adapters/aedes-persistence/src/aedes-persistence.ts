@@ -129,7 +129,8 @@ export class AedesPersistence {
       },
       open: (client) => connections.open(client),
       granted: (client, asked, granted) => {
-        this.#grants.set(client, (this.#grants.get(client) ?? new WeakMap()).set(asked, granted))
+        // A copy, because aedes before 2.2 writes another client's return code into the application's object.
+        this.#grants.set(client, (this.#grants.get(client) ?? new WeakMap()).set(asked, { ...granted }))
       },
       subscriptionsChanged: (client) => connections.of(client)?.subscriptionsChanged(),
       subscribed: (client) => {

@@ -1,6 +1,6 @@
 /** Makes the SUBSCRIBE and UNSUBSCRIBE procedures of every supported version of aedes store and acknowledge the same filters. */
 import type { EventEmitter } from 'node:events'
-import { type Link, within } from '@base-kv/mqtt-engine/internal'
+import { type Link, memberOf, within } from '@base-kv/mqtt-engine/internal'
 import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import type { SubscribePacket, UnsubscribePacket } from 'aedes'
 import type { Client, Done, Packet, SubscribeDone, Subscription } from './aedes-types.ts'
@@ -111,6 +111,23 @@ export function patchSubscriptions(broker: PrivateBroker, handlers: Subscription
     const hasListeners = emit(event, ...args)
     if (event === 'subscribe') handlers.subscribed(args[1] as Client)
     return hasListeners
+  }
+}
+
+/**
+ * `shareSubscriptions` rewrites a shared subscription in place, and the application may pass the same object for other
+ * clients. Its hooks never see that object, so they cannot tell it from a copy.
+ */
+export function copySharedSubscriptions(client: PrivateClient): void {
+  const own = client.subscribe.bind(client)
+  const isShared = (one: Subscription): boolean => !whenAuthorized.has(one) && memberOf(one.topic, client) !== null
+  client.subscribe = (request, done) => {
+    const packet = (request as Partial<SubscribePacket>).subscriptions
+      ? (request as SubscribePacket)
+      : { subscriptions: [request].flat() }
+    const given = packet.subscriptions as Subscription[]
+    if (!given.some(isShared)) return own(request, done)
+    own({ ...packet, subscriptions: given.map((one) => (isShared(one) ? { ...one } : one)) } as SubscribePacket, done)
   }
 }
 

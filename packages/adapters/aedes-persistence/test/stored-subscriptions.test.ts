@@ -87,6 +87,47 @@ test('the application can subscribe two clients with one object', async () => {
   expect([await filtersOf(one, 'b'), await filtersOf(one)]).toEqual([['a'], ['a']])
 })
 
+test("a refusal of that object for one client does not change the other's QoS", async () => {
+  const one = await (await startServices()).broker()
+  await Promise.all([one.connect('b'), one.connect('c')])
+  one.aedes.authorizeSubscribe = ({ id }, asked, done) => done(null, id === 'b' ? null : asked)
+  const subscription = { topic: 'a', qos: 1 }
+  await Promise.all(['c', 'b'].map((id) => new Promise((done) => serverSide(one, id).subscribe(subscription, done))))
+  const { subscriptions } = await one.persistence.state.inboxes.getSession({ tenant, client: 'c' })
+  expect(subscriptions).toMatchObject([{ filter: 'a', qos: 1 }])
+})
+
+test.each([
+  { form: 'an object', request: { topic: '$share/g/a/b', qos: 1 } },
+  { form: 'a list', request: [{ topic: '$share/g/a/b', qos: 1 }] },
+  { form: 'a packet', request: { subscriptions: [{ topic: '$share/g/a/b', qos: 1 }] } },
+])('the application can add every client to a group with $form that it reuses', async ({ request }) => {
+  const one = await (await startServices()).broker()
+  const reused = structuredClone(request)
+  one.aedes.prependListener('client', (client) => client.id === 'p' || client.subscribe(reused, () => {}))
+  const members = await Promise.all([one.connect('b'), one.connect('c')])
+  await sleep(1_000)
+  members.push(await one.connect('d'))
+  await sleep(1_000)
+  const jobs = Array.from({ length: 30 }, (_, at) => `job ${at}`)
+  const publisher = await one.connect('p')
+  for (const [at, job] of jobs.entries()) publisher.send(publish(job, 1, { messageId: at + 1 }))
+  await sleep(2_000)
+  expect(members.flatMap(({ payloads }) => payloads).toSorted()).toEqual(jobs.toSorted())
+  expect(members.filter(({ payloads }) => payloads.length === 0)).toHaveLength(0)
+})
+
+test('a filter that the hook narrows when its session resumes delivers nothing beyond the grant', async () => {
+  const one = await (await startServices()).broker()
+  ;(await (await one.connect('c')).subscribe('a/#', 1)).socket.destroy()
+  one.aedes.authorizeSubscribe = (_client, asked, done) => done(null, { ...asked, topic: 'a/public' })
+  const resumed = await one.connect('c')
+  const publisher = await one.connect('p')
+  publisher.send(publish('secret', 1, { topic: 'a/secret' }), publish('public', 1, { topic: 'a/public', messageId: 2 }))
+  await sleep(1_000)
+  expect(resumed.payloads).toEqual(['public'])
+})
+
 test('a listener of subscribe can store another filter for another client', async () => {
   const one = await (await startServices()).broker()
   const client = await (await one.connect('clean', { clean: true })).subscribe('a', 1)
