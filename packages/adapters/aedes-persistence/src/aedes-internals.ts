@@ -81,7 +81,7 @@ export const sharingBrokers = new WeakSet<object>()
 /** The engine of each broker that runs on this adapter. */
 export const engines = new WeakMap<object, Engine>()
 
-/** The brokers whose persistence was destroyed. That interrupts their background calls, which is no error. */
+/** The brokers whose persistence is being destroyed, or was. That interrupts their background calls, which is no error. */
 export const destroyedBrokers = new WeakSet<object>()
 
 /** Reports a failed background call. */

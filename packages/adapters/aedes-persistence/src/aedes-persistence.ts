@@ -146,8 +146,8 @@ export class AedesPersistence {
 
   /** Disconnects from the cluster. Close the broker first. */
   async destroy(): Promise<void> {
-    await this.#served?.engine.close()
     destroyedBrokers.add(this.#broker)
+    await this.#served?.engine.close()
     this.state.close()
   }
 

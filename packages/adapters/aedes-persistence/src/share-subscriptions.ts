@@ -2,7 +2,7 @@
 import { isMembersTopic, membershipOf } from '@base-kv/broker-state/internal'
 import { GroupMembers, memberOf, privateFilter, type Route } from '@base-kv/mqtt-engine/internal'
 import type { Aedes } from 'aedes'
-import { engines, reportFailure, sharingBrokers } from './aedes-internals.ts'
+import { destroyedBrokers, engines, reportFailure, sharingBrokers } from './aedes-internals.ts'
 import type { AedesPersistence } from './aedes-persistence.ts'
 import { beforeUnsubscribe, originalOf, recordingGrant } from './aedes-subscriptions.ts'
 import type { Client, Packet, SubscribeDone, SubscribingBroker, Subscription } from './aedes-types.ts'
@@ -37,7 +37,7 @@ export function shareSubscriptions(aedes: Aedes | SharingBroker, persistence: Ae
     state,
     failed,
     departures: () => engines.get(broker)?.departures,
-    isClosed: () => broker.closed,
+    isClosed: () => broker.closed || destroyedBrokers.has(broker),
     unsubscribe: (client, filters) => persistence.removeSubscriptions(client, filters),
   })
   // Each client's pending removal from groups, for which a new join must wait.

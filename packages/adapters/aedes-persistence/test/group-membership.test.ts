@@ -74,6 +74,15 @@ test('a background call that destroy interrupts is not reported as an error', as
   expect(one.errors).toEqual([])
 })
 
+test('destroy ends during an outage, even if the broker was not closed first', async () => {
+  const one = await (await startServices()).broker()
+  await member(one, 'worker', true)
+  one.faults.aroundRoutes = () => Promise.reject(new KvError('Unreachable', 'no node answers'))
+  const outcome = await Promise.race([one.persistence.destroy().then(() => 'ended'), sleep(60_000)])
+  one.faults.aroundRoutes = (_call, run) => run()
+  expect(outcome).toBe('ended')
+})
+
 test('a member does not join again before the removal of its listener has finished', async () => {
   const removed = withResolvers()
   const client = {
