@@ -1,5 +1,5 @@
 /** What a soak records at regular intervals. */
-import { existsSync, globSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readlinkSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KvClient } from '@base-kv/client/internal'
 import type { Child } from '../children.ts'
@@ -11,7 +11,7 @@ import type { Progress } from './workload.ts'
 export interface Usage {
   /** Resident memory without mapped files. */
   readonly memoryBytes: number
-  /** Including sockets. */
+  /** Including sockets, and without the tables that LevelDB keeps open. */
   readonly openFiles: number
   /** Null for a broker. */
   readonly diskBytes: number | null
@@ -34,9 +34,25 @@ const BLOCK_BYTES = 512
 /** @param folder of the run, in which each node has a directory with its name */
 export const usageOf = ({ name, pid }: Child, folder: string): Usage => ({
   memoryBytes: anonymousBytes(pid),
-  openFiles: readdirSync(`/proc/${pid}/fd`).length,
+  openFiles: openFilesOf(pid),
   ...(existsSync(join(folder, name)) ? diskUsageOf(dataDirOf(folder, name)) : { diskBytes: null, logBytes: null }),
 })
+
+/**
+ * Old values add tables for hours, which would look like a leak. A second descriptor of a table does count,
+ * and so does one of a deleted table, whose path ends in " (deleted)".
+ */
+function openFilesOf(pid: number): number {
+  const paths = readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
+    try {
+      return readlinkSync(`/proc/${pid}/fd/${descriptor}`)
+    } catch (thrown) {
+      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return []
+      throw thrown
+    }
+  })
+  return paths.length - new Set(paths.filter((path) => path.endsWith('.ldb'))).size
+}
 
 export const dataDirOf = (folder: string, node: string): string => join(folder, node, 'data')
 
