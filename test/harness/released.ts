@@ -27,6 +27,7 @@ export const RELEASES: readonly Release[] = [
   { version: '0.5.0', commit: '1713f200', level: 4, format: 5 },
   { version: '0.6.0', commit: '82fc830b', level: 4, format: 5 },
   { version: '0.7.0', commit: '752f9f52', level: 5, format: 6 },
+  { version: '0.8.0', commit: 'b84f5fe1', level: 5, format: 6 },
 ]
 
 export const PREVIOUS_RELEASE = RELEASES.at(-1)!
