@@ -122,6 +122,36 @@ describe('with a cluster', () => {
     expect(printed).toBe("1 [ [ 'x', 1 ] ]\n")
   })
 
+  test.each(['keyv-4', 'keyv-5.0', 'keyv', 'keyv-6'])('%s cannot give one store two namespaces', async (name) => {
+    const printed = await project.evaluate(`import { openClient } from 'base-kv/client'
+      import { KeyvBaseKv } from 'base-kv/keyv'
+      import Keyv from '${name}'
+      const client = openClient({ endpoints: process.env.ENDPOINTS.split(',') })
+      for (const [first, second] of [[{ namespace: 'a' }, 'b'], [{}, 'b'], [{ namespace: 'a' }, 'a']]) {
+        const store = new KeyvBaseKv(client).on('error', console.error)
+        new Keyv({ store, ...first })
+        try {
+          new Keyv({ store, namespace: second })
+          console.log('shared')
+        } catch (error) {
+          console.log(error.code)
+        }
+      }
+      client.close()`)
+    expect(printed).toBe('BadConfig\nBadConfig\nshared\n')
+  })
+
+  test('Cacheable can change the namespace of the only Keyv instance of a store', async () => {
+    const printed = await project.evaluate(`import { KeyvBaseKv } from 'base-kv/keyv'
+      import { Cacheable } from 'cacheable'
+      const secondary = new KeyvBaseKv({ endpoints: process.env.ENDPOINTS.split(',') })
+      const cache = new Cacheable({ secondary, namespace: 'first' })
+      cache.namespace = 'second'
+      console.log(secondary.namespace)
+      await cache.disconnect()`)
+    expect(printed).toBe('second\n')
+  })
+
   test('got 11 caches a response in the store, which expires only with the option maxTtl', async () => {
     const printed = await project.evaluate(`import { once } from 'node:events'
       import { createServer } from 'node:http'

@@ -5,7 +5,7 @@
  * Keyv 5's type `KeyvStoreAdapter` declares other results for four methods than this class has released. Each of them has an overload
  * that takes `never`: it satisfies that type, but no call selects it, and an override with the released signature still compiles.
  */
-import { limits } from '@base-kv/base/internal'
+import { KvError, limits } from '@base-kv/base/internal'
 import { type AnyClientOptions, openClient } from '@base-kv/client/internal'
 import { Batches, CONCURRENT_KEYS_MAX } from './batches.ts'
 import { CallOrder } from './call-order.ts'
@@ -27,8 +27,6 @@ const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
  * A store's calls on one key, and its calls of `clear`, take effect in the order in which they were made.
  */
 export class KeyvBaseKv {
-  /** Keyv sets it. */
-  namespace?: string | undefined = undefined
   /** Keyv 4 and 5 offer `iterator` only for a fixed list of dialects, and they search `url` for any dialect that they do not know. */
   readonly opts: Record<string, unknown> = { dialect: 'redis', url: 'base-kv://' }
   readonly #ownClient: StoreClient | undefined
@@ -36,6 +34,11 @@ export class KeyvBaseKv {
   readonly #order: CallOrder
   readonly #batches = new Batches()
   #isKeyv6 = false
+  #namespace: string | undefined
+  /** Whether a Keyv instance has taken this store. */
+  #isTaken = false
+  /** Whether a further instance has taken it too. One instance may change its namespace, as Cacheable does, but two may not. */
+  #isShared = false
 
   /**
    * @param client client options, or an open client, which `disconnect` then leaves open
@@ -47,14 +50,38 @@ export class KeyvBaseKv {
     this.#order = new CallOrder(this.#entries)
   }
 
+  /** Keyv sets it. */
+  get namespace(): string | undefined {
+    return this.#namespace
+  }
+
+  /**
+   * Keyv does not say which instance makes a call, so a store cannot keep two namespaces apart.
+   * @throws KvError BadConfig if the namespace of another Keyv instance would change
+   */
+  set namespace(namespace: string | undefined) {
+    if (this.#isShared && namespace !== this.#namespace) {
+      throw new KvError('BadConfig', `another Keyv instance uses this store, so its namespace cannot change`, {
+        hint: 'give each Keyv instance its own KeyvBaseKv; the stores can share one client',
+      })
+    }
+    this.#namespace = namespace
+    this.#isTaken = true
+  }
+
   /** Only Keyv 6 asks for this, which tells `deleteMany` which result is expected. */
   get capabilities(): undefined {
     this.#isKeyv6 = true
     return undefined
   }
 
-  /** Keyv's type requires this method. The store has no events, because each call throws its own error. */
+  /**
+   * The store has no events, because each call throws its own error. Each Keyv instance calls this method once, before it sets the
+   * namespace. Keyv 6 sets none by default.
+   */
   on(_event: string, _listener: (...values: never[]) => void): this {
+    this.#isShared ||= this.#isTaken
+    this.#isTaken ||= this.#isKeyv6
     return this
   }
 
