@@ -129,17 +129,23 @@ export function readSettings(options: AnyClientOptions): Settings {
     inFlightMax: number('inFlightMax', limits.pipelineInFlightMax, 1, limits.pipelineInFlightMax),
     log: options.log ?? silentLog,
   }
+  const isUnsafe = (field: UnknownField): boolean => namesService(field) || (!options.tls && asksForTls(field))
   reportUnknownFields(options, { noun: 'client option', known: Object.keys(settings), isUnsafe, code: 'BadConfig' })
   return settings
 }
 
-/**
- * Ignoring a misspelt `tls` would connect in plain text, and a misspelt `storeName` would use the wrong service. The
- * value distinguishes these from unrelated fields with similar names. A misspelt `token` only gets the client rejected.
- */
-function isUnsafe({ meant, value }: UnknownField): boolean {
-  if (meant === 'storeName') return typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE
-  return meant === 'tls' && (value === true || ['ca', 'cert', 'key'].some((field) => field in Object(value)))
+/** Ignoring a misspelt `storeName` would use the wrong service. The value distinguishes it from an unrelated field with a similar name. */
+const namesService = ({ meant, value }: UnknownField): boolean =>
+  meant === 'storeName' && typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE
+
+/** The names under which other clients turn on TLS, or take its certificates. */
+const TLS_NAME = /^(use_?)?(ssl|secure|(ssl_?|tls_?)?(ca|cert)(_?file)?)$/i
+
+/** Ignoring such a field would connect in plain text. A misspelt `token` only gets the client rejected. */
+function asksForTls({ name, meant, value }: UnknownField): boolean {
+  if (TLS_NAME.test(name)) return Boolean(value)
+  const hasField = (...fields: string[]): boolean => fields.some((field) => field in Object(value))
+  return hasField('ca', 'cert', 'rootCertificate') || (meant === 'tls' && (value === true || hasField('key')))
 }
 
 function checkedToken(token: Settings['token']): Settings['token'] {

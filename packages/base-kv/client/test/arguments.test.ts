@@ -100,6 +100,11 @@ test.each<[unknown, string]>([
   [{ endpoints, store_name: 'inbox.store' }, 'unknown client option "store_name"'],
   [{ endpoints, tsl: { ca: 'PEM' } }, 'unknown client option "tsl"'],
   [{ endpoints, TLS: true }, 'unknown client option "TLS"'],
+  [{ endpoints, ssl: true }, 'unknown client option "ssl"'],
+  [{ endpoints, ssl: { rejectUnauthorized: true } }, 'unknown client option "ssl"'],
+  [{ endpoints, ca: 'PEM' }, 'unknown client option "ca"'],
+  [{ endpoints, tlsOptions: { ca: 'PEM' } }, 'unknown client option "tlsOptions"'],
+  [{ endpoints, credentials: { rootCertificate: 'PEM' } }, 'unknown client option "credentials"'],
   [{ endpoints, timeoutMs: '5s' }, 'timeoutMs is'],
   [{ endpoints, timeoutMs: '0' }, 'timeoutMs is 0'],
 ])('openClient(%j)', (options, message) => {
