@@ -165,7 +165,7 @@ of \`get\` or \`put\`.
 \`base-kv del --prefix test/\` deletes every key that starts with \`test/\`. **A prefix matches bytes, not path segments:** without the
 slash, \`--prefix test\` also deletes \`test2/\`. To see the keys first, run \`scan --keys-only\` with the same prefix.
 
-An empty \`--start\` means the first key. In a script, write \`--start "\${START:?}"\`, so that an unset variable stops the command.
+\`del\` refuses an empty \`--prefix\` or \`--start\`, which is usually an unset shell variable, unless you add \`--all\`.
 
 ### import
 

@@ -68,6 +68,15 @@ test.each([
   expect(await cluster.run(line.split(' '), inProcess)).toMatchObject({ code: 0, stderr: expect.stringMatching(text) })
 })
 
+test('del refuses an empty --start, as from an unset variable', async () => {
+  await cluster.kv.put('early', '')
+  expect(await cluster.run(['del', '--start', '', '--end', 'f'], inProcess)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--start is empty'),
+  })
+  expect(await cluster.kv.get('early')).toBeDefined()
+})
+
 test.each([
   '{"put":{"key":"t","value":12345678901234567890}}',
   '{"put":{"key":"t","value":"\\ud800"}}',

@@ -92,6 +92,8 @@ export async function del(
       hint: 'add --all if that is intended',
     })
   }
+  if (!all && span.start?.length === 0)
+    throw new KvError('BadRequest', '--start is empty', { hint: 'omit it to delete from the first key' })
   const deleted = await withKeys(flags, (client) =>
     showCount('deleted', (onProgress) => client.deleteRange({ ...span, all }, { onProgress })),
   )
