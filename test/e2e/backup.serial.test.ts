@@ -251,10 +251,14 @@ test('`backup export` prints what `export` did, with the transactions of the ins
       .split('\n')
       .map((line) => JSON.parse(line))
   const inMinutes = (lines: string) =>
-    parse(lines).map(({ ttlMs, ...pair }) => ({ ...pair, ttl: ttlMs && Math.round(ttlMs / 600_000) }))
+    parse(lines).map(({ ttlMs, expiresAt, ...pair }) => ({
+      ...pair,
+      ttl: ttlMs && Math.round(ttlMs / 600_000),
+      left: expiresAt && Math.round((Date.parse(expiresAt) - Date.now()) / 600_000),
+    }))
   const { stdout } = shell('base-kv backup export - --start c --end j < stream')
   expect(inMinutes(stdout)).toEqual(inMinutes(original.exported))
-  expect(inMinutes(stdout)).toContainEqual({ key: 'f-leased', value: 'hex:00ff', ttl: 12 })
+  expect(inMinutes(stdout)).toContainEqual({ key: 'f-leased', value: 'hex:00ff', ttl: 12, left: 12 })
   const accounts = parse((await runCli(['backup', 'export', backup])).stdout).filter(({ key }) =>
     ACCOUNTS.includes(key),
   )

@@ -289,6 +289,31 @@ describe('CLI', () => {
     ])
   })
 
+  test.each([[[]], [['--if-absent']]])(
+    'import %j keeps the deadlines of an export, and revives no expired key',
+    async (flags) => {
+      await using lease = await client.lease({ ttlMs: 600_000 })
+      await client.put('aged/leased', '', { lease })
+      await client.put('aged/long', '', { ttlMs: 7_200_000 })
+      await client.put('aged/permanent', '')
+      await client.put('aged/token', '', { ttlMs: 600_000 })
+      const anHourEarlier = (time: string) => new Date(Date.parse(time) - 3_600_000)
+      const stdin = jsonLines(await cluster.ok(['export', '--prefix', 'aged/'], inProcess))
+        .map(({ expiresAt, ...line }) => JSON.stringify({ ...line, expiresAt: expiresAt && anHourEarlier(expiresAt) }))
+        .join('\n')
+      await client.deleteRange({ prefix: 'aged/' })
+      expect(JSON.parse(await cluster.ok(['import', ...flags], { ...inProcess, stdin }))).toMatchObject({
+        imported: 2,
+        expired: 2,
+      })
+      const found = jsonLines(await cluster.ok(['export', '--prefix', 'aged/'], inProcess))
+      expect(found.map(({ key, ttlMs }) => [key, ttlMs && Math.round(ttlMs / 600_000)])).toEqual([
+        ['aged/long', 6],
+        ['aged/permanent', undefined],
+      ])
+    },
+  )
+
   test('txn checks the output of a scan, and renew changes a TTL', async () => {
     await client.batch([
       { put: { key: 'listed/a', value: 'v', ttlMs: 600_000 } },

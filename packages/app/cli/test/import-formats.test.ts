@@ -77,6 +77,8 @@ describe("base-kv's own format", () => {
       [`[${A}]\n[${A}]`, /line 2: text follows/],
       [`[${TRICKY},\n{"key":"b"}]`, /line 6, item 2: "value" is missing/],
       ['key,value', /--from csv/],
+      ['{"key":"a","value":"","expiresAt":"2030-01-31T12:00:00"}', /line 1: "expiresAt" must be a time/],
+      ['{"key":"a","value":"","expiresAt":1900000000}', /line 1: "expiresAt" must be a time/],
       ['{\n"port": 1\n}', /--from json/],
       ['[{"key":"YQ==","value":"","mod_revision":2}]', /etcd's base64/],
       ['[{"Key":"a","Value":"","ModifyIndex":2}]', /Consul's base64/],

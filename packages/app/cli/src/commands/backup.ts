@@ -24,7 +24,7 @@ import { showBytesCount } from '../output/show-units.ts'
 import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { table } from '../output/table.ts'
 import { readStandardInput, takeStandardOutput } from './backup-pipes.ts'
-import { recordLine } from './export-import.ts'
+import { exportLine } from './export-line.ts'
 import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 const PROGRESS_INTERVAL_MS = 2_000
@@ -136,10 +136,10 @@ export async function exportKeys(directory: string, flags: SpanFlags): Promise<v
   const manifest = await interruptibly((signal) =>
     exportBackup(sourceOf(directory, signal), span, {
       progress: progress('read', signal),
-      write(keys) {
+      write(keys, takenAtMs) {
         signal.throwIfAborted()
         count += keys.length
-        return writeOut(keys.map(recordLine).join(''))
+        return writeOut(keys.map((key) => exportLine(key, takenAtMs)).join(''))
       },
     }),
   ).catch((thrown: unknown) => {

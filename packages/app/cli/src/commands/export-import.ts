@@ -1,7 +1,7 @@
 /** `export` and `import`: keys are streamed in both directions. The formats that `import` reads are in ../import/. */
 import { randomBytes } from 'node:crypto'
 import { KvError, limits, toKvError } from '@base-kv/base/internal'
-import { type Entry, type KeyValue, type KvClient, type ScanRange, showText } from '@base-kv/client/internal'
+import { type Entry, type KeyValue, type KvClient, type ScanRange } from '@base-kv/client/internal'
 import type { ClientFlags } from '../client-options.ts'
 import { openInput } from '../import/input.ts'
 import { atPlace, type ImportRecord, type ReadFlags } from '../import/record.ts'
@@ -10,10 +10,8 @@ import { parseFormat, print } from '../output/print.ts'
 import { Progress } from '../output/progress.ts'
 import { endWhenReaderLeaves } from '../output/standard-output.ts'
 import { reading, withKeys } from './data.ts'
-import { jsonLine, type SpanFlags, spanOf, writeOut } from './key-flags.ts'
-
-/** For a key whose lease the user may not read. It must not become permanent, so it gets the default TTL of a lease. */
-const UNKNOWN_LEASE_MS = 10_000
+import { exportLine, UNKNOWN_LEASE_MS } from './export-line.ts'
+import { type SpanFlags, spanOf, writeOut } from './key-flags.ts'
 
 export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly snapshot?: boolean }): Promise<void> {
   if ((flags.output ?? 'json') !== 'json')
@@ -24,13 +22,17 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
   let guessed = 0
   await withKeys(flags, (client) =>
     reading(async () => {
-      for await (const page of pagesOf(client, range, flags.snapshot ?? true)) {
+      for await (const { page, asOfMs } of pagesOf(client, range, flags.snapshot ?? true)) {
         const ttls = await ttlsOf(client, page)
+        const leasesReadMs = Date.now()
         guessed += ttls.filter((ttlMs) => ttlMs === null).length
         await writeOut(
           page
-            .map(({ key, value }, at) =>
-              recordLine({ key, value, ttlMs: ttls[at] === null ? UNKNOWN_LEASE_MS : ttls[at] }),
+            .map(({ key, value, lease }, at) =>
+              exportLine(
+                { key, value, ttlMs: ttls[at] === null ? UNKNOWN_LEASE_MS : ttls[at] },
+                lease ? leasesReadMs : asOfMs,
+              ),
             )
             .join(''),
         )
@@ -47,19 +49,26 @@ export async function exportKeys(flags: ClientFlags & SpanFlags & { readonly sna
   process.stderr.write(`${progress.text}\n`)
 }
 
-/** A cluster with nodes of an earlier release has no snapshots, and is exported as that release did. */
-async function* pagesOf(client: KvClient, range: ScanRange, snapshot: boolean): AsyncGenerator<KeyValue[]> {
-  let hasBegun = false
+/**
+ * A cluster with nodes of an earlier release has no snapshots, and is exported as that release did.
+ * `asOfMs` is the time from which the TTLs of a page count. In a snapshot, they all count from its instant.
+ */
+async function* pagesOf(
+  client: KvClient,
+  range: ScanRange,
+  snapshot: boolean,
+): AsyncGenerator<{ page: KeyValue[]; asOfMs: number }> {
+  let beganMs: number | undefined
   try {
     for await (const page of client.scanPages(range, { snapshot })) {
-      hasBegun = true
-      yield page
+      beganMs ??= Date.now()
+      yield { page, asOfMs: snapshot ? beganMs : Date.now() }
     }
   } catch (thrown) {
     const error = toKvError(thrown)
-    if (!snapshot || hasBegun || error.code !== 'Unimplemented') throw error
+    if (!snapshot || beganMs !== undefined || error.code !== 'Unimplemented') throw error
     process.stderr.write(`warning: the export is not a snapshot, because ${error.message}\n`)
-    yield* client.scanPages(range)
+    yield* pagesOf(client, range, false)
   }
 }
 
@@ -86,25 +95,26 @@ function nullIfDenied(thrown: unknown): null {
   return null
 }
 
-export const recordLine = ({ key, value, ttlMs }: Omit<ImportRecord, 'place'>): string =>
-  jsonLine({
-    key: showText(key),
-    value: showText(value),
-    ...(ttlMs !== undefined && { ttlMs: Math.max(ttlMs, limits.ttlMinMs) }),
-  })
-
 /** Replaces the default. An import has a mebibyte in flight, which takes many seconds on a long link that loses packets. */
 const IMPORT_TIMEOUT = '30s'
 
 const REPEAT_HINT =
   'more keys may have been written; check `base-kv status`, then import again, if necessary with a longer --timeout'
 
+/** Counts the records that were not written. */
+interface Skipped {
+  /** Their keys exist. */
+  kept: number
+  /** Their deadlines have passed. */
+  expired: number
+}
+
 export async function importKeys(
   path: string,
   flags: ClientFlags & ReadFlags & { readonly ifAbsent?: boolean },
 ): Promise<void> {
   const { ifAbsent = false } = flags
-  let kept = 0
+  const skipped: Skipped = { kept: 0, expired: 0 }
   const format = parseFormat(flags.output)
   const progress = new Progress('imported')
   // `export` and `backup` also load this module, and need no parsers.
@@ -119,7 +129,7 @@ export async function importKeys(
       for (const sample of summary?.samples ?? []) await checkWithCluster(client, sample)
       for (const warning of summary?.warnings ?? []) printWarning(warning)
       progress.total = summary?.count ?? null
-      for await (const chunk of chunks) kept += await writeChunk(client, chunk, { ifAbsent, progress })
+      for await (const chunk of chunks) await writeChunk(client, chunk, { ifAbsent, progress, skipped })
     } catch (thrown) {
       const { code, message, hint } = toKvError(thrown)
       const advice = code === 'OutcomeUnknown' || code === 'DeadlineExceeded' ? REPEAT_HINT : hint
@@ -128,10 +138,12 @@ export async function importKeys(
       progress.clear()
     }
   })
-  if (progress.count + kept === 0) printWarning('the input has no keys to import')
+  const { kept, expired } = skipped
+  if (progress.count + kept + expired === 0) printWarning('the input has no keys to import')
   await print(format, {
-    json: { imported: progress.count, ...(ifAbsent && { kept }) },
-    table: () => `${progress.text}${ifAbsent ? `; kept ${kept} that existed` : ''}\n`,
+    json: { imported: progress.count, ...(ifAbsent && { kept }), ...(expired > 0 && { expired }) },
+    table: () =>
+      `${progress.text}${ifAbsent ? `; kept ${kept} that existed` : ''}${expired > 0 ? `; skipped ${expired} that had expired` : ''}\n`,
     raw: () => `${progress.count}\n`,
   })
 }
@@ -146,29 +158,44 @@ async function checkWithCluster(client: KvClient, { place, key, value, ttlMs }: 
   }
 }
 
-/** @returns the number of records that were left out because their key exists */
 async function writeChunk(
   client: KvClient,
   chunk: readonly ImportRecord[],
-  { ifAbsent, progress }: { readonly ifAbsent: boolean; readonly progress: Progress },
-): Promise<number> {
+  {
+    ifAbsent,
+    progress,
+    skipped,
+  }: { readonly ifAbsent: boolean; readonly progress: Progress; readonly skipped: Skipped },
+): Promise<void> {
+  const nowMs = Date.now()
+  const live = chunk.filter(({ expiresAtMs = Infinity }) => expiresAtMs > nowMs)
   // The writes run concurrently, so only one record for a key is sent: the one that would win if they ran in order.
-  const byPrecedence = ifAbsent ? chunk.toReversed() : chunk
+  const byPrecedence = ifAbsent ? live.toReversed() : live
   const records = [
     ...new Map(byPrecedence.map((record) => [Buffer.from(record.key).toString('latin1'), record])).values(),
   ]
-  const write = async ({ key, value, ttlMs }: ImportRecord): Promise<boolean> => {
+  const write = async (record: ImportRecord): Promise<boolean> => {
+    const { key, value } = record
+    const ttlMs = remainingTtlMs(record)
     if (ifAbsent) return (await client.compareAndSet(key, { expect: null, value }, { ttlMs })).succeeded
     await client.put(key, value, { ttlMs })
     return true
   }
   const results = await writeAll(records, write)
   const errors = results.filter((result) => result instanceof KvError)
-  const kept = ifAbsent ? chunk.length - results.filter((result) => result !== false).length : 0
-  progress.add(chunk.length - errors.length - kept)
-  if (progress.total) progress.total -= kept
+  const kept = ifAbsent ? live.length - results.filter((result) => result !== false).length : 0
+  const expired = chunk.length - live.length
+  skipped.kept += kept
+  skipped.expired += expired
+  progress.add(live.length - errors.length - kept)
+  if (progress.total) progress.total -= kept + expired
   if (errors[0]) throw errors[0]
-  return kept
+}
+
+/** A key ends at its deadline or after its TTL, whichever comes first, so a slow clock on this machine cannot lengthen the TTL. */
+function remainingTtlMs({ ttlMs, expiresAtMs }: ImportRecord): number | undefined {
+  if (expiresAtMs === undefined) return ttlMs
+  return Math.max(limits.ttlMinMs, Math.min(ttlMs ?? limits.ttlMaxMs, expiresAtMs - Date.now()))
 }
 
 /**

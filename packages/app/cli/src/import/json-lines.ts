@@ -18,7 +18,7 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
   let firstValuePlace: string | undefined
   for await (const place of cursor.records()) {
     // `scan --metadata` adds `revision` and `lease`. The cluster assigns new revisions.
-    const { key, value, ttlMs, revision, lease, ...others } = await cursor.object(place, hint)
+    const { key, value, ttlMs, expiresAt, revision, lease, ...others } = await cursor.object(place, hint)
     const [unknown] = Object.keys(others)
     if (unknown !== undefined) throw invalid(place, `unknown field ${quoted(unknown)}`, foreignHint(others) ?? hint)
     if (lease != null)
@@ -30,12 +30,31 @@ export const readJsonLines: Reader = async function* (input, flags, warn) {
         throw atPlace(place, cause)
       }
     }
-    yield { place, key: bytes(key, 'key'), value: bytes(value, 'value'), ttlMs: ttlField(place, ttlMs) }
+    yield {
+      place,
+      key: bytes(key, 'key'),
+      value: bytes(value, 'value'),
+      ttlMs: ttlField(place, ttlMs),
+      expiresAtMs: deadlineField(place, expiresAt),
+    }
     hint = SHAPE
-    mayBeConsul &&= ttlMs === undefined && revision === undefined && mayBeEncoded(value, isArray)
+    mayBeConsul &&=
+      ttlMs === undefined && expiresAt === undefined && revision === undefined && mayBeEncoded(value, isArray)
     if (value !== '') firstValuePlace ??= place
   }
   if (mayBeConsul && firstValuePlace) warn(firstValuePlace, BASE64_WARNING)
+}
+
+function deadlineField(place: string, field: unknown): number | undefined {
+  if (field == null) return undefined
+  // Without an offset, the time would depend on this machine's time zone.
+  const deadlineMs = typeof field === 'string' && /T.*(Z|[+-]\d\d:\d\d)$/.test(field) ? Date.parse(field) : Number.NaN
+  if (!Number.isNaN(deadlineMs)) return deadlineMs
+  throw invalid(
+    place,
+    '"expiresAt" must be a time such as "2030-01-31T12:00:00Z"',
+    'omit it for a key without a deadline',
+  )
 }
 
 /** Consul writes an array. In the lines that `export` writes, text such as `true` or `5432` is base64 only by chance. */

@@ -12,7 +12,7 @@ const FILE_NAMES: readonly (readonly [RegExp, Found])[] = [
   [/\.json$/i, { format: 'json' }],
   [/\.env$|^\.env\./i, { format: 'env' }],
 ]
-const OWN_FIELDS = ['key', 'value', 'ttlMs', 'revision', 'lease']
+const OWN_FIELDS = ['key', 'value', 'ttlMs', 'expiresAt', 'revision', 'lease']
 const EXPORT_FIELDS = new Set([...OWN_FIELDS, ...CONSUL_FIELDS, ...ETCD_FIELDS])
 
 /** An export is recognised by its content, because all three kinds are usually saved as `.json`. Any other file goes by its name. */

@@ -35,6 +35,8 @@ export interface ImportRecord {
   readonly key: Uint8Array
   readonly value: Uint8Array
   readonly ttlMs?: number | undefined
+  /** The wall time at which the key expires. */
+  readonly expiresAtMs?: number | undefined
 }
 
 /** Reports that something is left out or may surprise. Equal messages are counted and printed once. */

@@ -42,7 +42,10 @@ interface SpooledRange {
 export async function exportBackup(
   source: BackupSource,
   span: Boundary,
-  { progress, write }: { readonly progress: Progress; readonly write: (keys: ExportedKey[]) => Promise<void> },
+  {
+    progress,
+    write,
+  }: { readonly progress: Progress; readonly write: (keys: ExportedKey[], takenAtMs: number) => Promise<void> },
 ): Promise<Manifest> {
   const backup = await openBackup(source)
   // A backup lists the ranges of a service in key order.
@@ -75,11 +78,12 @@ export async function exportBackup(
   const plans = planRestore([...ranges.values()])
   const settled = [...ranges.values()].map((range, at) => ({ ...range, writes: plans[at]?.writes ?? [] }))
   for (const { writes } of settled) noteLeases(applyWrites([], writes))
+  const takenAtMs = Date.parse(manifest.takenAt)
   const leftMsOf = ([, , meta]: Pair): number | undefined => {
     const lifetime = meta && lifetimeOf(meta)
     if (!lifetime) return undefined
     if (lifetime.lease) return leases.get(leaseName(lifetime.lease))
-    return Math.max(0, Math.min(lifetime.ttlMs, Math.ceil(lifetime.deadlineMs - Date.parse(manifest.takenAt))))
+    return Math.max(0, Math.min(lifetime.ttlMs, Math.ceil(lifetime.deadlineMs - takenAtMs)))
   }
   for (const { timed, writes } of leases.size > 0 ? settled : []) {
     for await (const pairs of readSettled(spool, timed, writes)) {
@@ -92,7 +96,10 @@ export async function exportBackup(
   for (const { pages, writes } of settled) {
     const inSpan = writes.filter(({ key }) => contains(span, key))
     for await (const pairs of readSettled(spool, pages, inSpan))
-      await write(pairs.map((pair) => ({ key: pair[0], value: pair[1], ttlMs: leftMsOf(pair) })))
+      await write(
+        pairs.map((pair) => ({ key: pair[0], value: pair[1], ttlMs: leftMsOf(pair) })),
+        takenAtMs,
+      )
   }
   return manifest
 }
