@@ -7,8 +7,6 @@ x-node: &node
   build:
     context: .
     network: host
-    # The patched LevelDB takes minutes to compile, and makes no difference with little data.
-    args: { LEVELDB: stock }
   image: base-kv
   restart: 'no'
   stop_grace_period: 15s
@@ -33,8 +31,9 @@ x-broker: &broker
   # For the order of stopping: a broker needs the nodes to publish its clients' wills.
   depends_on: [n1, n2, n3]
 
-# The brokers have no users and warn about it. Set BASE_KV_MQTT_USERS_FILE before you publish their ports more widely.
-x-broker-environment: &broker-environment
+x-broker-environment:
+  &broker-environment # The brokers have no users. Set BASE_KV_MQTT_USERS_FILE instead before you publish their ports more widely.
+  BASE_KV_INSECURE: 'true'
   BASE_KV_ENDPOINTS: n1:7701,n2:7702,n3:7703
   BASE_KV_MQTT_TCP_BIND: 0.0.0.0:1883
   BASE_KV_MQTT_ADMIN_BIND: 0.0.0.0:2273

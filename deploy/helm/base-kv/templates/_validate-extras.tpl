@@ -12,8 +12,8 @@
 
 {{- with .Values.mqtt }}
   {{- $volumes := dict "client" $.Values.tls.secretName "certificate" .certificateSecretName "users" .usersSecretName }}
-  {{- $settings := list "endpoints" "tls" "token" "tokenFile" "mqtt.id" "mqtt.tcp" "mqtt.tls" "mqtt.ws" "mqtt.wss" "mqtt.admin" "mqtt.usersFile" }}
-  {{- $variables := "^BASE_KV_(ENDPOINTS|TLS_.*|TOKEN(_?FILE)?|MQTT_(ID|USERS_?FILE|(TCP|TLS|WSS?|ADMIN)_.*))$" }}
+  {{- $settings := list "endpoints" "tls" "token" "tokenFile" "insecure" "mqtt.id" "mqtt.tcp" "mqtt.tls" "mqtt.ws" "mqtt.wss" "mqtt.admin" "mqtt.usersFile" }}
+  {{- $variables := "^BASE_KV_(ENDPOINTS|INSECURE|TLS_.*|TOKEN(_?FILE)?|MQTT_(ID|USERS_?FILE|(TCP|TLS|WSS?|ADMIN)_.*))$" }}
   {{- include "base-kv.validatePodExtras" (dict "prefix" "mqtt." "values" . "volumes" $volumes "settings" $settings "variables" $variables) }}
 {{- end }}
 {{- end }}

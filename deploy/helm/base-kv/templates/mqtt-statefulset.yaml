@@ -53,6 +53,8 @@ spec:
             {{- end }}
             {{- if $mqtt.usersSecretName }}
             - { name: BASE_KV_MQTT_USERS_FILE, value: /etc/base-kv/users/users.yaml }
+            {{- else }}
+            - { name: BASE_KV_INSECURE, value: 'true' }
             {{- end }}
             {{- include "base-kv.items" (list $mqtt.extraEnv 12) }}
           ports:

@@ -11,7 +11,7 @@ import {
   type Settings,
   type SettingSpec,
 } from '@base-kv/config/internal'
-import { parseAddress } from '@base-kv/rpc/internal'
+import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
 import { brokerSchema, PAGE } from './schema.ts'
 
 const PROTOCOLS = ['tcp', 'tls', 'ws', 'wss'] as const
@@ -71,6 +71,13 @@ const DEFAULT_LISTENER: ListenerConfig = { protocol: 'tcp', bind: '127.0.0.1:188
 
 export const usesTls = ({ protocol }: ListenerConfig): boolean => protocol === 'tls' || protocol === 'wss'
 
+/** The listeners that other machines can reach without a client certificate. */
+export const openListeners = ({ listeners, clientCertificate }: BrokerConfig): ListenerConfig[] =>
+  listeners.filter(
+    (listener) =>
+      !isLoopback(parseAddress(listener.bind).host) && !(usesTls(listener) && clientCertificate === 'required'),
+  )
+
 /** @throws KvError BadConfig that names the setting and where it was given */
 export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
   const settings = loadSettings(brokerSchema, { ...options, env: withoutNodeVariables(options.env) }, PAGE)
@@ -114,6 +121,7 @@ export function loadBrokerConfig(options: LoadOptions): BrokerConfig {
   }
   requireDistinctAddresses(config, settings)
   requireReadableFiles(settings)
+  requireUsers(config, settings)
   return config
 }
 
@@ -207,6 +215,17 @@ function requireDistinctAddresses({ listeners, adminBind }: BrokerConfig, { orig
     if (other) throw configError(origin(key), `${key} and ${other} are both ${bind}`, 'give one of them another port')
     keys.set(bind, key)
   }
+}
+
+function requireUsers(config: BrokerConfig, { get, origin }: Settings): void {
+  const [open] = openListeners(config)
+  if (!open || config.usersFile !== null || get<boolean>('insecure')) return
+  const key = `mqtt.${open.protocol}.bind`
+  throw configError(
+    origin(key),
+    `${key} is "${open.bind}", a non-loopback address, but the broker has no users`,
+    'set mqtt.usersFile, or let anyone use every topic with "insecure: true" (BASE_KV_INSECURE=true)',
+  )
 }
 
 function requireReadableFiles({ get, origin }: Settings): void {

@@ -1,13 +1,12 @@
-import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
-import { type BrokerConfig, usesTls } from './config.ts'
+import { type BrokerConfig, openListeners, usesTls } from './config.ts'
 
-/** Warnings about listeners that other machines can reach. */
-export function exposureWarnings({ listeners, usersFile, clientCertificate }: BrokerConfig): string[] {
-  return listeners.flatMap((listener) => {
-    if (isLoopback(parseAddress(listener.bind).host)) return []
-    if (usesTls(listener) && clientCertificate === 'required') return []
-    const where = `mqtt.${listener.protocol}.bind is ${listener.bind}, which is open to the network`
-    if (usersFile === null) return `${where} without users: anyone can read and publish every topic; set mqtt.usersFile`
-    return usesTls(listener) ? [] : `${where} without TLS: passwords are sent in plain text`
-  })
+/** Warnings about listeners over which passwords cross the network unencrypted. */
+export function exposureWarnings(config: BrokerConfig): string[] {
+  if (config.usersFile === null) return []
+  return openListeners(config)
+    .filter((listener) => !usesTls(listener))
+    .map(
+      ({ protocol, bind }) =>
+        `mqtt.${protocol}.bind is ${bind}, which is open to the network without TLS: passwords are sent in plain text`,
+    )
 }

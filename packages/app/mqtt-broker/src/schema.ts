@@ -52,6 +52,13 @@ export const brokerSchema: readonly SettingSpec[] = [
   },
   path('tokenFile', 'File that holds the token, used if `token` is not set. It is reloaded when it changes.'),
   {
+    key: 'insecure',
+    type: { kind: 'boolean' },
+    default: false,
+    about:
+      'Allows a listener on a non-loopback address without users or required client certificates. Anyone who can reach it can then use every topic.',
+  },
+  {
     key: 'mqtt.id',
     type: name,
     default: null,
@@ -94,7 +101,10 @@ export const brokerSchema: readonly SettingSpec[] = [
     defaultText: 'all origins if every client needs a password or token; otherwise only local ones',
     about: 'The origins of the web pages that may open a WebSocket connection.',
   },
-  path('mqtt.usersFile', 'YAML file of users and their permissions. Without it, every client may use every topic.'),
+  path(
+    'mqtt.usersFile',
+    'YAML file of users and their permissions. Without it, every client may use every topic, so a listener on a non-loopback address requires client certificates or `insecure`.',
+  ),
   bind(
     'mqtt.admin.bind',
     'Listen address for `/healthz`, `/readyz` and `/metrics`, over HTTP without authentication.',

@@ -30,7 +30,7 @@ test('by default a broker listens on loopback, under an ID of its host and port'
 })
 
 test('flags override the environment, which overrides the file', () => {
-  const yaml = 'mqtt: { id: file, tenant: file, sessionExpiryMs: 7d, ws: { bind: ":8080" } }'
+  const yaml = 'insecure: true\nmqtt: { id: file, tenant: file, sessionExpiryMs: 7d, ws: { bind: ":8080" } }'
   const env = { BASE_KV_MQTT_ID: 'env', BASE_KV_MQTT_TENANT: 'env', BASE_KV_MQTT_ORIGINS: 'https://a.example,*' }
   expect(load(yaml, env, { 'mqtt.id': 'flag' })).toMatchObject({
     id: 'flag',
@@ -70,12 +70,32 @@ test('a node and a broker can share an environment, and a misspelt variable is s
   expect(() => loadBrokerConfig({ env: { BASE_KV_MQTT_USER_FILE: 'x' } })).toThrow('BASE_KV_MQTT_USER_FILE')
 })
 
-test('listeners on the network cause a warning without users, or without TLS', () => {
-  const listeners = 'tcp: { bind: ":1" }, tls: { bind: ":2", cert: broker.yaml, key: broker.yaml }'
-  expect(exposureWarnings(load(`mqtt: { ${listeners} }`))).toEqual([
-    expect.stringMatching(/mqtt.tcp.bind .* without users/),
-    expect.stringMatching(/mqtt.tls.bind .* without users/),
-  ])
+const CERTIFICATE = 'cert: broker.yaml, key: broker.yaml'
+
+test.each([
+  ['tcp', 'tcp: { bind: ":1" }'],
+  ['tcp', 'tcp: { bind: "[::]:1" }'],
+  ['ws', 'tcp: { bind: "127.0.0.1:1" }, ws: { bind: "192.0.2.1:2" }'],
+  ['tls', `tls: { bind: ":1", ${CERTIFICATE} }`],
+  ['wss', `wss: { bind: ":1" }, tls: { ${CERTIFICATE}, ca: broker.yaml, clientCertificate: optional }`],
+  ['tcp', `tcp: { bind: ":1" }, tls: { bind: ":2", ${CERTIFICATE}, ca: broker.yaml }`],
+])('the %s listener needs users or insecure with %s', (protocol, listeners) => {
+  expect(() => load(`mqtt: { ${listeners} }`)).toThrow(
+    expect.objectContaining({
+      code: 'BadConfig',
+      message: expect.stringMatching(`mqtt.${protocol}.bind .* has no users`),
+    }),
+  )
+  expect(load(`mqtt: { ${listeners}, usersFile: broker.yaml }`).usersFile).toBe(file)
+  expect(load(`mqtt: { ${listeners} }`, { BASE_KV_INSECURE: 'true' }).usersFile).toBeNull()
+})
+
+test('a listener that requires client certificates needs no users', () => {
+  expect(load(`mqtt: { tls: { bind: ":1", ${CERTIFICATE}, ca: broker.yaml } }`).clientCertificate).toBe('required')
+})
+
+test('a listener that receives passwords from the network without TLS causes a warning', () => {
+  const listeners = `tcp: { bind: ":1" }, tls: { bind: ":2", ${CERTIFICATE} }`
   expect(exposureWarnings(load(`mqtt: { ${listeners}, usersFile: broker.yaml }`))).toEqual([
     expect.stringMatching(/mqtt.tcp.bind .* without TLS/),
   ])
