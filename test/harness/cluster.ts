@@ -8,7 +8,7 @@ import { freeBasePort, until } from '@base-kv/test-kit/internal'
 import { readCluster } from '../../packages/app/cli/src/cluster/cluster-folder.ts'
 import { identify, isAlive, type ProcessIdentity, signal } from '../../packages/app/cli/src/cluster/process-identity.ts'
 import { type AdminAnswer, adminCall, type AdminRequest } from './admin-call.ts'
-import { type CliOptions, type Ended, ownEnvironment, runCli, type RunningCli, startCli } from './cli.ts'
+import { type CliOptions, type Ended, ownEnvironment, root, runCli, type RunningCli, startCli } from './cli.ts'
 import { withLongTimeout } from './cli-timeout.ts'
 import { openResources } from './open-resources.ts'
 import { type Range, replicationProblems, toRange } from './ranges.ts'
@@ -153,7 +153,11 @@ export class TestCluster implements AsyncDisposable {
   /** Starts a node as a child of the test, without waiting for it. The result has its output and how it ends. */
   startNode(name: string, { settings, ...options }: NodeOptions = {}): RunningCli {
     const file = this.writeConfig(name, settings)
-    const cli = this.spawn(['node', 'start', '--config', file], { ...options, withinMs: NODE_LIFETIME_MS })
+    // Only a node that has lost its data waits for former peers. An earlier release would warn of the variable.
+    const isWiped = this.nodes().some((node) => node.name === name) && !existsSync(this.dataDir(name))
+    const isCurrent = (options.checkout ?? root) === root
+    const env = { ...(isCurrent && !isWiped && { BASE_KV_NEW_CLUSTER: '1' }), ...options.env }
+    const cli = this.spawn(['node', 'start', '--config', file], { ...options, env, withinMs: NODE_LIFETIME_MS })
     this.#children.set(name, { cli, identity: identify(cli.child.pid!) })
     return cli
   }

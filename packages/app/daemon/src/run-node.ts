@@ -48,6 +48,7 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
   if (sharesCompactionThread()) log.warn(SHARED_THREAD.message, { hint: SHARED_THREAD.hint })
   const deps: NodeDeps = {
     log,
+    hasNoFormerPeers: process.env.BASE_KV_NEW_CLUSTER === '1',
     onPoison: (error) => {
       log.error('storage failed; exiting', { error: error.message, hint: error.hint })
       process.exit(errorCodes.StorageFailed.exit)

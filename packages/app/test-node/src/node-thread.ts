@@ -32,7 +32,8 @@ async function startOnFreePorts(folder: string): Promise<RunningNode> {
       'storage.diskFreePercentMin': 0,
     }
     try {
-      return await startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison: failThread })
+      const deps = { log: silentLog, onPoison: failThread, hasNoFormerPeers: true }
+      return await startNode(loadNodeConfig({ env: {}, overrides }), deps)
     } catch (thrown) {
       const mayBeTakenPort = thrown instanceof KvError && thrown.code === 'BadConfig'
       if (!mayBeTakenPort || attempt === START_ATTEMPTS_MAX) throw thrown

@@ -58,6 +58,11 @@ export interface BootstrapDeps {
   knownEpoch?(): string | null
   /** Whether this node knows of no range of any service. Absent means true. */
   isNewCluster?(): boolean
+  /**
+   * Whether a cluster that this node belonged to before it lost its disk may still be about to contact it. Absent means false.
+   * @internal
+   */
+  awaitsFormerPeers?(): boolean
   /** Generates a unique range ID. */
   newRange(): RangeId
 }
@@ -243,6 +248,12 @@ export class Bootstrapper {
     if (blocker !== null) {
       this.#proposeAtMs = null
       return this.#backOff(blocker)
+    }
+    if (!isAccepted && this.#deps.awaitsFormerPeers?.()) {
+      // A backoff would outlast the wait.
+      this.#waitsFor = 'this node may have lost its disk, so an existing cluster has a few seconds to contact it'
+      this.#pollAtMs = this.#nowMs + POLL_MIN_MS
+      return
     }
     this.#proposeAtMs ??= this.#nowMs + patienceMs + this.#deps.random.below(patienceMs)
     if (candidates[0]?.host !== host && this.#nowMs < this.#proposeAtMs) return this.#backOff('')

@@ -8,6 +8,7 @@ import {
   type HostId,
   KvError,
   type Log,
+  PauseDetector,
   type Random,
   rangeId,
   type StoreId,
@@ -32,6 +33,8 @@ const SERVICES_MAX = 64
 const LATE_MS = 2_000
 /** A wait is logged once it has lasted this long. */
 const LOG_AFTER_MS = 3_000
+/** A longer gap between ticks is a pause of this process, in which no peer could reach it. */
+const PAUSE_MS = 1_000
 
 export interface BootstrapService {
   readonly name: string
@@ -55,6 +58,11 @@ export interface FirstRangesOptions {
   readonly services: readonly BootstrapService[]
   /** Whether this node knows of no range of any service. Absent means true. */
   isNewCluster?(): boolean
+  /**
+   * For how long after its start this node proposes nothing, so that an existing cluster can contact it. Absent means 0.
+   * @internal
+   */
+  readonly formerPeersWaitMs?: number
 }
 
 export interface FirstRangesDeps {
@@ -89,6 +97,9 @@ export class FirstRanges {
   // One write at a time, in order.
   #writing: Promise<void> = Promise.resolve()
   #nowMs = 0
+  // The time since the first tick, without pauses.
+  #listenedMs = 0
+  readonly #pauses = new PauseDetector(PAUSE_MS)
   // The acceptor state is lost, so this node must not take part: it could break earlier promises.
   #isStateLost = false
   #closed = false
@@ -126,6 +137,7 @@ export class FirstRanges {
 
   tick(nowMs: number): void {
     this.#nowMs = nowMs
+    this.#listenedMs += this.#pauses.elapsedMs(nowMs) ?? 0
     if (this.#isStateLost) return
     for (const [name, service] of this.#services) {
       service.bootstrapper.tick(nowMs)
@@ -188,6 +200,7 @@ export class FirstRanges {
         epoch: () => hosted?.epoch() ?? null,
         knownEpoch: () => hosted?.knownEpoch?.() ?? null,
         isNewCluster: () => this.#options.isNewCluster?.() ?? true,
+        awaitsFormerPeers: () => this.#listenedMs < (this.#options.formerPeersWaitMs ?? 0),
         // The epoch has the form of an HLC timestamp. Random low bits separate clusters created in the same
         // millisecond.
         newRange: () => rangeId((BigInt(clock.wallMs()) << 16n) | BigInt(random.below(1 << 16)), 0n),

@@ -75,6 +75,7 @@ export async function startOurs(children: Children, clone: string, options: Ours
   const startNode = (name: string): Child =>
     children.start(name, process.execPath, [cli, 'node', 'start', '--config', configPath(folder, name)], folder, {
       ...trialEnvironment,
+      BASE_KV_NEW_CLUSTER: '1',
       ...environment,
     })
   const spares = names.slice(running)

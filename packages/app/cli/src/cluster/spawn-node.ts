@@ -19,12 +19,17 @@ export interface SpawnedNode extends ProcessIdentity {
   readonly child: ChildProcess
 }
 
-/** Starts one node or broker of a local cluster. `through` is a command that becomes the node, such as one that enters a network namespace. */
+/**
+ * Starts one node or broker of a local cluster.
+ * @param through a command that becomes the node, such as one that enters a network namespace
+ * @param isNewCluster the cluster has never run, so the node need not wait for former peers before it bootstraps
+ */
 export function spawnNode(
   folder: string,
   name: string,
   supervisor: ProcessIdentity | null,
   through: readonly string[] = [],
+  isNewCluster = false,
 ): SpawnedNode {
   const log = logPath(folder, name)
   if (existsSync(log) && statSync(log).size > LOG_BYTES_MAX) renameSync(log, `${log}.1`)
@@ -42,6 +47,7 @@ export function spawnNode(
         ...environment,
         ...(isBroker ? environmentForBrokers(process.env) : withTrialDefaults(file, environmentForNodes(process.env))),
         BASE_KV_EXIT_FILE: exitPath(folder, name),
+        BASE_KV_NEW_CLUSTER: isNewCluster ? '1' : '',
       },
     })
   } finally {

@@ -250,7 +250,8 @@ export async function startNodes(options: StartNodesOptions): Promise<StartedNod
   const seeds = ports.map((node) => node.rpc)
   for (const node of ports) writeNodeConfig(folder, { ...node, seeds, expect: seeds.length })
   const wanted = ports.filter(({ name }) => !options.except?.includes(name))
-  const spawned = new Map(wanted.map(({ name }) => [name, spawnNode(folder, name, supervisor, through(name))]))
+  const isNew = readCluster(folder) === undefined
+  const spawned = new Map(wanted.map(({ name }) => [name, spawnNode(folder, name, supervisor, through(name), isNew)]))
   const nodes = ports.map((node): ClusterNode => {
     const { pid = 0, startTicks = 0 } = spawned.get(node.name) ?? {}
     return { ...node, pid, startTicks }

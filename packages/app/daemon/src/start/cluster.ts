@@ -30,6 +30,12 @@ type NodeFacts = Parameters<typeof describeStores>[0]
 
 /** Covers a peer's first attempt to connect that times out, and the pause before a busy node reports the second. */
 const STARTING_MS = 15_000
+/**
+ * A node that has lost its disk looks new until a former peer dials it. However long the outage, a peer does so every second
+ * if its connections are refused, and within four if its packets were dropped. A longer wait would outlast the default
+ * timeout of a new cluster's first request.
+ */
+const FORMER_PEERS_WAIT_MS = 4_000
 /** How long an operator's request waits for a client's session. */
 const SESSION_READ_MS = 3_000
 
@@ -211,6 +217,7 @@ function overlayOptions(node: NodeContext, local: Local, bootstrap: ClusterLevel
     proposalsFile: io.keptFile(join(config.dataDir, 'proposals.json')),
     founding: {
       expect,
+      formerPeersWaitMs: node.hasNoFormerPeers ? 0 : FORMER_PEERS_WAIT_MS,
       isNewCluster: () => !identity.knowsAnyEpoch,
       file: io.keptFile(join(config.dataDir, 'founding.json')),
       services: [...stores].map(([service, store]) => ({

@@ -21,6 +21,11 @@ export interface NodeDeps {
   onPoison(error: KvError): void
   /** The highest feature level that the node may enable. Tests lower it to model an earlier release. */
   readonly supportedLevel?: number | undefined
+  /**
+   * The caller knows that this node has not lost a disk, so it bootstraps without waiting for an existing cluster.
+   * @internal
+   */
+  readonly hasNoFormerPeers?: boolean | undefined
 }
 
 export interface NodeContext extends NodeDeps {
@@ -67,6 +72,7 @@ export async function loadContext(config: NodeConfig, deps: NodeDeps, io: NodeIo
     log,
     onPoison: deps.onPoison,
     supportedLevel: deps.supportedLevel,
+    hasNoFormerPeers: deps.hasNoFormerPeers,
     startedMs,
     host,
     address,

@@ -84,7 +84,11 @@ export async function startMemoryCluster(clone: string, directory: string): Prom
         'raft.electionTimeoutMs': ELECTION_TIMEOUT_MS,
         'kvStoreConfig.balanceConfig.balancers': [],
       }
-      return startNode(loadNodeConfig({ env: {}, overrides }), { log: silentLog, onPoison }, ioOf(address))
+      return startNode(
+        loadNodeConfig({ env: {}, overrides }),
+        { log: silentLog, onPoison, hasNoFormerPeers: true },
+        ioOf(address),
+      )
     }),
   )
   const openChannel = (to: string): Rpc.RpcChannel => network.openChannel(CLIENT, to)

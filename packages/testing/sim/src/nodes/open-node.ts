@@ -12,7 +12,11 @@ export async function openNode(process: Process, wiring: Wiring, service: string
   await new Promise<void>((resolve) => process.later(0, resolve))
   const node = await startNode(
     configOf(process, service),
-    { log: process.log, onPoison: (error) => process.poisoned(error) },
+    {
+      log: process.log,
+      onPoison: (error) => process.poisoned(error),
+      hasNoFormerPeers: process.machine.dead.length === 0,
+    },
     wiring.depsOf(process),
   )
   const store = node.stores.get(service)

@@ -81,7 +81,12 @@ export class ClusterNode extends SimNode {
       const service = options.directory.slice(`${DATA_DIR}/stores/`.length)
       return process.openStorage(options, deps, service === first ? this.machine : this.machine.filesOf(service))
     }
-    const deps = { log: process.log, onPoison: process.poisoned.bind(process), supportedLevel: this.supportedLevel }
+    const deps = {
+      log: process.log,
+      onPoison: process.poisoned.bind(process),
+      supportedLevel: this.supportedLevel,
+      hasNoFormerPeers: this.machine.dead.length === 0,
+    }
     const startAdminServer = this.admin.start.bind(this.admin)
     this.exitError = null
     const daemon = await startNode(config, deps, { ...io, openStorage, startAdminServer })
