@@ -11,25 +11,17 @@ FROM base AS dependencies
 COPY --from=manifests /base-kv .
 RUN npm ci --ignore-scripts --omit=dev --workspaces=false
 
+# The toolchain for the patched LevelDB stays in this stage.
 FROM base AS build
+RUN apt-get update && apt-get install -y --no-install-recommends g++ make python3
 COPY --from=manifests /base-kv .
 RUN npm ci --ignore-scripts
 COPY . .
-RUN npm pack && tar -xzf base-kv-*.tgz
-
-# `--build-arg LEVELDB=stock` skips the patched LevelDB. The compiler stays in this stage.
-FROM dependencies AS leveldb
-ARG LEVELDB=patched
-RUN case "$LEVELDB" in \
-      patched) apt-get update && apt-get install -y --no-install-recommends g++ ;; \
-      stock) ;; \
-      *) echo 'LEVELDB must be patched or stock' >&2 && exit 1 ;; \
-    esac
-COPY --from=build /base-kv/package .
-RUN [ "$LEVELDB" = stock ] || node bin/base-kv.mjs node build-leveldb
+# `npm pack` alone would succeed without LevelDB.
+RUN npm run build:leveldb && npm pack && tar -xzf base-kv-*.tgz
 
 FROM base
-COPY --from=leveldb /base-kv/node_modules node_modules
+COPY --from=dependencies /base-kv/node_modules node_modules
 COPY --from=build /base-kv/package .
 # A new volume mounted at /data inherits this owner.
 RUN ln -s /base-kv/bin/base-kv.mjs /usr/local/bin/base-kv && mkdir /data && chown node:node /data

@@ -44,6 +44,7 @@ const concurrent = [
   'mqtt-released-broker',
   'mqtt-walk-through',
   'package',
+  'patched-leveldb',
   'peer-encodings',
   'released-api',
   'released-cli',

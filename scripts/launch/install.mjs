@@ -41,8 +41,6 @@ function installedByHand() {
 
 async function install() {
   say('downloading build tools and libraries into node_modules (once; about 100 MB of packages) …')
-  if (existsSync(join(root, 'node_modules/classic-level-data/build/Release/base-kv-patched.node')))
-    say('this removes the patched LevelDB; run `npm run build:leveldb` to build it again')
   // Every native module comes prebuilt, so no install script is needed. The log level overrides an inherited `--silent`.
   const flags = ['--ignore-scripts', '--loglevel=error', '--no-fund', '--no-audit']
   const code = await run(['ci', ...flags, '--include=dev', '--include=optional'])

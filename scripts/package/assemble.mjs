@@ -32,7 +32,9 @@ const declarations = new Map()
  */
 export async function assemble() {
   for (const folder of shipped) {
-    for (const entry of ['package.json', 'dist', ...(workspaces[folder]?.files ?? [])]) copy(join(folder, entry))
+    // The storage package has no native/ until LevelDB has been compiled.
+    const extras = (workspaces[folder]?.files ?? []).filter((name) => existsSync(join(root, 'packages', folder, name)))
+    for (const entry of ['package.json', 'dist', ...extras]) copy(join(folder, entry))
   }
   writeDeclarations(Object.keys(libraries), dist)
   // TypeScript takes the module format of a declaration from the nearest package.json, so CommonJS needs its own copy.

@@ -12,7 +12,7 @@ const named = process.argv.slice(2)
 // `dist` names the root package's dist/, which needs every project.
 const isComplete = named.length === 0 || named.includes('dist')
 const projects = !isComplete ? named : Object.keys(workspaces).map((folder) => `packages/${folder}`)
-const [compiled, bundled] = await Promise.all([
+const [compiled, bundled, native] = await Promise.all([
   runStep(['node_modules/typescript/bin/tsc', '-b', ...projects]),
   Promise.all([writeBundle(), writeDashboard()]).then(
     () => 0,
@@ -22,9 +22,11 @@ const [compiled, bundled] = await Promise.all([
       return 1
     },
   ),
+  // A partial build serves one command, which compiles LevelDB itself if it starts a node.
+  named.length === 0 ? runStep(['--no-warnings', '--conditions=source', 'scripts/tasks/leveldb.ts']) : 0,
 ])
 if (compiled === 0 && isComplete) {
   for (const project of projects) removeStaleOutput(join(root, project))
   await assemble()
 }
-process.exit(compiled || bundled)
+process.exit(compiled || bundled || native)

@@ -111,6 +111,7 @@ export const longFilesInCi: readonly string[] = [
   // Ordinary use.
   ...filesIn('packages/app/mqtt-broker/test', ['bursts'], '.long'),
   ...filesIn('test/scenarios', ['scenarios'], '.long'),
+  ...filesIn('test/e2e', ['patched-leveldb'], '.long'),
   // Third-party clients.
   ...filesIn('test/e2e', ['applications', 'grpc-clients', 'http-nginx', 'mqtt-clients', 'mqtt-persistence'], '.long'),
 ]

@@ -33,7 +33,7 @@ testWithLimits(
 
     const { systems } = JSON.parse(readFileSync(output, 'utf8')) as DiskResults
     expect(systems.map(({ role }) => role)).toEqual(hasEtcd ? ['ours', 'etcd'] : ['ours'])
-    expect(['stock', 'patched']).toContain(systems[0]?.leveldb)
+    expect(systems[0]?.leveldb).toBe('patched')
     for (const { rounds, fill, outOfMemoryKills, exit } of systems) {
       expect({ outOfMemoryKills, exit }).toEqual({ outOfMemoryKills: 0, exit: undefined })
       expect(fill?.diskBytes).toBeGreaterThan(13e6)

@@ -1,8 +1,9 @@
-import { existsSync, globSync, readdirSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { root } from '../harness/cli.ts'
 import { exerciseInstallation } from '../harness/exercise-installation.ts'
+import { expectFlippedBitToFail } from '../harness/flipped-bit.ts'
 import { UserProject } from '../harness/installation.ts'
 
 const TIMEOUT_MS = 600_000
@@ -15,18 +16,22 @@ test(
     using project = new UserProject()
     await project.install('--omit=optional', ...(await project.pack()))
     const addons = globSync('node_modules/**/*.node', { cwd: project.path })
-    expect(addons.filter((path) => !/classic-level(-data)?\/prebuilds\//.test(path))).toEqual([])
+    expect(addons.filter((path) => !/classic-level\/prebuilds\/|storage\/native\//.test(path))).toEqual([])
     await exerciseInstallation(project)
   },
   TIMEOUT_MS,
 )
 
 ;(isRepository ? test : test.skip)(
-  'an install from a git URL runs the tour',
+  'an install from a git URL compiles LevelDB, which detects a flipped bit, and runs the tour',
   async () => {
     using project = new UserProject()
     const commit = await project.run('git', ['rev-parse', 'HEAD'], root)
     await project.install(`git+file://${root}#${commit.trim()}`)
+    // The installation must have the binary itself.
+    rmSync(join(project.path, '.cache'), { recursive: true })
+    project.environment.CXX = 'no-such-compiler'
+    await expectFlippedBitToFail(project)
     expect(await project.run('base-kv', ['tour', '--rounds', '1', '--keys', '50'])).toContain('acknowledged')
   },
   TIMEOUT_MS,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { freeBasePort } from '@base-kv/test-kit/internal'
 import { root } from '../harness/cli.ts'
-import { UserProject } from '../harness/installation.ts'
+import { NATIVE_FOLDER, UserProject } from '../harness/installation.ts'
 
 const TIMEOUT_MS = 600_000
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
@@ -21,6 +21,8 @@ beforeAll(async () => {
   for (const file of files.split('\0')) {
     if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(clone, file))
   }
+  // Saves the clone a compilation.
+  cpSync(NATIVE_FOLDER, join(user.path, '.cache/base-kv/leveldb'), { recursive: true })
   // These depend on the registry and on npm's own release, not on base-kv.
   Object.assign(user.environment, { npm_config_audit: 'false', npm_config_update_notifier: 'false' })
 }, TIMEOUT_MS)
@@ -85,7 +87,7 @@ step('the documented global install prints no warning', async () => {
 
 step('with scripts enabled, npm warns at most about the install scripts of three libraries', async () => {
   const { code, lines } = await user.transcript(`npm install ${tarball}`)
-  const known = /^npm warn install-scripts(?:$| \S| {3}(?:classic-level(?:-data)?|koffi|protobufjs)@)/
+  const known = /^npm warn install-scripts(?:$| \S| {3}(?:classic-level|koffi|protobufjs)@)/
   expect([code, lines.filter((line) => /warn/.test(line) && !known.test(line))]).toEqual([0, []])
   expect(lines.length).toBeLessThan(10)
 })

@@ -34,6 +34,9 @@ const REPAIRS = [/([sS]tore|stores\.get\(\))\.receive\(#0\)\[\]\./]
 const BALANCER_STATE = /^(rangeLeader|rangeMerge|rangeSplit|replicaCount)\.(initial|balance\(#0\)|balance\(\)\.state)\./
 const WITH_EARLIER_STATE = ['0.1.0', '0.1.1', '0.2.0', '0.3.0']
 
+/** The patch to LevelDB now does this. */
+const REMOVED = 'keepTablesUnmapped'
+
 for (const { version, commit } of RELEASES.filter(isMixedWith)) {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
@@ -54,7 +57,7 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
       const pairs = entryPoints.map((path) => [join(release, path), join(root, path)])
       const script = `for (const paths of ${JSON.stringify(pairs)}) {
         const [released, current] = await Promise.all(paths.map((path) => import(path)))
-        for (const name in released) if (!(name in current)) console.log(paths[1], name)
+        for (const name in released) if (!(name in current) && name !== '${REMOVED}') console.log(paths[1], name)
       }`
       expect(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' })).toBe('')
     })
@@ -69,7 +72,8 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
         ...(version === '0.1.0' ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []),
         ...(WITH_EARLIER_STATE.includes(version) ? [BALANCER_STATE] : []),
       ]
-      expect(breaks.filter((line) => !known.some((pattern) => pattern.test(line)))).toEqual([])
+      const unknown = breaks.filter((line) => !known.some((pattern) => pattern.test(line)))
+      expect(unknown.filter((line) => line !== `${REMOVED} is missing`)).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })
   })

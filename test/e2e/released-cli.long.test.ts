@@ -15,6 +15,9 @@ const RENAMED: Readonly<Record<string, string>> = {
   'mqtt start key': 'listenerKey',
 }
 
+/** Nodes no longer run the stock LevelDB. */
+const REMOVED = 'node build-leveldb --remove'
+
 const leavesOf = (command: Command, path: string[] = []): { path: string[]; command: Command }[] =>
   command.commands.length === 0
     ? [{ path, command }]
@@ -58,6 +61,7 @@ for (const { version, commit } of releasesSince('0.2.0').filter(isMixedWith)) {
         )
         for (const words of [[], ...spellings]) {
           const line = [...path, ...required, ...words]
+          if (line.join(' ') === REMOVED) continue
           const { args, flags } = parse(released.program({ exitCode: 0 }), line)
           // `version` declared this default, but replaced it when it ran.
           if (path[0] === 'version' && flags.timeout === '5s') flags.timeout = '500ms'

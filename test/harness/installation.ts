@@ -5,6 +5,9 @@ import { delimiter, join } from 'node:path'
 import { ownEnvironment, root } from './cli.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
+/** Where the clone's build has put the patched LevelDB. */
+export const NATIVE_FOLDER = join(root, 'packages/base-kv/storage/native')
+
 /** An empty project of a user. Its commands do not find the clone's tools. */
 export class UserProject implements Disposable {
   readonly #folder = temporaryFolder()

@@ -36,13 +36,9 @@ export function addNodeCommands(
   withExamples(salvage, 'node salvage data/stores/kv.store/data.damaged')
   const buildLevelDb = command(
     'build-leveldb',
-    'Compile and install the patched LevelDB, which verifies every read and writes less; needs a C++ compiler',
-  )
-    .option('--remove', 'return to the stock binary')
-    .action(async (flags) => {
-      slot.exitCode = await (await import('./commands/node-build-leveldb.ts')).buildLevelDb(flags)
-    })
-  withExamples(buildLevelDb, 'node build-leveldb', 'node build-leveldb --remove')
+    'Compile the patched LevelDB into this installation now, instead of at the first start of a node',
+  ).action(async () => (await import('./commands/node-build-leveldb.ts')).buildLevelDb())
+  withExamples(buildLevelDb, 'node build-leveldb')
   const list = command('list', 'List the nodes with their state, replicas and leaders in all services').action(
     async (flags) => (await import('./commands/node-list.ts')).listNodes(flags),
   )

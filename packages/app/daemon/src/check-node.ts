@@ -3,16 +3,10 @@ import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { KvError, silentLog } from '@base-kv/base/internal'
 import { type GivenBalancer, realClock, realTimers, schema, type SettingSpec } from '@base-kv/config/internal'
-import { sharesCompactionThread } from '@base-kv/storage/internal'
 import { chooseBalancers } from './balancing/choose-balancers.ts'
 import type { NodeConfig } from './config/index.ts'
 import { expiryProblems } from './membership/own-problems.ts'
 import { NodeSecurity } from './security/node-security.ts'
-
-export const SHARED_THREAD = {
-  message: 'the Raft log shares a compaction thread with the data, so bulk writes can cause elections',
-  hint: 'install base-kv with npm, because pnpm merges the two copies of LevelDB into one',
-} as const
 
 /**
  * Loads certificates, the access file, plugins and balancer rules.
@@ -26,7 +20,6 @@ export async function checkNode(config: NodeConfig, onWarning: (message: string)
   )
   for (const { severity, message } of expiring) if (severity === 'warning') onWarning(message)
   await chooseBalancers(config, silentLog)
-  if (sharesCompactionThread()) onWarning(`${SHARED_THREAD.message}; ${SHARED_THREAD.hint}`)
 
   let existing = config.dataDir
   while (!existsSync(existing)) existing = dirname(existing)

@@ -1,10 +1,9 @@
 /** Runs one node as the process, and handles signals and exit codes. */
 import { toKvError, errorCodes, type Log, systemRemedy } from '@base-kv/base/internal'
 import { openLog } from '@base-kv/config/internal'
-import { keepTablesUnmapped, levelDbBinary, sharesCompactionThread } from '@base-kv/storage/internal'
+import { loadLevelDb } from '@base-kv/storage/internal'
 import type { NodeConfig } from './config/index.ts'
 import { armTestKillPoint } from './arm-for-test.ts'
-import { SHARED_THREAD } from './check-node.ts'
 import { abandonStores } from './membership/eviction.ts'
 import { type RunningNode, startNode } from './node.ts'
 import type { NodeDeps } from './start/context.ts'
@@ -38,14 +37,9 @@ export async function runNode(config: NodeConfig, configWarnings: readonly strin
     log.info('reloading the credentials', { node: config.node.name, signal: 'SIGHUP' })
     node?.reload()
   })
-  // There, neither LevelDB's fsync nor the journal's O_DSYNC flushes the drive's cache.
-  if (process.platform === 'darwin')
-    log.warn('on macOS, a power loss can lose acknowledged writes; use Linux in production')
+  const { binary } = await loadLevelDb((text) => log.info(text))
+  log.info('loaded LevelDB', { binary })
   await keepDataPrivate(config.dataDir, log)
-  log.info('loaded LevelDB', { binary: levelDbBinary() })
-  const stillMapped = await keepTablesUnmapped()
-  if (stillMapped !== undefined) log.info('database files are mapped into memory', { why: stillMapped })
-  if (sharesCompactionThread()) log.warn(SHARED_THREAD.message, { hint: SHARED_THREAD.hint })
   const deps: NodeDeps = {
     log,
     hasNoFormerPeers: process.env.BASE_KV_NEW_CLUSTER === '1',

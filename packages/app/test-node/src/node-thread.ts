@@ -7,6 +7,7 @@ import { formatSize, KvError, limits, pollUntil, silentLog } from '@base-kv/base
 import { realClock, realTimers } from '@base-kv/config/internal'
 import { loadNodeConfig, type RunningNode, startNode } from '@base-kv/daemon/internal'
 import { LATEST_LEVEL } from '@base-kv/landscape/internal'
+import { loadLevelDbForTemporaryData } from '@base-kv/storage/internal'
 
 const START_ATTEMPTS_MAX = 10
 const READY_POLL = { intervalMs: 10, timeoutMs: 60_000 }
@@ -67,6 +68,7 @@ async function untilReady({ stores }: RunningNode): Promise<void> {
 }
 
 const parent = parentPort as MessagePort
+await loadLevelDbForTemporaryData()
 const node = await startOnFreePorts(workerData as string)
 try {
   requireDiskSpace(node, dirname(workerData as string))

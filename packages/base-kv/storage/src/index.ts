@@ -3,7 +3,7 @@
 export {
   type Applied, ballastIn, type Change, type Compacted, type DataStats, type DiskSpace, dividedKeys, durableFile,
   emptySnapshot, type Engine, type EngineBatch, type EngineIterator, type EngineSlice, type EngineView, entriesOf,
-  type FoundRange, HAS_META, type Installation, isPlain, type IterateOptions, keepTablesUnmapped, type Key, keyBytes,
+  type FoundRange, HAS_META, type Installation, isPlain, type IterateOptions, type Key, keyBytes,
   type KeySpace, keyText, type LateValue, type LevelEngineOptions, type LoadOptions, type LoadPosition, type LogAppend,
   type LogBatch, type LogEngine, type LogEngineName, type LogStats, type LogStore, type LogView, makeDirectoryDurably,
   MemoryBudget, MemoryDisk, type MemoryDisks, memoryEngine, type Merge, metaBytes, type NewReplica, openLevelEngine,

@@ -8,7 +8,7 @@ import { copyFile, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/base/internal'
-import { Level } from 'level'
+import type { ClassicLevel } from 'classic-level'
 import { dataKeys, SLOT_PREFIX_BYTES, slotRange } from './data/data-keys.ts'
 import { valueOf } from './data/pair-meta.ts'
 import { decodeRange } from './data/range-record.ts'
@@ -16,6 +16,7 @@ import type { Segment } from './data/segments.ts'
 import { decodeValue } from './data/value-codec.ts'
 import type { EngineSlice, Pair } from './engine.ts'
 import { engineError } from './level/level-error.ts'
+import { loadLevelDb } from './level/level-library.ts'
 import { TableLinks } from './level/table-links.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
@@ -25,7 +26,7 @@ import { TableReader } from './raw/table-reader.ts'
 const INVALID_BLOCK_TYPE = 0xff
 const PAGE_PAIRS = 256
 
-type Database = Level<Uint8Array, Uint8Array>
+type Database = ClassicLevel<Uint8Array, Uint8Array>
 
 export type Salvaged =
   | { readonly kind: 'pair'; readonly key: Uint8Array; readonly value: Uint8Array }
@@ -43,6 +44,7 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
       hint: 'give a directory such as DATA_DIR/stores/kv.store/data.damaged',
     })
   }
+  const { Level } = await loadLevelDb()
   const copy = await mkdtemp(join(tmpdir(), 'base-kv-salvage-'))
   let database: Database | undefined
   try {

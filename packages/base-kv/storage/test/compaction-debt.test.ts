@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { until } from '@base-kv/test-kit/internal'
-import { sharesCompactionThread } from '../src/internal.ts'
 import { openLevelDatabase } from '../src/level-engine.ts'
 import { type LevelShape, parseLevels, writeLimitOf } from '../src/level/compaction-debt.ts'
 import { LevelDatabase } from '../src/level/level-database.ts'
@@ -131,7 +130,6 @@ const withMkfifo = hasMkfifo ? test : test.skip
 withMkfifo(
   'while the compaction thread of the data is busy, the Raft log takes writes and the store limits them',
   async () => {
-    expect(sharesCompactionThread()).toBe(false)
     await using folder = await temporaryFolder()
     // The log's memtable has 2 MiB, and that of the data 8 MiB.
     const storage = await open(join(folder.path, 'store'), { memory: new MemoryBudget(40 * MIB) })

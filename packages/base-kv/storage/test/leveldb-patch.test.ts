@@ -1,9 +1,10 @@
-/** What the patch changes in LevelDB. This runs on the installed binary; patched-leveldb.long.test.ts runs it on the other one. */
-import { cp } from 'node:fs/promises'
-import { join } from 'node:path'
+/** What the patch changes in LevelDB. verified-reads.test.ts covers the checksums, and compaction-debt.test.ts the threads. */
+import { cp, readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { LevelDatabase } from '../src/level/level-database.ts'
-import { levelDbBinary, libraryFolders } from '../src/level/level-libraries.ts'
+import { classicLevelMain } from '../src/level/patched/binary.ts'
 import { applyPatch } from '../src/level/patched/patch.ts'
 import { bytes, temporaryFolder } from './fixtures.ts'
 
@@ -36,17 +37,23 @@ async function compacts(thread: 'log' | 'data', read: (database: LevelDatabase) 
 
 const THREADS = ['log', 'data'] as const
 
-test.each(THREADS)(
-  `gets trigger a compaction only without the patch (${levelDbBinary()} binary, %s)`,
-  async (thread) => {
-    const compacted = await compacts(thread, (database) => {
-      for (let i = 0; i < 1_000; i++) database.get(key(100))
-    })
-    expect(compacted).toBe(levelDbBinary() === 'stock')
-  },
-)
+test.each(THREADS)('gets trigger no compaction (%s)', async (thread) => {
+  const compacted = await compacts(thread, (database) => {
+    for (let i = 0; i < 1_000; i++) database.get(key(100))
+  })
+  expect(compacted).toBe(false)
+})
 
-test.each(THREADS)(`iterators trigger a compaction (${levelDbBinary()} binary, %s)`, async (thread) => {
+const onLinux = isLinuxFor('unmapped tables', '/proc') ? test : test.skip
+
+onLinux.each(THREADS)('tables are read without being mapped (%s)', async (thread) => {
+  await compacts(thread, async (database) => {
+    expect(database.get(key(100))).toHaveLength(10_000)
+    expect(await readFile('/proc/self/maps', 'latin1')).not.toMatch(/\/read\/\d+\.ldb$/m)
+  })
+})
+
+test.each(THREADS)('iterators trigger a compaction (%s)', async (thread) => {
   const all = {
     start: key(0),
     end: key(KEYS),
@@ -66,7 +73,7 @@ test.each(THREADS)(`iterators trigger a compaction (${levelDbBinary()} binary, %
 test('the patch applies to the installed sources, and refuses others', async () => {
   await using copy = await temporaryFolder()
   for (const name of ['binding.cc', 'deps/leveldb'])
-    await cp(join(libraryFolders.data, name), join(copy.path, name), { recursive: true })
+    await cp(join(dirname(classicLevelMain()), name), join(copy.path, name), { recursive: true })
   await applyPatch(copy.path)
   await expect(applyPatch(copy.path)).rejects.toThrow('the patch does not apply')
 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import { configPath, trialEnvironment, updateConfig, writeNodeConfig } from '@base-kv/cli/internal'
 import { type KvClient, openClient } from '@base-kv/client/internal'
+import { loadLevelDb } from '@base-kv/storage/internal'
 import type { Child, Children } from './children.ts'
 import { freePorts } from '@base-kv/test-kit/internal'
 import { scrapeElectionTimeouts, scrapeWork } from './metrics.ts'
@@ -54,6 +55,7 @@ export async function startOurs(children: Children, clone: string, options: Ours
   if (!existsSync(cli)) throw new KvError('BadConfig', `${cli} is not there`, { hint: 'run from a clone of base-kv' })
   // The first command after a change compiles the sources, which must not happen under a node's memory limit.
   await children.run('base-kv', process.execPath, [cli, '--version'])
+  await loadLevelDb()
   const version = versionOf(clone)
   const count = running + spare
   const ports = await freePorts(2 * count)

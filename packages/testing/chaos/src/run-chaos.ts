@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { interruption, type TemporaryCluster, temporaryCluster } from '@base-kv/cli/internal'
 import { openClient } from '@base-kv/client/internal'
 import { DataLoad } from '@base-kv/data-load/internal'
+import { loadLevelDb } from '@base-kv/storage/internal'
 import { checkLinearizability, type GetOperation, seededRandom } from '@base-kv/test-kit/internal'
 import { compactionEnvironment, corruptionEnvironment, runCompaction } from './compaction/run-compaction.ts'
 import { describePlan } from './fault-tally.ts'
@@ -44,6 +45,7 @@ export async function runChaos(options: ChaosOptions, say: Say): Promise<number>
   const schedule = planFaults(options).filter(({ kind }) => !missing.has(needOf(kind) as Need))
   say(`chaos: ${seconds} s, seed ${seed}, profile ${profile}: ${describePlan(schedule)}`)
   for (const text of missing.values()) say(`skipped: ${text}`)
+  await loadLevelDb()
   const interrupted = interruption()
   const isCompaction = hasCompactionWorkload(profile)
   const environment = profile === 'corruption' ? corruptionEnvironment : compactionEnvironment

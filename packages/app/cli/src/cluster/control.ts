@@ -1,6 +1,7 @@
 /** Commands that control the nodes and brokers of a running local cluster. */
 import { existsSync, rmSync } from 'node:fs'
 import { KvError, shortRangeId } from '@base-kv/base/internal'
+import { loadLevelDb } from '@base-kv/storage/internal'
 import { servicesOf, viewOf } from '../cluster-health.ts'
 import { poll } from '../poll.ts'
 import { programName } from '../program-name.ts'
@@ -150,6 +151,7 @@ export async function start(folder: string, target: string, say: Say): Promise<v
   }
   if (isBrokerName(name)) return startBroker(folder, findBroker(needCluster(folder), name), say)
   await requireSurvivors(folder, needCluster(folder).nodes, name)
+  await loadLevelDb()
   const { node, spawned } = await withFolderLock(folder, () => spawnStopped(folder, name))
   if (spawned === null) {
     say(`${name} is already running (pid ${node.pid}): nothing was changed\n`)

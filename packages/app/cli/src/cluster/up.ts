@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
+import { loadLevelDb } from '@base-kv/storage/internal'
 import { asTyped, programName } from '../program-name.ts'
 import { spawnBrokers, stopBrokersAndNodes, untilBrokersReady } from './brokers.ts'
 import {
@@ -53,6 +54,8 @@ export interface UpOptions extends ClusterShape {
 export async function up(options: UpOptions, say: (text: string) => void): Promise<number> {
   if (options.mqtt === false && options.mqttPort !== undefined)
     throw new KvError('BadRequest', '--mqtt-port cannot be combined with --no-mqtt', { hint: 'omit one of them' })
+  // Otherwise the nodes would compile it, unseen and within their start-up timeout.
+  await loadLevelDb()
   // A signal must not leave half a cluster behind.
   const interrupted = interruption()
   const started = await withFolderLock(options.folder, () => startAll(options, say))

@@ -1,6 +1,6 @@
 import { KvError } from '@base-kv/base/internal'
 import { checkNode, effectiveSettings, loadMachineConfig } from '@base-kv/daemon/internal'
-import { levelDbBinary } from '@base-kv/storage/internal'
+import { checkLevelDb } from '@base-kv/storage/internal'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 import { parseFormat, print } from '../output/print.ts'
@@ -47,7 +47,7 @@ export async function checkNodeCommand({ config: file, processes, strict, output
   ])
   const nodeRows = nodes.map(({ node, rpc, admin, dataDir }) => [node.name, rpc.bind, admin.bind, dataDir])
   const nodeTable = nodes.length > 1 ? `\n${table(['NODE', 'RPC', 'ADMIN', 'DATA'], nodeRows)}` : ''
-  const leveldb = levelDbBinary()
+  const leveldb = checkLevelDb()
   await print(format, {
     json: { ok: true, warnings, leveldb, settings },
     table: () =>

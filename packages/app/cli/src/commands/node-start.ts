@@ -1,7 +1,9 @@
 import { openLog } from '@base-kv/config/internal'
 import { loadMachineConfig, type NodeConfig, runNode } from '@base-kv/daemon/internal'
+import { loadLevelDb, loadLevelDbForTemporaryData } from '@base-kv/storage/internal'
 import { joinLocalCluster } from '../cluster/local-process.ts'
 import { NODE_NUMBER_VARIABLE, superviseMachine } from '../cluster/supervise-machine.ts'
+import { isNodeOfTour } from '../tour/tour-nodes.ts'
 import { printWarning } from '../output/print-warning.ts'
 import { memoryLimitBytes } from '../startup/memory-limit.ts'
 
@@ -34,6 +36,9 @@ export async function startNodeCommand({
     throw thrown
   }
   const own = nodes.length === 1 ? nodes[0] : nodes[Number(process.env[NODE_NUMBER_VARIABLE]) - 1]
+  if (isNodeOfTour()) await loadLevelDbForTemporaryData()
   if (own) return runNode(own, warnings)
-  return superviseMachine(nodes, file, openLog(nodes[0].log.level).child({ machine: nodes[0].node.machine }))
+  const log = openLog(nodes[0].log.level).child({ machine: nodes[0].node.machine })
+  await loadLevelDb((text) => log.info(text))
+  return superviseMachine(nodes, file, log)
 }

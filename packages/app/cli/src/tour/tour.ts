@@ -14,6 +14,7 @@ import { fetchView } from '../cluster/readiness.ts'
 import { type TemporaryCluster, temporaryCluster } from '../cluster/temporary-cluster.ts'
 import { poll } from '../poll.ts'
 import { cores, watchMachine } from './machine-load.ts'
+import { markChildrenAsNodesOfTour } from './tour-nodes.ts'
 import { startWriteLoad, type WriteLoad } from './write-load.ts'
 
 export interface TourOptions {
@@ -37,6 +38,7 @@ export async function tour(options: TourOptions, say: Say): Promise<number> {
   const begun = performance.now()
   say(`1. Starting ${NODES} node processes in a temporary directory on free ports …\n`)
   const interrupted = interruption()
+  markChildrenAsNodesOfTour()
   const cluster = await temporaryCluster(NODES, interrupted)
   closeOnSignal(cluster, interrupted)
   let isKept = false

@@ -1,14 +1,12 @@
 /** One journal file. Only the newest is written to. */
-import { closeSync, constants, openSync, readSync, write } from 'node:fs'
+import { closeSync, constants, fdatasync, openSync, readSync, write } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { KvError } from '@base-kv/base/internal'
 import type { FileName } from './frame.ts'
 import type { Place } from './positions.ts'
 
-/**
- * A write returns once its data and the file's new length are on disk, which is a third faster than a separate sync. On
- * macOS, the data may still be in the drive's cache (docs/install.md).
- */
+/** A write returns once its data and the file's new length are on disk, which is a third faster than a separate sync. */
 const WRITE_FLAGS = constants.O_RDWR | constants.O_CREAT | constants.O_DSYNC
 /** Entries at most this far apart are fetched with one read. */
 const GAP_MAX = 4 * 1024
@@ -54,6 +52,8 @@ export class Segment {
         ),
       )
     }
+    // There, O_DSYNC leaves the data in the drive's cache, and Node.js's sync flushes it.
+    if (process.platform === 'darwin') await promisify(fdatasync)(file)
     this.size += bytes.length
   }
 

@@ -7,7 +7,7 @@ import type { ClassicLevel, Iterator } from 'classic-level'
 import type { EngineSlice, Pair } from '../engine.ts'
 import { parseLevels, writeLimitOf } from './compaction-debt.ts'
 import { engineError } from './level-error.ts'
-import { type CompactionThread, levelClasses } from './level-libraries.ts'
+import { loadLevelDb } from './level-library.ts'
 import { type GetMany, poolReads, type ReadLine } from './pool-reads.ts'
 import { SnapshotGate } from './snapshot-gate.ts'
 
@@ -22,8 +22,11 @@ export interface DatabaseOptions {
   readonly tableBytes?: number
   /** How many tables stay open; default 1,000. Each keeps its index and filter in memory (docs/adr/0016-tables-are-not-mapped.md). */
   readonly openTablesMax?: number
-  /** Default `log`. */
-  readonly thread?: CompactionThread
+  /**
+   * The process's compaction thread that serves this database; default `log`. A compaction of the data takes seconds, and a
+   * Raft log on the same thread could not flush its memtable meanwhile (docs/adr/0015-two-log-engines.md).
+   */
+  readonly thread?: 'log' | 'data'
 }
 
 /** The first pairs of a slice, or the last ones in reverse. */
@@ -109,7 +112,10 @@ export class LevelDatabase {
 
   /** @throws KvError BadConfig (locked), Corrupt, StorageFailed */
   static async open(options: DatabaseOptions): Promise<LevelDatabase> {
-    const handle: Handle = new levelClasses[options.thread ?? 'log'](options.directory, {
+    const { Level } = await loadLevelDb()
+    const patchOptions = { dataThread: options.thread === 'data' }
+    const handle: Handle = new Level(options.directory, {
+      ...patchOptions,
       keyEncoding: 'view',
       valueEncoding: 'view',
       writeBufferSize: options.writeBufferBytes,

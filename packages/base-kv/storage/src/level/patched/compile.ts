@@ -1,131 +1,107 @@
-/**
- * Compiles classic-level's addon with the settings of its `.gyp` files. It calls the compiler itself, because node-gyp would
- * also need Python and make, and downloads its headers.
- */
-import { spawn } from 'node:child_process'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+/** Compiles a patched copy of classic-level with its own `binding.gyp`. It needs no network. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, realpathSync } from 'node:fs'
+import { cp, mkdtempDisposable, readFile, symlink } from 'node:fs/promises'
 import { createRequire } from 'node:module'
-import { availableParallelism } from 'node:os'
-import { dirname, join } from 'node:path'
+import { availableParallelism, tmpdir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
-import { CRC_SOURCE, LEVELDB } from './patch.ts'
+import { classicLevelMain } from './binary.ts'
+import { applyPatch, LEVELDB } from './patch.ts'
 
-export interface Toolchain {
-  /** The command and its first arguments. */
-  readonly compiler: readonly string[]
-  readonly headerFolders: readonly string[]
-  readonly arch: string
-}
-
-/** Assertions stay on, and symbols stay visible for `unmapped-tables.ts`, as in the stock binary. */
-const FLAGS = [
-  ...['-std=gnu++17', '-O3', '-fPIC', '-pthread', '-fno-rtti', '-fno-exceptions', '-fno-omit-frame-pointer', '-w'],
-  ...['-DLEVELDB_PLATFORM_POSIX', '-DOS_LINUX', '-DSNAPPY', '-DHAVE_CONFIG_H', '-D_FILE_OFFSET_BITS=64'],
-  ...['-DBUILDING_NODE_EXTENSION', '-DNODE_GYP_MODULE_NAME=classic_level'],
-  ...[LEVELDB, `${LEVELDB}/include`, 'deps/snappy/linux', 'deps/snappy/snappy'].map((folder) => `-I${folder}`),
-]
-const CRC_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  x64: ['-msse4.2', '-DLEVELDB_PLATFORM_POSIX_SSE'],
-  arm64: ['-march=armv8-a+crc'],
-}
 /** Bounds the memory that the compilers take beside running nodes. */
 const JOBS_MAX = 4
 const OUTPUT_LINES_MAX = 20
+/** Once its input ends, it kills the process group $1 and deletes the folder $2. */
+const CLEAN_UP = 'read _; kill -KILL "-$1"; sleep 1; rm -rf "$2"'
+const INSTALL_HINT =
+  process.platform === 'darwin'
+    ? 'run `xcode-select --install`'
+    : 'run `apt-get install g++ make python3` on Debian or Ubuntu, `dnf install gcc-c++ make python3` on Fedora, or `apk add g++ make python3` on Alpine'
 
-/**
- * @param classicLevel the installed package
- * @throws KvError BadConfig if the compiler or the headers are missing
- */
-export async function findToolchain(classicLevel: string, signal: AbortSignal): Promise<Toolchain> {
-  const compiler = (process.env.CXX?.trim() || 'c++').split(/\s+/)
-  if ((await failureOf([...compiler, '--version'], classicLevel, signal)) !== null) {
-    throw new KvError('BadConfig', `cannot run the C++ compiler "${compiler.join(' ')}"`, {
-      hint: 'install one, for example with `apt-get install g++`, or name it in CXX',
+const macrosFolder = (): string => dirname(createRequire(classicLevelMain()).resolve('napi-macros'))
+
+/** The prefix that has Node.js's headers. The addon uses only Node-API, so its binary also runs on other versions. */
+const nodePrefix = (): string =>
+  resolve(process.env.npm_config_nodedir || join(realpathSync(process.execPath), '../..'))
+
+/** @throws KvError BadConfig, which names what to install */
+export function requireToolchain(): void {
+  const { CXX, MAKE, PYTHON } = process.env
+  const tools = [CXX || (process.platform === 'darwin' ? 'c++' : 'g++'), MAKE || 'make', PYTHON || 'python3']
+  // As in a makefile, a tool's name can include arguments.
+  const missing = tools.filter((tool) => spawnSync('/bin/sh', ['-c', `${tool} --version`]).status !== 0)
+  if (missing.length > 0) {
+    throw new KvError('BadConfig', `LevelDB must be compiled for this machine, which lacks ${missing.join(', ')}`, {
+      hint: INSTALL_HINT,
     })
   }
-  const macros = dirname(createRequire(join(classicLevel, 'index.js')).resolve('napi-macros'))
-  return { compiler, headerFolders: [nodeApiHeaders(), macros], arch: process.arch }
-}
-
-/** The addon uses only Node-API, so the headers of any Node.js give a binary that runs on all of them. */
-function nodeApiHeaders(): string {
-  const prefixes = [process.env.npm_config_nodedir, join(realpathSync(process.execPath), '../..')]
-  const folders = prefixes.flatMap((prefix) => (prefix ? join(prefix, 'include/node') : []))
-  const ofKoffi = (createRequire(import.meta.url).resolve.paths('koffi') ?? []).map((modules) =>
-    join(modules, 'koffi/vendor/node-api-headers/include'),
-  )
-  const found = [...folders, ...ofKoffi].find((folder) => existsSync(join(folder, 'node_api.h')))
-  if (found !== undefined) return realpathSync(found)
-  throw new KvError('BadConfig', `cannot find Node.js's header node_api.h in ${folders.join(' or ')}`, {
-    hint: 'install the headers of Node.js, or set npm_config_nodedir to a folder that has them in include/node',
-  })
+  const headers = join(nodePrefix(), 'include/node')
+  if (!existsSync(join(headers, 'node_api.h'))) {
+    throw new KvError(
+      'BadConfig',
+      `LevelDB must be compiled for this machine, which lacks Node.js's headers in ${headers}`,
+      {
+        hint: 'install them, such as the package nodejs-dev or nodejs-devel, or set npm_config_nodedir to a folder that has them in include/node',
+      },
+    )
+  }
 }
 
 /**
- * @param copy of classic-level, which receives all output
- * @returns the path of the addon
+ * @returns the addon
  * @throws KvError BadConfig with the compiler's messages
  */
-export async function compileAddon(copy: string, toolchain: Toolchain, signal: AbortSignal): Promise<string> {
-  const run = async (...args: readonly string[]): Promise<void> => {
-    const failure = await failureOf([...toolchain.compiler, ...args], copy, signal, { TMPDIR: copy })
-    if (failure === null) return
-    throw new KvError('BadConfig', `the compiler failed:\n${failure}`, {
-      hint: 'the build needs a C++17 compiler, and free space in TMPDIR; the installation is unchanged',
-    })
-  }
-  const flags = [...FLAGS, ...toolchain.headerFolders.map((folder) => `-I${folder}`)]
-  const sources = sourcesIn(copy)
-  const pending = [...sources]
-  const job = async (): Promise<void> => {
-    try {
-      for (let source = pending.shift(); source !== undefined; source = pending.shift()) {
-        const own = source === CRC_SOURCE ? (CRC_FLAGS[toolchain.arch] ?? []) : []
-        await run(...flags, ...own, '-c', source, '-o', `${source}.o`)
-      }
-    } finally {
-      pending.length = 0
-    }
-  }
-  // The caller deletes the copy, so every compiler must have ended, even after a failure.
-  const jobs = await Promise.allSettled(Array.from({ length: Math.min(JOBS_MAX, availableParallelism()) }, job))
-  for (const result of jobs) if (result.status === 'rejected') throw result.reason
-  await run('-shared', '-pthread', '-s', '-o', 'addon.node', ...sources.map((source) => `${source}.o`))
-  return join(copy, 'addon.node')
+export async function compileAddon(): Promise<Buffer> {
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'base-kv-leveldb-'))
+  const copyIn = (from: string, name: string) => cp(from, join(copy.path, name), { recursive: true, dereference: true })
+  for (const name of ['binding.cc', 'binding.gyp', 'deps']) await copyIn(join(dirname(classicLevelMain()), name), name)
+  // The makefiles break on a space in a path, so they see nothing outside the copy.
+  await copyIn(macrosFolder(), 'node_modules/napi-macros')
+  await symlink(nodePrefix(), join(copy.path, 'nodejs'))
+  await applyPatch(copy.path)
+  await runNodeGyp(copy.path)
+  return await readFile(join(copy.path, 'build/Release/classic_level.node'))
 }
 
-function sourcesIn(copy: string): string[] {
-  const listed = (gyp: string, pattern: RegExp): string[] => readFileSync(join(copy, gyp), 'utf8').match(pattern) ?? []
-  return [
-    'binding.cc',
-    ...listed('deps/leveldb/leveldb.gyp', /(?<=\(ldbversion\)\/)[\w/]+\.cc/g).map((file) => `${LEVELDB}/${file}`),
-    ...listed('deps/snappy/snappy.gyp', /snappy\/[\w-]+\.cc/g).map((file) => `deps/snappy/${file}`),
-  ]
-}
-
-/**
- * Runs a command to its end.
- * @returns null if it succeeded, or else the end of its error output
- * @throws the signal's reason
- */
-export async function failureOf(
-  [command = '', ...args]: readonly string[],
-  cwd: string,
-  signal: AbortSignal,
-  env: Readonly<Record<string, string>> = {},
-): Promise<string | null> {
-  signal.throwIfAborted()
-  const child = spawn(command, args, {
-    cwd,
-    signal,
-    env: { ...process.env, ...env },
+async function runNodeGyp(copy: string): Promise<void> {
+  const nodeGyp = createRequire(import.meta.url).resolve('node-gyp/bin/node-gyp.js')
+  const jobs = Math.min(JOBS_MAX, availableParallelism())
+  const build = spawn(process.execPath, [nodeGyp, 'rebuild', `--jobs=${jobs}`, '--loglevel=error'], {
+    cwd: copy,
+    detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
+    env: {
+      ...process.env,
+      // binding.gyp runs `node`.
+      PATH: [process.env.PATH, dirname(process.execPath)].join(delimiter),
+      TMPDIR: copy,
+      CXXFLAGS: `-w ${process.env.CXXFLAGS ?? ''}`,
+      PYTHONDONTWRITEBYTECODE: '1',
+      npm_config_nodedir: join(copy, 'nodejs'),
+    },
   })
   let output = ''
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (output += text))
-  child.on('error', (error) => (output += error.message))
-  const ending = await new Promise((resolve) => child.on('close', (code, killedBy) => resolve(killedBy ?? code)))
-  signal.throwIfAborted()
-  if (ending === 0) return null
-  return output.trim().split('\n').slice(-OUTPUT_LINES_MAX).join('\n') || `${command} ended with ${String(ending)}`
+  build.stderr.setEncoding('utf8').on('data', (text: string) => (output += text))
+  await once(build, 'spawn')
+  // However this process ends, it leaves neither compilers nor the copy behind.
+  using _guard = spawn('/bin/sh', ['-c', CLEAN_UP, 'sh', String(build.pid), copy], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  const [code] = (await once(build, 'close')) as [number | null]
+  if (code === 0) return
+  // node-gyp ends with a stack trace and a description of the system.
+  const lines = output.split('\n').filter((line) => line !== '' && !/^gyp ERR! (?!stack \w*Error|find)/.test(line))
+  throw new KvError('BadConfig', `the compilation of LevelDB failed:\n${lines.slice(-OUTPUT_LINES_MAX).join('\n')}`, {
+    hint: 'it needs a C++20 compiler, and a TMPDIR that has free space and no space character in its path',
+  })
+}
+
+/** The licenses of the code in the addon, which must accompany a binary that is passed on. */
+export async function addonLicenses(): Promise<string> {
+  const own = ['LICENSE', `${LEVELDB}/LICENSE`, 'deps/snappy/snappy/COPYING']
+  const paths = [...own.map((name) => join(dirname(classicLevelMain()), name)), join(macrosFolder(), 'LICENSE')]
+  return (await Promise.all(paths.map((path) => readFile(path, 'utf8')))).join('\n\n')
 }

@@ -1,124 +1,137 @@
 /**
- * Adds the patched binary to both copies of classic-level, or removes it. Their loader prefers any addon in `build/Release` to
- * the stock one. No existing file is written to, so running nodes and a package manager's shared store are not affected.
+ * Provides the patched binary, and compiles it if none fits. It writes only to this package and the user's cache, and never
+ * into an existing file, which a running node may have mapped, or a package manager may have linked from a shared store.
  */
 import { randomUUID } from 'node:crypto'
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
-import { chmod, cp, mkdir, mkdtemp, open, readFile, rename, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { accessSync, constants } from 'node:fs'
+import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { KvError } from '@base-kv/base/internal'
-import { libraryFolders } from '../level-libraries.ts'
-import { compileAddon, failureOf, findToolchain } from './compile.ts'
-import { applyPatch, PATCH_MARK } from './patch.ts'
+import {
+  type Binary,
+  binaryName,
+  binarySuffix,
+  cacheFolder,
+  findBinary,
+  installedFolder,
+  loadBinary,
+  nearestExisting,
+} from './binary.ts'
+import { addonLicenses, compileAddon, requireToolchain } from './compile.ts'
 
-/** The clone's launcher also knows this path. */
-const BINARY = 'build/Release/base-kv-patched.node'
+const LOCK_POLL_MS = 200
+const SQLITE_BUSY = 5
 
-/** Writes a table with the addon and reads it back. Arguments: classic-level's folder, the addon and a new database. */
-const SELF_TEST = `
-const [, folder, addon, directory] = process.argv
-const binding = { exports: {}, loaded: true }
-process.dlopen(binding, addon, os.constants.dlopen.RTLD_NOW)
-assert(binding.exports.${PATCH_MARK})
-require.cache[path.join(folder, 'binding.js')] = binding
-const database = new (require(folder).ClassicLevel)(directory)
-database.put('key', 'value')
-  .then(() => database.compactRange('a', 'z'))
-  .then(() => assert.equal(database.getSync('key'), 'value'))
-`
+/** Receives the progress line of a compilation. */
+export type OnCompile = (text: string) => void
 
 /**
- * Builds and installs the patched binary. Whenever it fails or is interrupted, each copy of classic-level has a working binary.
- * @param onCompile is called once all requirements are met
- * @throws KvError BadConfig, or the signal's reason
+ * Loads the binary. If the installation is writable, it has the binary afterwards, and no longer depends on the cache.
+ * @throws KvError BadConfig
  */
-export async function installPatchedLevelDb(signal: AbortSignal, onCompile: () => void): Promise<void> {
-  if (process.platform !== 'linux') {
-    throw new KvError('BadConfig', 'the patched LevelDB builds only on Linux', { hint: 'keep the stock binary' })
-  }
-  const { log, data } = libraryFolders
-  if (versionOf(log) !== versionOf(data)) {
-    throw new KvError('BadConfig', `${log} has version ${versionOf(log)}, but the patch is for ${versionOf(data)}`, {
-      hint: 'install base-kv on its own, with `npm install -g`',
+export async function provideBinary(onCompile: OnCompile): Promise<Binary> {
+  const binary = findBinary() ?? (await build(onCompile))
+  if (dirname(binary.path) !== installedFolder() && isWritable(installedFolder()))
+    await install(await readFile(binary.path))
+  return binary
+}
+
+/**
+ * Makes sure that the installation itself has the binary.
+ * @returns its path
+ * @throws KvError BadConfig
+ */
+export async function installPatchedLevelDb(onCompile: OnCompile): Promise<string> {
+  const path = join(installedFolder(), binaryName())
+  if (findBinary()?.path !== path && !isWritable(installedFolder())) {
+    throw new KvError('BadConfig', `cannot write to ${installedFolder()}`, {
+      hint: 'run this command as the user who installed base-kv, on a writable file system',
     })
   }
-  for (const binary of binaries()) requireWritable(dirname(binary))
-  const toolchain = await findToolchain(data, signal)
-  onCompile()
-  const copy = await mkdtemp(join(tmpdir(), 'base-kv-leveldb-'))
-  try {
-    for (const name of ['binding.cc', 'deps'])
-      await cp(join(data, name), join(copy, name), { recursive: true, dereference: true })
-    await applyPatch(copy)
-    const addon = await readFile(await compileAddon(copy, toolchain, signal))
-    for (const binary of binaries()) {
-      await replaceFile(binary, addon, async (draft) => {
-        const command = [
-          process.execPath,
-          '--input-type=commonjs',
-          '-e',
-          SELF_TEST,
-          data,
-          draft,
-          join(copy, 'database'),
-        ]
-        const failure = await failureOf(command, copy, signal)
-        if (failure === null) return
-        throw new KvError('BadConfig', `the new binary does not work, and was not installed:\n${failure}`, {
-          hint: 'use a compiler for the same CPU and C library as Node.js',
-        })
-      })
-    }
-  } finally {
-    await rm(copy, { recursive: true, force: true, maxRetries: 3 })
-  }
+  await provideBinary(onCompile)
+  return path
 }
 
 /**
- * @returns whether the patched binary was installed
- * @throws KvError BadConfig if the installation is read-only
+ * @returns the folder that a compilation would write to
+ * @throws KvError BadConfig if this process cannot compile
  */
-export async function removePatchedLevelDb(): Promise<boolean> {
-  const installed = binaries().filter((binary) => existsSync(binary))
-  for (const binary of installed) requireWritable(dirname(binary))
-  for (const binary of installed) await rm(binary, { force: true })
-  return installed.length > 0
+export function requireBuildable(): string {
+  requireToolchain()
+  const folder = [cacheFolder() ?? [], installedFolder()].flat().find(isWritable)
+  if (folder !== undefined) return folder
+  throw new KvError('BadConfig', 'LevelDB must be compiled for this machine, but there is no writable folder for it', {
+    hint: 'run `base-kv node build-leveldb` as the user who installed base-kv, or set XDG_CACHE_HOME to a folder that this user owns',
+  })
 }
 
-const binaries = (): string[] => [...new Set(Object.values(libraryFolders))].map((folder) => join(folder, BINARY))
-
-const versionOf = (folder: string): string =>
-  (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string }).version
-
-function requireWritable(folder: string): void {
-  if (!existsSync(folder)) return requireWritable(dirname(folder))
+async function build(onCompile: OnCompile): Promise<Binary> {
+  const folder = requireBuildable()
+  onCompile('compiling LevelDB (once; it can take a few minutes) …')
+  const isInstallation = folder === installedFolder()
+  await makeFolder(folder, isInstallation ? 0o755 : 0o700)
+  using _lock = await lock(join(folder, '.lock'))
+  const builtMeanwhile = findBinary()
+  if (builtMeanwhile) return builtMeanwhile
+  const addon = await compileAddon()
+  const path = join(folder, binaryName())
+  await (isInstallation ? install(addon) : replaceFile(path, addon))
   try {
-    accessSync(folder, constants.W_OK)
+    return loadBinary(path)
   } catch (cause) {
-    throw new KvError('BadConfig', `cannot write to ${folder}`, {
-      hint: 'run this command as the user who installed base-kv, on a writable file system',
+    throw new KvError('BadConfig', `the compiled LevelDB does not load: ${(cause as Error).message}`, {
+      hint: 'use a compiler for the same CPU and C library as Node.js, and an XDG_CACHE_HOME that allows execution',
       cause,
     })
   }
 }
 
-/**
- * Replaces the file atomically, if `check` accepts the draft. The draft lies beside it, since the temporary folder may forbid
- * execution. Nodes may run as another user, so the umask is ignored.
- */
-async function replaceFile(path: string, bytes: Uint8Array, check: (draft: string) => Promise<void>): Promise<void> {
-  const folder = dirname(path)
-  for (const one of [dirname(folder), folder]) if (await mkdir(one, { recursive: true })) await chmod(one, 0o755)
-  const draft = join(folder, `.draft-${randomUUID()}`)
-  try {
-    {
-      await using file = await open(draft, 'wx')
-      await file.writeFile(bytes)
-      await file.chmod(0o755)
-      await file.sync()
+/** Nodes may run as another user, so all may read these files. */
+async function install(addon: Uint8Array): Promise<void> {
+  const folder = installedFolder()
+  await makeFolder(folder, 0o755)
+  await replaceFile(join(folder, 'licenses.txt'), await addonLicenses())
+  await replaceFile(join(folder, binaryName()), addon)
+  for (const name of await readdir(folder))
+    if (name.endsWith('.node') && !name.endsWith(binarySuffix())) await rm(join(folder, name), { force: true })
+}
+
+/** Waits for other processes that compile. SQLite is Node.js's only way to a file lock, which ends with its process. */
+async function lock(path: string): Promise<Disposable> {
+  const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path)
+  for (; ; await sleep(LOCK_POLL_MS)) {
+    try {
+      database.exec('PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE')
+      return database
+    } catch (thrown) {
+      if ((thrown as { errcode?: number }).errcode !== SQLITE_BUSY) throw thrown
     }
-    await check(draft)
+  }
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(nearestExisting(folder), constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Ignores the umask. */
+async function makeFolder(folder: string, mode: number): Promise<void> {
+  if (await mkdir(folder, { recursive: true, mode })) await chmod(folder, mode)
+}
+
+/** Atomic, even if several processes do it at once. */
+async function replaceFile(path: string, contents: Uint8Array | string): Promise<void> {
+  const draft = join(dirname(path), `.draft-${randomUUID()}`)
+  try {
+    await using file = await open(draft, 'wx', 0o644)
+    await file.writeFile(contents)
+    await file.chmod(0o644)
+    await file.sync()
     await rename(draft, path)
   } finally {
     await rm(draft, { force: true })

@@ -2,19 +2,15 @@
  * The patch to the sources that classic-level ships. It changes no file format, and no result unless a table is corrupt
  * (docs/adr/0022-leveldb-has-an-optional-patch.md).
  */
+import { hash } from 'node:crypto'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 
 /** LevelDB's folder in classic-level. */
 export const LEVELDB = 'deps/leveldb/leveldb-1.20'
-/** The only file that may be compiled for the CRC instructions. It checks the CPU before it uses them. */
-export const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`
-/** A property that only the patched addon exports. Its value is the version of the patch, or `true` for that of 0.7.0. */
-export const PATCH_MARK = 'base_kv_patched'
-/** Raise it with each change of the edits, because a binary can outlast an upgrade. */
-export const PATCH_VERSION = 2
-
+const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`
+const ENV_SOURCE = `${LEVELDB}/util/env_posix.cc`
 const TABLE_SOURCE = `${LEVELDB}/table/table.cc`
 
 interface Edit {
@@ -75,49 +71,103 @@ const EDITS: readonly Edit[] = [
     }
 `,
   },
-  // LevelDB has a hardware CRC only for x64, which needs just a compiler flag. A result of 0 selects the software CRC.
+  // LevelDB's hardware CRC needs a compiler flag, which would also apply to other code, and to both halves of a universal
+  // binary for macOS. Inline assembly needs none. A result of 0 selects the software CRC.
   {
     file: CRC_SOURCE,
     before: '#include "port/port.h"\n',
     after: `#include "port/port.h"
 
-#if defined(__aarch64__)
-#include <arm_acle.h>
+#if defined(__x86_64__)
+#include <cpuid.h>
+#define CRC_WORD "crc32q %q1, %q0"
+#define CRC_BYTE "crc32b %b1, %k0"
+static bool HasCrcInstructions() {
+  unsigned int eax, ebx, ecx, edx;
+  return __get_cpuid(1, &eax, &ebx, &ecx, &edx) && (ecx & (1 << 20)) != 0;
+}
+#elif defined(__aarch64__) && defined(__APPLE__)
+#define CRC_WORD "crc32cx %w0, %w0, %x1"
+#define CRC_BYTE "crc32cb %w0, %w0, %w1"
+static bool HasCrcInstructions() { return true; }
+#elif defined(__aarch64__) && defined(__linux__)
 #include <sys/auxv.h>
+#define CRC_WORD ".arch_extension crc\\ncrc32cx %w0, %w0, %x1"
+#define CRC_BYTE ".arch_extension crc\\ncrc32cb %w0, %w0, %w1"
+static bool HasCrcInstructions() { return (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0; }
 #endif
 `,
   },
   {
     file: CRC_SOURCE,
     before: '#if !defined(LEVELDB_PLATFORM_POSIX_SSE)\n',
-    after: `#if defined(__aarch64__)
-  static const bool have = (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0;
+    after: `#if defined(CRC_WORD)
+  static const bool have = HasCrcInstructions();
   if (!have) {
     return 0;
   }
-  crc = ~crc;
-  for (; size >= 8; buf += 8, size -= 8) {
-    uint64_t word;
+  uint64_t sum = ~crc;
+  for (uint64_t word; size >= 8; buf += 8, size -= 8) {
     memcpy(&word, buf, 8);
-    crc = __crc32cd(crc, word);
+    __asm__ volatile(CRC_WORD : "+r"(sum) : "r"(word));
   }
   for (; size > 0; buf++, size--) {
-    crc = __crc32cb(crc, *buf);
+    __asm__ volatile(CRC_BYTE : "+r"(sum) : "r"(static_cast<uint32_t>(*buf)));
   }
-  return ~crc;
+  return ~static_cast<uint32_t>(sum);
 #elif !defined(LEVELDB_PLATFORM_POSIX_SSE)
+`,
+  },
+  // Mapped tables would make the resident size grow with the data (docs/adr/0016-tables-are-not-mapped.md).
+  { file: ENV_SOURCE, before: 'static int mmap_limit = -1;\n', after: 'static int mmap_limit = 0;\n' },
+  // On macOS, only F_FULLFSYNC flushes the drive's cache. Some file systems, such as network ones, do not support it.
+  {
+    file: ENV_SOURCE,
+    before: 'class PosixWritableFile : public WritableFile {\n',
+    after: `static int SyncToDrive(int fd) {
+#if defined(F_FULLFSYNC)
+  if (fcntl(fd, F_FULLFSYNC) == 0) return 0;
+  if (errno != ENOTSUP && errno != ENOTTY && errno != EINVAL) return -1;
+#endif
+  return fdatasync(fd);
+}
+
+class PosixWritableFile : public WritableFile {
+`,
+  },
+  { file: ENV_SOURCE, before: 'fdatasync(fileno(file_))', after: 'SyncToDrive(fileno(file_))' },
+  // Each Env has one compaction thread and its own limit on descriptors. The open option `dataThread` selects a second one.
+  {
+    file: ENV_SOURCE,
+    before: 'Env* Env::Default() {\n',
+    after: `Env* DataEnv() {
+  static Env* const env = new PosixEnv;
+  return env;
+}
+
+Env* Env::Default() {
 `,
   },
   {
     file: 'binding.cc',
-    before: 'NAPI_INIT() {\n',
-    after: `NAPI_INIT() {
-  napi_value patched;
-  napi_create_int32(env, ${PATCH_VERSION}, &patched);
-  napi_set_named_property(env, exports, "${PATCH_MARK}", patched);
+    before: '#include <leveldb/filter_policy.h>\n',
+    after: `#include <leveldb/filter_policy.h>
+
+namespace leveldb { Env* DataEnv(); }
+`,
+  },
+  {
+    file: 'binding.cc',
+    before: '    maxFileSize\n  );\n',
+    after: `    maxFileSize
+  );
+  if (BooleanProperty(env, options, "dataThread", false)) worker->options_.env = leveldb::DataEnv();
 `,
   },
 ]
+
+/** Identifies the patched sources of this version of classic-level. */
+export const patchDigest = (version: string): string => hash('sha256', JSON.stringify([version, EDITS])).slice(0, 16)
 
 /**
  * Patches a copy of classic-level in place. Installed files may be hard links into a store that other projects share.
