@@ -155,8 +155,8 @@ an error, because a node without seeds would start a new cluster.
 
 \`base-kv node check --config FILE\` validates the file, the environment, certificates, plugins and balancer rules. It opens no
 port and writes nothing, so it is safe beside a running node. It exits with 78 on an error, or with \`--strict\` on a warning.
-\`-o yaml\` prints the effective value of every setting, except secrets. The command also shows which
-[LevelDB binary](install.md#the-patched-leveldb) a node would load.
+\`-o yaml\` prints the effective value of every setting, except secrets. The command also checks that a node could load
+or compile [LevelDB](install.md#the-patched-leveldb).
 
 ## Environment
 
