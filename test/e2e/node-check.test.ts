@@ -36,7 +36,11 @@ test('node check --strict fails for TLS on a public address without a secret', a
     JSON.stringify({ node: { name: 'n1' }, dataDir: 'data', rpc, tls: { ca: 'ca', cert: 'cert', key: 'key' } }),
   )
   const check = (env = {}) => runCli(['node', 'check', '--strict', '--config', file], { env })
-  expect(await check()).toMatchObject({ code: 78, stderr: expect.stringContaining('cluster.secret is not set') })
+  for (const variables of [{}, { BASE_KV_INSECURE: 'true' }])
+    expect(await check(variables)).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining('cluster.secret is not set'),
+    })
   expect(await check({ BASE_KV_CLUSTER_SECRET: 'a-long-random-string' })).toMatchObject({ code: 0 })
 })
 

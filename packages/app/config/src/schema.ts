@@ -124,7 +124,8 @@ export const schema: readonly SettingSpec[] = [
     key: 'rpc.bind',
     type: { kind: 'address', unspecified: true },
     default: '127.0.0.1:7701',
-    about: 'Listen address for gRPC (TCP) and gossip (UDP). A non-loopback address requires `tls` or `insecure: true`.',
+    about:
+      'Listen address for gRPC (TCP) and gossip (UDP). A non-loopback address requires `tls` and `cluster.secret`, or `insecure: true`.',
   },
   {
     key: 'rpc.advertise',
@@ -156,9 +157,9 @@ export const schema: readonly SettingSpec[] = [
     type: { kind: 'list', pattern: /^[\w-]+(\.[\w-]+)*$/, allowed: 'host names without a port or wildcard' },
     default: [],
     about:
-      'Without TLS or access control, the admin port refuses requests for keys whose `Host` header is an unknown public name. List the names to accept, such as that of a [proxy](http-keys.md#behind-nginx).',
+      'Without `auth.file`, the admin port [refuses a caller](http-api.md#access) that has no client certificate and uses an unknown public name in its `Host` header. List the names to accept, such as that of a [proxy](http-keys.md#behind-nginx).',
     tradeOff:
-      'List only names that you control, because any web page served from such a name can read and write all keys.',
+      'List only names that you control, because any web page served from such a name can administer the cluster, and read and write all keys.',
   },
   {
     key: 'tls.ca',
@@ -209,8 +210,9 @@ export const schema: readonly SettingSpec[] = [
     key: 'insecure',
     type: { kind: 'boolean' },
     default: false,
-    about: 'Allows listening on a non-loopback address without TLS.',
-    tradeOff: 'Anyone who can reach the port can then read and write all data.',
+    about: 'Allows listening on a non-loopback address without TLS, or without `cluster.secret`.',
+    tradeOff:
+      'Without TLS, anyone who can reach the port can read and write all data. Without the secret, anyone can disrupt the cluster.',
   },
   {
     key: 'raft.tickMs',

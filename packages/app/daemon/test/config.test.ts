@@ -1,5 +1,5 @@
 import { describe, expect, test, afterAll } from '@jest/globals'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
@@ -168,12 +168,28 @@ describe('a valid file', () => {
     expect([config.node.name, config.dataDir]).toEqual(['x', '/tmp/x'])
   })
 
-  test('a non-loopback address is accepted with TLS or with insecure', () => {
+  test('a non-loopback address is accepted with TLS and a secret, or with insecure', () => {
     for (const name of ['ca', 'cert', 'key']) writeFileSync(join(folder, name), '')
     const open = `${minimal}rpc: { bind: "0.0.0.0:7701", advertise: "n1.example:7701" }\n`
-    const tls = loadNodeConfig({ file: write(`${open}tls: { ca: ca, cert: cert, key: key }\n`), env: {} })
-    expect(tls.tls).toEqual({ ca: join(folder, 'ca'), cert: join(folder, 'cert'), key: join(folder, 'key') })
+    const withTls = (env = {}) => loadNodeConfig({ file: write(`${open}tls: { ca: ca, cert: cert, key: key }\n`), env })
+    const { tls } = withTls({ BASE_KV_CLUSTER_SECRET: 'known to the nodes' })
+    expect(tls).toEqual({ ca: join(folder, 'ca'), cert: join(folder, 'cert'), key: join(folder, 'key') })
+    expect(() => withTls()).toThrow('cluster.secret is not set')
+    expect(withTls({ BASE_KV_INSECURE: 'true' }).cluster.secret).toBeNull()
     expect(loadNodeConfig({ file: write(open), env: { BASE_KV_INSECURE: 'true' } }).insecure).toBe(true)
+  })
+
+  test('the secrets that the manual shows are refused, also among others and with insecure', () => {
+    const docs = new URL('../../../../docs/', import.meta.url)
+    const shown = globSync('**/*.md', { cwd: docs }).flatMap((page) =>
+      Array.from(readFileSync(new URL(page, docs), 'utf8').matchAll(/^ +secret: (\S+)/gm), ([, secret]) => secret!),
+    )
+    expect(shown).not.toEqual([])
+    const load = (overrides: object) => () =>
+      loadNodeConfig({ file: write(minimal), env: {}, overrides: { insecure: true, ...overrides } })
+    for (const secret of [...shown, `known to the nodes,${shown[0]}`, 'OLD,NEW', 'known to the nodes,NEW'])
+      expect(load({ 'cluster.secret': secret })).toThrow('cluster.secret contains a placeholder')
+    expect(load({ 'auth.nodeToken': shown[0] })).toThrow('auth.nodeToken contains a placeholder')
   })
 
   test('every key of the schema reaches the configuration and has a variable of its own', () => {

@@ -3,11 +3,15 @@ import { configError, fileFault, isUnspecified, type Origin } from '@base-kv/con
 import { isLoopback, parseAddress } from '@base-kv/rpc/internal'
 import type { NodeConfig, TlsPaths } from './node-config.ts'
 
+/** The manual shows these in place of a secret, so everyone knows them. */
+const PLACEHOLDERS = ['replace-with-a-long-random-string', 'OLD', 'NEW']
+
 /** @throws KvError BadConfig */
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
   checkTimes(config, origin)
   checkAddresses(config, origin)
   checkAuth(config, origin)
+  checkSecrets(config, origin)
   checkBootstrap(config, origin, expectGiven)
 }
 
@@ -72,6 +76,27 @@ function checkAuth({ auth, tls, rpc, cluster }: NodeConfig, origin: (key: string
   }
   if (cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)) {
     throw refusal('cluster.secret, because TLS does not cover gossip', 'set the same cluster.secret on every node')
+  }
+}
+
+function checkSecrets({ auth, tls, rpc, cluster, insecure }: NodeConfig, origin: (key: string) => Origin): void {
+  for (const [key, secrets] of Object.entries({
+    'cluster.secret': cluster.secret,
+    'auth.nodeToken': auth?.nodeToken,
+  })) {
+    if (!secrets?.split(',').some((secret) => PLACEHOLDERS.includes(secret.trim()))) continue
+    throw configError(
+      origin(key),
+      `${key} contains a placeholder from the manual`,
+      'use the same random string on every node, such as the output of `head -c 32 /dev/urandom | base64`',
+    )
+  }
+  if (tls && !insecure && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)) {
+    throw configError(
+      origin('rpc.bind'),
+      `rpc.bind is "${rpc.bind}", a non-loopback address, but cluster.secret is not set, and TLS does not cover gossip`,
+      'set the same cluster.secret on every node, or allow plaintext gossip with "insecure: true" (BASE_KV_INSECURE=true)',
+    )
   }
 }
 
