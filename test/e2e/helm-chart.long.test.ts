@@ -116,6 +116,7 @@ test('the chart has the version of the package, which includes it', () => {
     [{ fullnameOverride: 'a'.repeat(46) }, 'fullnameOverride'],
     [{ cluster: { name: '$(MACHINE)' } }, 'name'],
     [{ config: { bootstrap: { expect: 1 } } }, 'remove config.bootstrap'],
+    [{ config: { admin: { bind: ':1' } } }, 'remove config.admin.bind'],
     [{ config: { dataDir: '/x' } }, 'remove config.dataDir: the chart sets it'],
     [{ config: { cluster: { secret: 'in a ConfigMap' } } }, 'remove config.cluster.secret'],
     [{ extraEnv: [{ name: 'BASE_KV_NODE_PROCESSES', value: '2' }] }, 'one node in each pod'],
@@ -330,6 +331,23 @@ test('the chart has the version of the package, which includes it', () => {
     const { mqtt, PodMonitor, NetworkPolicy, StatefulSet } = await render(EVERYTHING)
     expect([mqtt, PodMonitor, NetworkPolicy]).toEqual([{}, undefined, undefined])
     expect((await render({ ...EVERYTHING, ...ADDITIONS })).StatefulSet).toEqual(StatefulSet)
+  })
+
+  test('nodes answer to the names of their Services, and to those that the values add', async () => {
+    const config = { admin: { hostNames: ['a.example.com', 'b.example.com'] } }
+    const { ConfigMap } = await render({ ...PLAIN, clusterDomain: 'k8s.example.com', config })
+    const hosts = ['base-kv', 'base-kv-headless', '<pod>.base-kv-headless']
+    expect(ConfigMap.data['host-names'].split(',')).toEqual([
+      ...hosts.flatMap((host) => [host, `${host}.kv`, `${host}.kv.svc.k8s.example.com`]),
+      ...config.admin.hostNames,
+    ])
+  })
+
+  test('only brokers without users run as insecure', async () => {
+    const insecureWith = async (mqtt: object) =>
+      envOf((await render({ ...PLAIN, mqtt })).mqtt.StatefulSet.spec.template).BASE_KV_INSECURE
+    expect(await insecureWith(MQTT)).toBe('true')
+    expect(await insecureWith({ ...MQTT, usersSecretName: 'users' })).toBeUndefined()
   })
 
   test('brokers get their listeners and their own credentials, and restart when their settings change', async () => {

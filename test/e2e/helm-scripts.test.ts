@@ -23,6 +23,11 @@ function run([script, ...args]: string[], baseKv: string, env = {}) {
   })
 }
 
+function start(baseKv: string, env: object) {
+  writeFileSync(path('host-names'), 'db.kv,<pod>.db-headless,<pod>.db-headless.kv')
+  return run(['start.sh', path('node.yaml')], baseKv, env)
+}
+
 ;(hasTools("the chart's scripts", ['flock', 'sha256sum']) ? describe : describe.skip)("the chart's scripts", () => {
   test.each([
     ['db-0', 3, 3],
@@ -33,14 +38,20 @@ function run([script, ...args]: string[], baseKv: string, env = {}) {
     ['db-0', 0, 0],
   ])('%s with %i bootstrap voters starts with bootstrap.expect %i', async (name, voters, expected) => {
     const env = { BASE_KV_NODE_NAME: name, BOOTSTRAP_VOTERS: `${voters}`, MACHINE: 'm1' }
-    const { stdout } = await run(['start.sh', 'node.yaml'], 'echo $BASE_KV_BOOTSTRAP_EXPECT $BASE_KV_NODE_MACHINE', env)
+    const { stdout } = await start('echo $BASE_KV_BOOTSTRAP_EXPECT $BASE_KV_NODE_MACHINE', env)
     expect(stdout).toBe(`${expected} m1\n`)
+  })
+
+  test("a node gets the chart's host names, with the name of its own pod", async () => {
+    const env = { BASE_KV_NODE_NAME: 'db-1', BOOTSTRAP_VOTERS: '3', MACHINE: 'm1' }
+    const { stdout } = await start('echo $BASE_KV_ADMIN_HOST_NAMES', env)
+    expect(stdout).toBe('db.kv,db-1.db-headless,db-1.db-headless.kv\n')
   })
 
   test('long machine names are shortened to valid names that still differ', async () => {
     const shortened = async (MACHINE: string) => {
       const env = { BASE_KV_NODE_NAME: 'db-0', BOOTSTRAP_VOTERS: '3', MACHINE }
-      return (await run(['start.sh', 'node.yaml'], 'printf %s $BASE_KV_NODE_MACHINE', env)).stdout
+      return (await start('printf %s $BASE_KV_NODE_MACHINE', env)).stdout
     }
     const names = [await shortened(`${'m'.repeat(64)}1`), await shortened(`${'m'.repeat(64)}2`)]
     expect(names).toEqual(Array(2).fill(expect.stringMatching(/^m{55}-[0-9a-f]{8}$/)))

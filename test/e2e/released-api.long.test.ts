@@ -37,6 +37,9 @@ const WITH_EARLIER_STATE = ['0.1.0', '0.1.1', '0.2.0', '0.3.0']
 /** The patch to LevelDB now does this. */
 const REMOVED = 'keepTablesUnmapped'
 
+/** The host names apply to every admin route, so they have moved from the options of the key routes to those of the server. */
+const KEY_HOST_NAMES = /(keys|KeyRoutesOptions)\.hostNames? is missing$/
+
 for (const { version, commit } of RELEASES.filter(isMixedWith)) {
   const isAvailable = hasRelease(commit)
   if (!isAvailable) process.stderr.write(`skipped, released API: the git history does not contain ${commit}\n`)
@@ -71,6 +74,7 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
       const known = [
         ...(version === '0.1.0' ? LEVEL_1_DIFFERENCES : commit === WITH_BREAKS ? REPAIRS : []),
         ...(WITH_EARLIER_STATE.includes(version) ? [BALANCER_STATE] : []),
+        ...(version.startsWith('0.1.') ? [] : [KEY_HOST_NAMES]),
       ]
       const unknown = breaks.filter((line) => !known.some((pattern) => pattern.test(line)))
       expect(unknown.filter((line) => line !== `${REMOVED} is missing`)).toEqual([])

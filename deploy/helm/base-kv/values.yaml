@@ -48,6 +48,7 @@ auth:
   secretName: ''
 
 # Settings of docs/configuration.md, except those that the chart sets. A change restarts the pods one at a time.
+# The chart adds the names of its Services to admin.hostNames.
 config: {}
 
 ports:

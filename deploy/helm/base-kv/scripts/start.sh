@@ -1,4 +1,4 @@
-# Usage: start.sh CONFIG_FILE
+# Usage: start.sh CONFIG_FILE, beside which the ConfigMap has the file host-names
 # Derives the settings that differ between the pods of a StatefulSet, and becomes the node.
 set -eu
 
@@ -19,5 +19,8 @@ if [ -n "${ZONE_FILE:-}" ]; then
   BASE_KV_NODE_ZONE=$(cat "$ZONE_FILE")
   export BASE_KV_NODE_ZONE
 fi
+
+BASE_KV_ADMIN_HOST_NAMES=$(sed "s/<pod>/$BASE_KV_NODE_NAME/g" "$(dirname "$1")/host-names")
+export BASE_KV_ADMIN_HOST_NAMES
 
 exec base-kv node start --config "$1"

@@ -19,6 +19,18 @@
 .{{ include "base-kv.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ int .Values.ports.rpc }}
 {{- end }}
 
+{{/* The names of the Services and of a pod in every form that the DNS search path completes, and those that the user adds. */}}
+{{- define "base-kv.hostNames" -}}
+{{- $name := include "base-kv.name" . }}
+{{- $names := list }}
+{{- range $host := list $name (printf "%s-headless" $name) (printf "<pod>.%s-headless" $name) }}
+  {{- $inNamespace := printf "%s.%s" $host $.Release.Namespace }}
+  {{- $names = append (append (append $names $host) $inNamespace) (printf "%s.svc.%s" $inNamespace $.Values.clusterDomain) }}
+{{- end }}
+{{- with (.Values.config.admin).hostNames }}{{ $names = append $names (join "," .) }}{{ end }}
+{{- join "," $names }}
+{{- end }}
+
 {{/* Independent of replicaCount, so that scaling neither restarts pods nor changes which majority may bootstrap. */}}
 {{- define "base-kv.seeds" -}}
 {{- range $ordinal := until (int .Values.bootstrap.voters) -}}

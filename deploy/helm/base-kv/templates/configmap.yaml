@@ -9,6 +9,7 @@ data:
   # JSON, because Helm and base-kv read different versions of YAML.
   node.yaml: |
     {{- toPrettyJson .Values.config | nindent 4 }}
+  host-names: {{ include "base-kv.hostNames" . | quote }}
   {{- if (.Values.mqtt).enabled }}
   broker.yaml: |
     {{- toPrettyJson .Values.mqtt.config | nindent 4 }}

@@ -82,6 +82,13 @@ export class AccessControl {
     return caller instanceof KvError ? caller : callerName(caller, credentials)
   }
 
+  /** A route that needs no credentials shows its details only to users who may read every service. This logs no refusal. */
+  showsDetails(action: string, credentials: Credentials): boolean {
+    if (this.#authenticator === null || rules.get(action)?.needs !== 'nothing') return true
+    const caller = this.#authenticator.authenticate(credentials)
+    return !(caller instanceof KvError) && caller.user.has('read', undefined)
+  }
+
   /** The second step for a route whose rule is `grant`. An open stream repeats it, to follow changes of the policy. */
   admitKeys(action: string, credentials: Credentials, isAllowed: (user: User) => boolean): KvError | undefined {
     const caller = this.#authenticator?.authenticate(credentials)

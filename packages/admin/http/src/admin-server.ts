@@ -19,15 +19,12 @@ import { Drain, Stopping } from './drain.ts'
 import type { Endpoint } from './endpoint.ts'
 import { endpoints } from './endpoints.ts'
 import { appliedOf } from './keys/applied.ts'
-import { addKeyRoutes, isKeyRequest, keyRoutes } from './keys/add-key-routes.ts'
-import type { KeyRoutesOptions } from './keys/exposure.ts'
+import { addKeyRoutes, isKeyRequest, keyRoutes, type KeyRoutesOptions } from './keys/add-key-routes.ts'
 import { hideKey } from './keys/parameters.ts'
 import { limitConnections } from './limit-connections.ts'
 import { type AdminAnswer, type AdminCall, type HttpAnswer, LocalExchange } from './local-exchange.ts'
 import { registerOpenApi } from './openapi.ts'
 import { HttpError, PROBLEM_TYPE, problemOf } from './problem.ts'
-import { requireRemoteCertificate } from './remote-certificate.ts'
-import { refuseWebPage } from './refuse-web-page.ts'
 import { requestIdOf } from './request-arguments.ts'
 import { RouteGuard } from './route-guard.ts'
 import { addRoute, sendJson } from './route.ts'
@@ -50,8 +47,10 @@ const OPENAPI_HINT = 'GET /openapi.json describes the API'
 
 export interface AdminServerOptions {
   readonly bind: string
-  /** Serves HTTPS. Without access control, changes from a remote host then require a client certificate. */
+  /** Serves HTTPS. Without access control, a remote caller then needs a client certificate. */
   readonly tls?: TlsOptions
+  /** The public host names under which callers without credentials are served. Default: none. */
+  readonly hostNames?: readonly string[]
   readonly connectionsMax?: number
   /** Who may use the key routes. Default: callers on this machine. */
   readonly keys?: KeyRoutesOptions
@@ -113,7 +112,12 @@ export async function startLocalAdminServer(deps: AdminServerDeps): Promise<Loca
 }
 
 async function buildApp(
-  { tls, connectionsMax = CONNECTIONS_MAX, keys = { callers: 'local' } }: Omit<AdminServerOptions, 'bind'>,
+  {
+    tls,
+    hostNames = [],
+    connectionsMax = CONNECTIONS_MAX,
+    keys = { callers: 'local' },
+  }: Omit<AdminServerOptions, 'bind'>,
   deps: AdminServerDeps,
 ): Promise<AdminApp> {
   const { log, clock } = deps
@@ -141,9 +145,12 @@ async function buildApp(
     frameworkErrors: (thrown, request, reply) => sendProblem(thrown, request, echoRequestId(request, reply), log),
   })
   const served = [...endpoints, await registerOpenApi(app)]
-  const guard = new RouteGuard(deps.access, served)
-  // A rebinding page can neither pass the certificate check nor obtain a token.
-  const allowsHostNames = tls !== undefined || deps.access?.isEnabled
+  const guard = new RouteGuard(deps.access, served, {
+    hasTls: tls !== undefined,
+    hasAccessControl: deps.access?.isEnabled ?? false,
+    hostNames,
+    keyCallers: keys.callers,
+  })
   const drain = new Drain()
   app.addHook('onRequest', (request, reply, done) => {
     if (drain.hasBegun && request.routeOptions.url !== '/healthz') return refuseWhileStopping(request, reply, done)
@@ -156,16 +163,8 @@ async function buildApp(
     echoRequestId(request, reply)
     // Parse every body as JSON: `curl -d` labels it as a form.
     request.raw.headers['content-type'] = 'application/json'
-    const { method, headers, raw } = request
-    // The key routes have stricter checks of their own.
-    if (!request.is404 && isKeyRequest(request)) return done()
-    const refusal = request.is404
-      ? noRoute([...served, ...keyRoutes], request, reply)
-      : refuseWebPage(method, headers, allowsHostNames)
-    const needsCertificate = tls && !deps.access?.isEnabled
-    done(
-      refusal ?? guard.check(request) ?? (needsCertificate ? requireRemoteCertificate(method, raw.socket) : undefined),
-    )
+    const refusal = guard.check(request, !request.is404 && isKeyRequest(request))
+    done(refusal ?? (request.is404 ? noRoute([...served, ...keyRoutes], request, reply) : undefined))
   })
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (_request, body: Buffer, done) => {
@@ -181,10 +180,10 @@ async function buildApp(
   // Response schemas are documentation. Fastify's default serializer would silently drop fields that they omit.
   app.setSerializerCompiler(() => JSON.stringify)
   app.setErrorHandler((thrown, request, reply) => sendProblem(thrown, request, reply, log))
-  for (const endpoint of served) addRoute(app, endpoint, deps)
+  for (const endpoint of served) addRoute(app, endpoint, { node: deps.node, log, guard })
   addDashboardRoutes(app)
-  const protection = { ...keys, hasTls: tls !== undefined, hasAccessControl: deps.access?.isEnabled ?? false }
-  await addKeyRoutes(app, { node: deps.node, clock, guard, drain, protection, watchesMax: connectionsMax / 2 })
+  const { bodyBytesMax } = keys
+  await addKeyRoutes(app, { node: deps.node, clock, guard, drain, bodyBytesMax, watchesMax: connectionsMax / 2 })
   return { app, guard, drain }
 }
 

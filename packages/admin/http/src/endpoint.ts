@@ -57,6 +57,11 @@ export interface Endpoint<Needed extends ArgumentName = ArgumentName, Body exten
   readonly type?: string
   /** @throws KvError */
   handle(node: AdminNode, given: Given<Needed>, body: Static<Body>, bodyError?: Error): unknown
+  /**
+   * Opens the route to the callers that the node otherwise refuses, and answers them. It must reveal no key and no MQTT client.
+   * @throws KvError
+   */
+  handleUntrusted?(node: AdminNode, given: Given<Needed>): unknown
 }
 
 type Route<Method, Path, Answers> = { readonly method: Method; readonly path: Path; readonly answers: Answers }

@@ -1,5 +1,5 @@
 /** Liveness and readiness probes, and the health of the cluster. */
-import { KvError, shortRangeId } from '@base-kv/base/internal'
+import { KvError, shortRangeId, toKvError } from '@base-kv/base/internal'
 import { isWriteOutage } from '@base-kv/health/internal'
 import type { RangeDescriptor } from '@base-kv/landscape/internal'
 import type { AdminNode } from './admin-node.ts'
@@ -9,6 +9,7 @@ import { flag, integer, listOf, named, record, text } from './schema.ts'
 
 /** Named in one answer. */
 const NAMED_MAX = 100
+const LIVE = { status: 'ok' }
 
 export const healthEndpoints = [
   endpoint({
@@ -17,7 +18,8 @@ export const healthEndpoints = [
     operationId: 'getLiveness',
     about: 'Check that the process responds. Succeeds during start-up too.',
     answers: named('Liveness', record({ status: text('Always ok') })),
-    handle: () => ({ status: 'ok' }),
+    handle: () => LIVE,
+    handleUntrusted: () => LIVE,
   }),
 
   endpoint({
@@ -35,35 +37,15 @@ export const healthEndpoints = [
         leaderlessCount: integer('Number of ranges without a leader'),
       }),
     ),
-    handle: (node, { strict }) => {
-      const joined = node.joined()
-      const waiting = [...node.landscapes().keys()].filter((name) => !joined.has(name))
-      if (waiting.length > 0 || joined.size === 0) {
-        const cause = node
-          .health()
-          .problems.find(
-            ({ severity, service }) => severity === 'critical' && (service === undefined || waiting.includes(service)),
-          )
-        throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has reported yet'}`, {
-          hint: cause?.hint ?? 'retry; if this persists, see `base-kv status`',
-        })
+    handle: (node, { strict }) => readiness(node, isOn(strict)),
+    handleUntrusted: (node, { strict }) => {
+      try {
+        return readiness(node, isOn(strict))
+      } catch (thrown) {
+        // The causes name the keys at which ranges start and end.
+        const { code, reason } = toKvError(thrown)
+        throw new KvError(code, 'this node is not ready', { reason, hint: 'see `base-kv status` for the cause' })
       }
-      if (node.isDecommissioned()) {
-        throw new KvError('TryLater', 'this node is decommissioned', {
-          reason: 'decommissioned',
-          hint: 'stop it, or see `base-kv status` for how to return it to service',
-        })
-      }
-      const siblings = node.missingSiblings()
-      if (siblings.length > 0) {
-        throw new KvError('TryLater', `other nodes of this machine are down: ${siblings.join(', ')}`, {
-          hint: 'retry; if this persists, see the log of `base-kv node start` on this machine',
-        })
-      }
-      const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))
-      const leaderless = leaderlessOf(replicas)
-      if (isOn(strict)) requireServing(node, leaderless)
-      return { ready: true, leaderless: listed(leaderless), leaderlessCount: leaderless.length }
     },
   }),
 
@@ -79,6 +61,38 @@ export const healthEndpoints = [
     },
   }),
 ]
+
+/** @throws KvError TryLater if the node is not ready */
+function readiness(node: AdminNode, isStrict: boolean) {
+  const joined = node.joined()
+  const waiting = [...node.landscapes().keys()].filter((name) => !joined.has(name))
+  if (waiting.length > 0 || joined.size === 0) {
+    const cause = node
+      .health()
+      .problems.find(
+        ({ severity, service }) => severity === 'critical' && (service === undefined || waiting.includes(service)),
+      )
+    throw new KvError('TryLater', `not joined yet: ${waiting.join(', ') || 'no store has reported yet'}`, {
+      hint: cause?.hint ?? 'retry; if this persists, see `base-kv status`',
+    })
+  }
+  if (node.isDecommissioned()) {
+    throw new KvError('TryLater', 'this node is decommissioned', {
+      reason: 'decommissioned',
+      hint: 'stop it, or see `base-kv status` for how to return it to service',
+    })
+  }
+  const siblings = node.missingSiblings()
+  if (siblings.length > 0) {
+    throw new KvError('TryLater', `other nodes of this machine are down: ${siblings.join(', ')}`, {
+      hint: 'retry; if this persists, see the log of `base-kv node start` on this machine',
+    })
+  }
+  const replicas = [...node.landscapes().values()].flatMap(({ stores }) => stores.flatMap(({ ranges }) => ranges))
+  const leaderless = leaderlessOf(replicas)
+  if (isStrict) requireServing(node, leaderless)
+  return { ready: true, leaderless: listed(leaderless), leaderlessCount: leaderless.length }
+}
 
 /** @throws KvError TryLater unless every key is served, no range is leaderless and this node has its replicas */
 function requireServing(node: AdminNode, leaderless: readonly string[]): void {

@@ -13,4 +13,4 @@ export type { AcceptedSize, Lifecycle, LifecycleProgress, NodeNames, NodeSelecti
 export type { ListedMqttClient, MqttClient, MqttClientPage, MqttOverview } from './mqtt-overview.ts'
 export { HttpError } from './problem.ts'
 export type { CursorBases } from './keys/event-ids.ts'
-export type { KeyRoutesOptions } from './keys/exposure.ts'
+export type { KeyRoutesOptions } from './keys/add-key-routes.ts'

@@ -11,13 +11,17 @@ export const metricsEndpoint = endpoint({
   about: 'Get the metrics of this node in the Prometheus text format.',
   type: 'text/plain; version=0.0.4; charset=utf-8',
   answers: text('Metrics'),
-  handle: async (node) => {
-    // Imported on the first scrape, to keep start-up short.
-    const { default: prometheus } = await import('prom-client')
-    // The parts of a node keep their own totals. `aggregate` is prom-client's way to build a registry from such values.
-    return prometheus.AggregatorRegistry.aggregate([node.figures().map(metricOf)]).metrics()
-  },
+  handle: (node) => render(node.figures()),
+  handleUntrusted: (node) =>
+    render(node.figures().filter(({ readings }) => !readings.some(({ labels }) => 'client' in labels))),
 })
+
+async function render(families: readonly MetricFamily[]): Promise<string> {
+  // Imported on the first scrape, to keep start-up short.
+  const { default: prometheus } = await import('prom-client')
+  // The parts of a node keep their own totals. `aggregate` is prom-client's way to build a registry from such values.
+  return prometheus.AggregatorRegistry.aggregate([families.map(metricOf)]).metrics()
+}
 
 function metricOf({ name, about, readings }: MetricFamily): object {
   const type = readings[0]?.histogram ? 'histogram' : name.endsWith('_total') ? 'counter' : 'gauge'

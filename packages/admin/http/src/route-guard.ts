@@ -1,11 +1,12 @@
-/** Presents each request to access control, whether it came over HTTP or through the gRPC tunnel. */
+/** Admits or refuses each request, whether it came over HTTP or through the gRPC tunnel. */
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { FastifyRequest } from 'fastify'
 import type { AccessControl, Credentials, User } from '@base-kv/access/internal'
 import { KvError } from '@base-kv/base/internal'
 import { ANONYMOUS, type Transport, transportOf } from '@base-kv/rpc/internal'
-import { type Endpoint, storeOf } from './endpoint.ts'
+import { DEFAULT_STORE, type Endpoint, storeOf } from './endpoint.ts'
+import { type Protection, refuseCaller } from './refuse-caller.ts'
 import { argumentsOf } from './request-arguments.ts'
 
 const TUNNEL_HEADER = 'base-kv-tunnel'
@@ -18,15 +19,17 @@ export const callerOf = (request: FastifyRequest) => callers.get(request) ?? { c
 export class RouteGuard {
   readonly #access: AccessControl | undefined
   readonly #endpoints: readonly Endpoint[]
+  readonly #protection: Protection
   /** By a random ID that never leaves the process. */
   readonly #tunnelled = new Map<unknown, Credentials>()
   /** Access control recognises a connection and a request by these objects. */
   readonly #transports = new WeakMap<Socket, Transport>()
   readonly #credentials = new WeakMap<FastifyRequest, Credentials>()
 
-  constructor(access: AccessControl | undefined, endpoints: readonly Endpoint[]) {
+  constructor(access: AccessControl | undefined, endpoints: readonly Endpoint[], protection: Protection) {
     this.#access = access
     this.#endpoints = endpoints
+    this.#protection = protection
   }
 
   /** `send` must include the given headers, which link the request to the credentials of its gRPC call. */
@@ -50,21 +53,29 @@ export class RouteGuard {
     return this.#access.verify(transport, authorization)
   }
 
-  /** @param store the service of a route that has no argument for it */
-  check(request: FastifyRequest, store?: string): KvError | undefined {
+  /** Runs before every route. Only an endpoint with `handleUntrusted` is open to the callers that `refuseCaller` refuses. */
+  check(request: FastifyRequest, usesKeys: boolean): KvError | undefined {
+    const refusal = refuseCaller(request.raw, this.#protection, usesKeys)
+    if (refusal && !this.#endpointOf(request)?.handleUntrusted) return refusal
     // The tunnel cannot stream, and has neither the caller's address nor its certificate.
-    if (store !== undefined && TUNNEL_HEADER in request.headers)
+    if (usesKeys && TUNNEL_HEADER in request.headers)
       return new KvError('BadRequest', 'keys are not served through the admin tunnel', { hint: 'use basekv.v1.KV' })
-    if (this.#access === undefined) return undefined
+    if (this.#access === undefined || request.is404) return undefined
     const credentials = this.#credentialsOf(request)
-    const action = actionOf(request)
-    const caller = this.#access.admitRoute(action, credentials, () => {
-      const endpoint = this.#endpoints.find(({ method, path }) => `${method} ${path}` === action)
-      return endpoint ? storeOf(endpoint, argumentsOf(request, endpoint)) : store
+    const caller = this.#access.admitRoute(actionOf(request), credentials, () => {
+      if (usesKeys) return DEFAULT_STORE
+      const endpoint = this.#endpointOf(request)
+      return endpoint && storeOf(endpoint, argumentsOf(request, endpoint))
     })
     if (caller instanceof KvError) return caller
     callers.set(request, { caller, from: credentials.from })
     return undefined
+  }
+
+  /** Whether a request that passed `check` gets the full answer of an endpoint that has `handleUntrusted`. */
+  trusts(request: FastifyRequest): boolean {
+    if (refuseCaller(request.raw, this.#protection, false)) return false
+    return this.#access?.showsDetails(actionOf(request), this.#credentialsOf(request)) ?? true
   }
 
   checkKeys(request: FastifyRequest, isAllowed: (user: User) => boolean): KvError | undefined {
@@ -86,6 +97,11 @@ export class RouteGuard {
    */
   watch(request: FastifyRequest, end: (reason: KvError) => void): () => void {
     return this.#access?.watch(actionOf(request), this.#credentialsOf(request), end) ?? (() => {})
+  }
+
+  #endpointOf(request: FastifyRequest): Endpoint | undefined {
+    const action = actionOf(request)
+    return this.#endpoints.find(({ method, path }) => `${method} ${path}` === action)
   }
 
   #credentialsOf(request: FastifyRequest): Credentials {

@@ -5,13 +5,19 @@ import type { AdminNode } from './admin-node.ts'
 import { type ArgumentName, argumentsAbout, type Endpoint, storeOf } from './endpoint.ts'
 import { PROBLEM_TYPE, problemSchema } from './problem.ts'
 import { argumentsOf, fitsHeader } from './request-arguments.ts'
-import { callerOf } from './route-guard.ts'
+import { callerOf, type RouteGuard } from './route-guard.ts'
 import { record, text } from './schema.ts'
 import { normalizeBody } from './validation.ts'
 
 const AUDITED_CHARS_MAX = 2048
 
-export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }: { node: AdminNode; log: Log }): void {
+interface RouteDeps {
+  readonly node: AdminNode
+  readonly log: Log
+  readonly guard: RouteGuard
+}
+
+export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log, guard }: RouteDeps): void {
   app.route({
     method: endpoint.method,
     url: endpoint.path,
@@ -46,7 +52,9 @@ export function addRoute(app: FastifyInstance, endpoint: Endpoint, { node, log }
           reqId: request.id,
         })
       }
-      const answer = await endpoint.handle(node, given, request.body, validationError)
+      const answer = await (endpoint.handleUntrusted && !guard.trusts(request)
+        ? endpoint.handleUntrusted(node, given)
+        : endpoint.handle(node, given, request.body, validationError))
       if (endpoint.method === 'GET') {
         const ageMs = node.pictureAgeMs()
         if (ageMs !== null) reply.header('x-picture-age-ms', Math.round(ageMs))

@@ -19,7 +19,12 @@ const withoutUsers = new AccessControl({ policy: null }, { log: silentLog })
 const transportOf = (commonName: string) => ({ isConfidential: true, commonName })
 
 function idOf(access: AccessControl, level: number, commonName: string, authorization?: string) {
-  const guard = new RouteGuard(access, [])
+  const guard = new RouteGuard(access, [], {
+    hasTls: true,
+    hasAccessControl: access.isEnabled,
+    hostNames: [],
+    keyCallers: 'all',
+  })
   const headers = { 'idempotency-key': 'order-17', authorization }
   const socket = Object.assign(Object.create(TLSSocket.prototype), {
     authorized: true,
@@ -28,8 +33,8 @@ function idOf(access: AccessControl, level: number, commonName: string, authoriz
       toLegacyObject: () => ({ subject: { CN: commonName } }),
     }),
   })
-  const request = { method: 'POST', routeOptions: { url: '/increment' }, headers, raw: { socket } } as never
-  expect(guard.check(request, 'kv.store')).toBeUndefined()
+  const request = { method: 'POST', routeOptions: { url: '/increment' }, headers, raw: { headers, socket } } as never
+  expect(guard.check(request, true)).toBeUndefined()
   const node = { keyLevel: () => level } as never
   return writeIdOf(request, new Parameters('/increment', []), { key: 'orders' }, { guard, node })
 }

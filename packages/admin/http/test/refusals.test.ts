@@ -3,8 +3,6 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { landscapeOf } from '@base-kv/landscape/internal'
 import type { Changed } from '@base-kv/steering/internal'
 import type { AdminServer } from '../src/internal.ts'
-import { requireRemoteCertificate } from '../src/remote-certificate.ts'
-import { refuseWebPage } from '../src/refuse-web-page.ts'
 import { startTestServer, store } from './test-server.ts'
 
 let server: AdminServer | undefined
@@ -58,42 +56,4 @@ test('an IPv6 address has no brackets, attributes are shown', async () => {
   expect(json).toEqual([
     { hostId: 'cnVuLTE=', id: store.id, address: '::1', port: 7701, attributes: { zone: 'west', 'node.name': 'n1' } },
   ])
-})
-
-test('over TLS, only changes from a remote host require a certificate', () => {
-  const elsewhere = { remoteAddress: '10.0.0.9' }
-  expect(requireRemoteCertificate('PUT', elsewhere)).toMatchObject({ code: 'Unauthenticated' })
-  expect(requireRemoteCertificate('DELETE', { ...elsewhere, authorized: false })).toMatchObject({
-    code: 'Unauthenticated',
-  })
-  expect(requireRemoteCertificate('PUT', { ...elsewhere, authorized: true })).toBeUndefined()
-  expect(requireRemoteCertificate('GET', elsewhere)).toBeUndefined()
-  for (const remoteAddress of ['127.0.0.1', '::1', '::ffff:127.0.0.1']) {
-    expect(requireRemoteCertificate('PUT', { remoteAddress })).toBeUndefined()
-  }
-})
-
-test.each([
-  [{ origin: 'http://elsewhere.example' }, 403],
-  [{ origin: 'http://127.0.0.1:9000' }, 403],
-  [{ origin: 'null' }, 403],
-  [{ origin: 'https://127.0.0.1:8091', 'sec-fetch-site': 'cross-site' }, 403],
-  [{ origin: 'https://proxy.example', 'sec-fetch-site': 'same-origin' }, undefined],
-  [{ origin: 'https://n1.example:8091', host: 'n1.example:8091' }, undefined],
-])('even where host names are allowed, a browser request must be same-origin: %j', (headers, status) => {
-  for (const method of ['PUT', 'POST', 'DELETE']) {
-    const refusal = refuseWebPage(method, { host: '127.0.0.1:8091', ...headers }, true)
-    expect(refusal).toEqual(status && expect.objectContaining({ status }))
-  }
-})
-
-test('a page that uses DNS rebinding can read but not change anything', () => {
-  const page = { origin: 'http://elsewhere.example:8091', host: 'elsewhere.example:8091' }
-  expect(refuseWebPage('PUT', page)).toMatchObject({ status: 403 })
-  expect(refuseWebPage('DELETE', { origin: page.origin })).toMatchObject({ status: 403 })
-  expect(refuseWebPage('GET', page)).toBeUndefined()
-  expect(refuseWebPage('PUT', { host: 'n1:8091' })).toBeUndefined()
-  for (const host of ['127.0.0.1:8091', '[::1]:8091', 'localhost:8091', '10.0.0.2']) {
-    expect(refuseWebPage('PUT', { origin: `http://${host}`, host })).toBeUndefined()
-  }
 })

@@ -1,9 +1,10 @@
 /** An admin server over a node that has one store and one balancer. */
+import type { AccessControl } from '@base-kv/access/internal'
 import { hostId, KvError, silentLog, storeId } from '@base-kv/base/internal'
 import { assessHealth } from '@base-kv/health/internal'
 import { landscapeOf, type StoreDescriptor } from '@base-kv/landscape/internal'
 import { v1 } from '@base-kv/protocol/internal'
-import type { RpcChannel } from '@base-kv/rpc/internal'
+import type { RpcChannel, TlsOptions } from '@base-kv/rpc/internal'
 import type { Changed, Plan, BalancerControl } from '@base-kv/steering/internal'
 import { type AdminNode, type AdminServer, type KeyRoutesOptions, startAdminServer } from '../src/internal.ts'
 
@@ -36,6 +37,8 @@ interface TestNode {
   readonly plan?: Plan | null
   readonly others?: readonly AdminServer[]
   readonly keys?: KeyRoutesOptions
+  readonly tls?: TlsOptions
+  readonly access?: AccessControl
   readonly overrides?: Partial<AdminNode>
 }
 
@@ -44,6 +47,8 @@ export function startTestServer({
   plan = null,
   others = [],
   keys = { callers: 'local' },
+  tls,
+  access,
   overrides = {},
 }: TestNode = {}): Promise<AdminServer> {
   const steering: BalancerControl = {
@@ -85,7 +90,7 @@ export function startTestServer({
     channelOf: () => undefined,
     ...overrides,
   }
-  return startAdminServer({ bind: '127.0.0.1:0', keys }, { log: silentLog, clock, node })
+  return startAdminServer({ bind: '127.0.0.1:0', keys, tls }, { log: silentLog, clock, node, access })
 }
 
 /** As over gRPC. */

@@ -7,13 +7,13 @@ import type { AdminNode, KeyTraffic } from '../admin-node.ts'
 import type { Drain } from '../drain.ts'
 import { DEFAULT_STORE } from '../endpoint.ts'
 import { HttpError, PROBLEM_TYPE, problemSchema } from '../problem.ts'
+import type { KeyCallers } from '../refuse-caller.ts'
 import type { RouteGuard } from '../route-guard.ts'
 import { record, text } from '../schema.ts'
 import { OBJECT_HINT, validatorCompiler } from '../validation.ts'
 import { awaitPipelined } from './await-pipelined.ts'
 import { ByteBudget, SMALL_BYTES } from './byte-budget.ts'
 import { commandRoutes } from './command-routes.ts'
-import { type Protection, refuseCaller } from './exposure.ts'
 import { writeIdOf } from './idempotency-key.ts'
 import type { KeyRoute } from './key-route.ts'
 import { badRequest, KEY_PATH, Parameters, parametersAbout } from './parameters.ts'
@@ -53,12 +53,18 @@ const HEADERS = {
 /** Ignoring one of these would make a request unconditional, or store other bytes than were meant. */
 const SIGNIFICANT_HEADERS = ['if-match', 'if-none-match', 'if-unmodified-since', 'content-range', 'content-encoding']
 
+export interface KeyRoutesOptions {
+  readonly callers: KeyCallers
+  /** Total size of the large request and response bodies in progress. Default 128 MiB. */
+  readonly bodyBytesMax?: number
+}
+
 export interface KeyRoutesDeps {
   readonly node: AdminNode
   readonly clock: Clock
   readonly guard: RouteGuard
   readonly drain: Drain
-  readonly protection: Protection
+  readonly bodyBytesMax: number | undefined
   /** Watches hold their connections, and must leave room for probes and other requests. */
   readonly watchesMax: number
 }
@@ -66,7 +72,7 @@ export interface KeyRoutesDeps {
 export async function addKeyRoutes(root: FastifyInstance, deps: KeyRoutesDeps): Promise<void> {
   const shared = {
     ...deps,
-    budget: new ByteBudget(deps.protection.bodyBytesMax),
+    budget: new ByteBudget(deps.bodyBytesMax),
     valueSizes: new ValueSizes(),
     watches: { open: 0 },
     compile: validatorCompiler({ allErrors: false }),
@@ -89,7 +95,7 @@ interface Shared extends KeyRoutesDeps {
 }
 
 function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): void {
-  const { node, clock, guard, drain, protection, budget, compile } = shared
+  const { node, clock, guard, drain, budget, compile } = shared
   const { method, path: url, body } = route
   const bodyLimit = body === 'bytes' ? limits.valueBytesCeiling : body ? JSON_BYTES_MAX : NO_BODY_BYTES
   const validate = typeof body === 'object' ? compile({ schema: body, httpPart: 'body', method, url }) : null
@@ -103,8 +109,7 @@ function addKeyRoute(app: FastifyInstance, route: KeyRoute, shared: Shared): voi
     validatorCompiler: () => () => true,
     onRequest: (request, reply, done) => {
       reply.headers(HEADERS)
-      const refusal =
-        refuseCaller(request.raw, protection) ?? guard.check(request, DEFAULT_STORE) ?? refuseHeaders(request, route)
+      const refusal = refuseHeaders(request, route)
       if (refusal) done(refusal)
       else awaitPipelined(reply.raw, done)
     },

@@ -6,10 +6,10 @@ import { type AdminServer, adminService } from '@base-kv/http/internal'
 import { clusterService } from '@base-kv/overlay/internal'
 import { peerService, type RpcServer, type RpcServerOptions, type ServiceTable } from '@base-kv/rpc/internal'
 import { forwardService, storeService } from '@base-kv/server/internal'
+import { keyCallers, ownHostNames } from '../admin-exposure.ts'
 import { backupPlan } from '../backup/backup-plan.ts'
 import type { Balancing } from '../balancing/balancing.ts'
 import { hostedServices } from '../hosted-services.ts'
-import { keyExposure } from '../key-exposure.ts'
 import { recordBackup } from '../backup/last-backups.ts'
 import { serveCursorBases } from '../cursor-bases.ts'
 import { ErrorCounts } from '../metrics/error-counts.ts'
@@ -22,10 +22,10 @@ const CALLS_END_MS = 2_000
 
 export async function listenHttp(node: NodeContext): Promise<AdminServer> {
   const { config, log, plan } = node
-  const keys = { ...keyExposure(config), ...(plan && { bodyBytesMax: plan.requestBytes }) }
+  const keys = { callers: keyCallers(config), ...(plan && { bodyBytesMax: plan.requestBytes }) }
   const admin = await node.io
     .startAdminServer(
-      { bind: config.admin.bind, keys, ...node.tlsOption },
+      { bind: config.admin.bind, hostNames: ownHostNames(config), keys, ...node.tlsOption },
       { log, clock: realClock, node: node.view, access: node.security.access },
     )
     .catch(explainTakenPort('admin.bind'))
