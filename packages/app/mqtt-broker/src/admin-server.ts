@@ -1,5 +1,8 @@
 /** The broker's HTTP endpoints: liveness, readiness and metrics. They are read-only and need no credentials. */
-import { createServer, type Server } from 'node:http'
+import { createServer, type IncomingMessage, type Server } from 'node:http'
+import { hostname } from 'node:os'
+import { isForeignHost } from '@base-kv/access/internal'
+import { isLoopback } from '@base-kv/rpc/internal'
 
 const CONNECTIONS_MAX = 64
 const IDLE_MS = 10_000
@@ -8,7 +11,7 @@ export interface AdminDeps {
   readonly id: string
   /** @returns why the broker cannot serve clients, or null */
   problem(): Promise<string | null>
-  metrics(): Promise<{ readonly type: string; readonly body: string }>
+  metrics(namesClients: boolean): Promise<{ readonly type: string; readonly body: string }>
 }
 
 interface Reply {
@@ -25,16 +28,21 @@ const json = (status: number, value: object): Reply => ({
 
 export function createAdminServer(deps: AdminDeps): Server {
   const { id } = deps
-  const answer = async (method: string | undefined, path: string | undefined): Promise<Reply> => {
+  const answer = async ({ method, url, headers, socket }: IncomingMessage): Promise<Reply> => {
+    const path = url?.split('?')[0]
     if (method !== 'GET' && method !== 'HEAD') return json(405, { detail: 'use GET' })
     if (path === '/healthz') return json(200, { id })
-    if (path === '/metrics') return { status: 200, ...(await deps.metrics()) }
+    if (path === '/metrics') {
+      // On other addresses, the operator has opened the port, and the broker does not know its names.
+      const mayBeWebPage = isLoopback(socket.localAddress ?? '') && isForeignHost(headers.host, [hostname()])
+      return { status: 200, ...(await deps.metrics(!mayBeWebPage)) }
+    }
     if (path !== '/readyz') return json(404, { detail: 'the paths are /healthz, /readyz and /metrics' })
     const detail = await deps.problem()
     return detail === null ? json(200, { id, ready: true }) : json(503, { id, ready: false, detail })
   }
   const server = createServer((request, response) => {
-    answer(request.method, request.url?.split('?')[0]).then(
+    answer(request).then(
       ({ status, type, body }) => response.writeHead(status, { 'content-type': type, allow: 'GET, HEAD' }).end(body),
       () => response.writeHead(500).end(),
     )

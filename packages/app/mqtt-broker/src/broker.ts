@@ -102,7 +102,11 @@ export class Broker {
     const config = this.#config
     const { log, credentials } = this.#deps
     for (const { protocol, bind } of config.listeners) await checkAddress(`mqtt.${protocol}.bind`, bind)
-    const admin = createAdminServer({ id: config.id, problem: () => this.#problem(), metrics: () => this.#scrape() })
+    const admin = createAdminServer({
+      id: config.id,
+      problem: () => this.#problem(),
+      metrics: (namesClients) => this.#scrape(namesClients),
+    })
     await this.#listen(admin, 'mqtt.admin.bind', config.adminBind)
     const certificateChanged = ({ ca }: TlsOptions): void => {
       if (!config.clientCertificate || !this.#clientCas.update(ca)) return
@@ -256,7 +260,7 @@ export class Broker {
     return this.#state === 'starting' ? 'waiting for the cluster' : 'stopping'
   }
 
-  async #scrape(): Promise<{ type: string; body: string }> {
+  async #scrape(namesClients: boolean): Promise<{ type: string; body: string }> {
     const { registry, ready, connections, clients, cpuSeconds, residentBytes, certificateExpiry } = this.#metrics
     ready.set(Number((await this.#problem()) === null))
     connections.set(this.#admission.connections)
@@ -269,6 +273,6 @@ export class Broker {
     cpuSeconds.reset()
     cpuSeconds.inc((user + system) / 1e6)
     residentBytes.set(process.memoryUsage.rss())
-    return { type: registry.contentType, body: await registry.metrics() }
+    return { type: registry.contentType, body: await this.#metrics.render(namesClients) }
   }
 }

@@ -6,6 +6,7 @@ import { safeText } from '@base-kv/rpc/internal'
 
 /** Bounds the number of time series for each limit. Further clients share an empty label. */
 const NAMED_CLIENTS_MAX = 1_000
+const OVERFLOWS = 'base_kv_mqtt_overflows_total'
 
 /** By CONNACK return code. */
 export const CONNECT_RESULTS = [
@@ -37,7 +38,7 @@ export function createMetrics() {
   // A broadcast can overflow thousands of queues, and a map counts faster than a labelled metric.
   const overflowsByClient = { queue: new Map([['', 0]]), memory: new Map([['', 0]]) }
   const overflows: prometheus.Counter = new prometheus.Counter({
-    name: 'base_kv_mqtt_overflows_total',
+    name: OVERFLOWS,
     help: "Messages that a client lost for lack of room in its queue or in the broker's memory",
     labelNames: ['client', 'limit'],
     registers: [registry],
@@ -49,6 +50,11 @@ export function createMetrics() {
   })
   return {
     registry,
+    render(namesClients: boolean): Promise<string> {
+      const shown = prometheus.Registry.merge([registry])
+      if (!namesClients) shown.removeSingleMetric(OVERFLOWS)
+      return shown.metrics()
+    },
     countOverflow(clientId: string, limit: OverflowedLimit): void {
       const counts = overflowsByClient[limit]
       const client = counts.size <= NAMED_CLIENTS_MAX || counts.has(clientId) ? clientId : ''
