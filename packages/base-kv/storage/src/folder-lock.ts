@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import { readIfThere } from './durable-file.ts'
 import type { Engine } from './engine.ts'
+import { loadLevelDb } from './level/level-library.ts'
 import { openLevelEngine } from './level-engine.ts'
 
 export interface FolderLock {
@@ -21,6 +22,8 @@ const held = new Set<string>()
 
 /** @throws KvError BadConfig when another process, or this one, has it */
 export async function lockFolder(directory: string): Promise<FolderLock> {
+  // A missing compiler must not be reported as a held lock.
+  await loadLevelDb()
   const ownerFile = join(directory, 'owner.json')
   const locked = async (cause?: unknown): Promise<KvError> =>
     new KvError('BadConfig', `data directory ${directory} is locked by ${await ownerOf(ownerFile)}`, {

@@ -79,6 +79,8 @@ async function runNodeGyp(copy: string): Promise<void> {
       TMPDIR: copy,
       CXXFLAGS: `-w ${process.env.CXXFLAGS ?? ''}`,
       PYTHONDONTWRITEBYTECODE: '1',
+      // node-gyp requires a home directory, which a service's user may lack.
+      HOME: process.env.HOME || copy,
       npm_config_nodedir: join(copy, 'nodejs'),
     },
   })
