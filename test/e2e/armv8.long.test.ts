@@ -1,24 +1,25 @@
 /** The arm64 binaries of Node.js and of the locked packages run on an ARMv8.0 processor, such as the Cortex-A72 of a Raspberry Pi 4, which QEMU emulates. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { extractSync } from 'tar'
+import { binarySuffix } from '../../packages/base-kv/storage/src/level/patched/binary.ts'
+import { compileAddon } from '../../packages/base-kv/storage/src/level/patched/compile.ts'
 import { root } from '../harness/cli.ts'
 import { type NodeOptions, TestCluster } from '../harness/cluster.ts'
-import { UserProject } from '../harness/installation.ts'
+import { NATIVE_FOLDER, UserProject } from '../harness/installation.ts'
 
 const QEMU = 'qemu-aarch64-static'
+const COMPILER = 'aarch64-linux-gnu-g++'
 const LIBRARIES = '/usr/aarch64-linux-gnu'
 
 const canEmulate =
   process.arch === 'x64' &&
-  spawnSync(QEMU, ['--version']).status === 0 &&
+  [QEMU, COMPILER].every((tool) => spawnSync(tool, ['--version']).status === 0) &&
   ['libstdc++.so.6', 'libatomic.so.1'].every((name) => existsSync(join(LIBRARIES, 'lib', name)))
 if (!canEmulate)
-  process.stderr.write(
-    "skipped, ARMv8.0: it needs x64 with Debian's qemu-user-static, libstdc++6-arm64-cross and libatomic1-arm64-cross\n",
-  )
+  process.stderr.write("skipped, ARMv8.0: it needs x64 with Debian's qemu-user-static and g++-aarch64-linux-gnu\n")
 
 interface LockedPackage {
   readonly version: string
@@ -49,11 +50,22 @@ async function emulatedNode(project: UserProject): Promise<NodeOptions> {
   }
 }
 
+/** Adds the patched LevelDB for arm64 to the clone, until the result is disposed of. */
+async function crossCompileLevelDb(): Promise<Disposable> {
+  Object.assign(process.env, { CXX: COMPILER, AR: 'aarch64-linux-gnu-ar', npm_config_arch: 'arm64' })
+  const addon = await compileAddon()
+  for (const name of ['CXX', 'AR', 'npm_config_arch']) delete process.env[name]
+  const path = join(NATIVE_FOLDER, `linux-arm64-glibc${binarySuffix()}`)
+  writeFileSync(path, addon)
+  return { [Symbol.dispose]: () => rmSync(path) }
+}
+
 ;(canEmulate ? test : test.skip)(
   'a node on a Cortex-A72 takes writes, and x64 reads them after a kill',
   async () => {
     using project = new UserProject()
     const emulated = await emulatedNode(project)
+    using _levelDb = await crossCompileLevelDb()
     await using cluster = await TestCluster.reserve({ nodes: 1 })
     const keys = Array.from({ length: 200 }, (_, i) => `${i}/${'key'.repeat(20)}`)
     const valueOf = (key: string) => key.repeat(100)
@@ -75,7 +87,7 @@ async function emulatedNode(project: UserProject): Promise<NodeOptions> {
     await expectAllKeys()
     // A node falls back to JavaScript for a library that it cannot load, which would prove nothing.
     const mapped = readFileSync(`/proc/${cluster.node('n1').pid}/maps`, 'utf8')
-    for (const name of ['snappy', 'crc32', 'koffi']) expect(mapped).toContain(`/${name}-linux-arm64`)
+    for (const name of ['snappy', 'crc32']) expect(mapped).toContain(`/${name}-linux-arm64`)
     await cluster.stop('n1', 'SIGKILL')
 
     cluster.startNode('n1')

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import { freeBasePort } from '@base-kv/test-kit/internal'
+import { freeBasePort, until } from '@base-kv/test-kit/internal'
 import type { UserProject } from './installation.ts'
 
 const KEYS = 1_000
@@ -37,10 +37,11 @@ export async function expectFlippedBitToFail(project: UserProject): Promise<void
     bytes[bytes.indexOf(mark)]! ^= 0x80
     writeFileSync(table, bytes, { flag: 'r+' })
     const { code, lines } = await baseKv(`get ${victim} --timeout 10s`)
-    expect({ hasFailed: code !== 0, output: lines.join('\n') }).toEqual({
-      hasFailed: true,
-      output: expect.stringMatching(/^error CORRUPT: .*block checksum mismatch/),
-    })
+    // The node exits, perhaps before it has answered.
+    expect(lines[0]?.slice(0, 30)).toMatch(/^error (?!NOT_FOUND)/)
+    expect(code).not.toBe(0)
+    const log = globSync(`${data}/n1/**/node.log`)[0]!
+    await until('the node reports the corruption', () => /checksum/.test(readFileSync(log, 'utf8')))
   } finally {
     await baseKv('cluster down')
   }
