@@ -70,10 +70,35 @@ test('a wiped seed abandons an unused second cluster, but exits with 78 if that 
     signalMembers('SIGCONT')
     expect(await ended).toMatchObject({ code: 78, stdout: expect.stringContaining('set bootstrap.expect to 0') })
     expect(existsSync(join(dataDir, 'stores', 'kv.store'))).toBe(true)
+    await until('status says what was lost', async () =>
+      (await cluster.run(['status'])).stdout.includes('n1 lost its disk and served a second, empty cluster'),
+    )
     seed = startSeed()
     expect(await seed.ended).toMatchObject({ code: 78, stderr: expect.stringContaining('second cluster') })
     expect(await read(cluster.node('n2').rpc)).toBe('yes')
   } finally {
     await killSeed()
   }
+})
+
+test('all nodes of a wiped machine stop when a late peer finds their second cluster', async () => {
+  await using cluster = await TestCluster.reserve({ nodes: 4 })
+  const machine = { node: { processes: 3 }, cluster: { seeds: [] }, bootstrap: { expect: 1 } }
+  const seeds = [cluster.rpcAddress('n1')]
+  const isReplicated = async (nodes: number) =>
+    (await cluster.run(['status', '--endpoints', seeds.join()])).stdout.includes(`healthy: ${nodes} of ${nodes}`)
+  cluster.startNode('n1', { settings: machine })
+  cluster.startNode('n4', { settings: { cluster: { seeds }, bootstrap: { expect: 0 } } })
+  await until('the peer has joined', () => isReplicated(4))
+  cluster.signal('n4', 'SIGSTOP')
+  await cluster.stop('n1')
+  rmSync(cluster.dataDir('n1'), { recursive: true })
+  const { ended } = cluster.startNode('n1', { settings: machine })
+  await until('the second cluster has three nodes', () => isReplicated(3))
+  await cluster.ok(['put', 'stray', 'yes', '--endpoints', seeds.join()])
+  cluster.signal('n4', 'SIGCONT')
+  expect(await ended).toMatchObject({ code: 78, stdout: expect.stringContaining('this node joined a second cluster') })
+  await until('status says what was lost', async () =>
+    (await cluster.run(['status'])).stdout.includes('n1 lost its disk and served a second, empty cluster'),
+  )
 })

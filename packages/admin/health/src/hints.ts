@@ -50,7 +50,8 @@ const hints: Readonly<Record<HealthProblem['code'] | ProblemCause, Hint>> = {
     `start the missing nodes; if all their disks are lost, restore a backup, or run ${preview()} to continue without the keys`,
   ReplicasDiffer:
     'keep its nodes running; unless a replica is replaced within minutes, choose the correct one as in docs/backup.md#diverged-replicas',
-  IdentityConflict: 'stop the node that does not belong, and give it an empty data directory and a unique name',
+  IdentityConflict:
+    'stop the node that does not belong, keep its data directory elsewhere, and give it an empty one and a unique name',
   CannotConnect: 'see the logs of both nodes',
   NodeDown: (node, { inOutage, lastResort }) => NODE_DOWN_HINT + (inOutage.has(node) ? '' : lastResort(node)),
   LinkDown: LINK_HINT,

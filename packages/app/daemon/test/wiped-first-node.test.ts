@@ -1,5 +1,5 @@
 /** The node that founded a cluster loses its disk, and starts again with the same settings. */
-import { expect } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import type { ClusterHealth } from '@base-kv/health/internal'
 import { type ClusterNode, NodeCluster, sleep, test, text } from '@base-kv/sim/nodes'
 import { until } from '@base-kv/test-kit/internal'
@@ -44,10 +44,10 @@ test.each([1_500, 3_000])('it joins peers that are %i ms late', async (lateMs) =
   await expectJoins(first, peers[0])
 })
 
-test.each([0, 1_000, 2_000, 3_000])('it joins after its packets were dropped for 5 minutes and %i ms', async (ms) => {
+test.each([60_000, 62_000])('it joins after its packets were dropped for %i ms', async (outageMs) => {
   const { c, first, peers } = await loseFirstDisk()
   c.isolate(first)
-  await sleep(300_000 + ms)
+  await sleep(outageMs)
   await first.start()
   c.heal()
   await expectJoins(first, peers[0])
@@ -90,4 +90,90 @@ test('without former peers, it serves its first request within the default timeo
   await node.start()
   await clientOf(node).put('new', 'yes', { timeoutMs: 5_000 })
   expect(text(await c.client.get('new'))).toBe('yes')
+})
+
+describe('peers that arrive after it has acknowledged a write', () => {
+  const REPORT = /^node n1 lost its disk and served a second, empty cluster from (\S+) to (\S+): .* kept in \/sim$/
+
+  const conflictsOf = async (node: ClusterNode) =>
+    (await healthOf(node)).problems.filter(({ code }) => code === 'IdentityConflict')
+
+  async function expectReport(nodes: readonly ClusterNode[], isShown: boolean) {
+    const report = {
+      node: 'n1',
+      message: expect.stringMatching(REPORT),
+      hint: expect.stringContaining('do not delete'),
+    }
+    for (const node of nodes) expect(await conflictsOf(node)).toMatchObject(isShown ? [report] : [])
+  }
+
+  async function serveSecondCluster() {
+    const { c, first, peers } = await loseFirstDisk()
+    c.isolate(first)
+    await first.start()
+    await clientOf(first).put('stray', 'yes')
+    return { c, first, peers }
+  }
+
+  async function loseWrite() {
+    const { c, first, peers } = await serveSecondCluster()
+    const writtenMs = Date.now()
+    c.heal()
+    await first.ended()
+    await sleep(2_000)
+    return { c, first, peers, writtenMs }
+  }
+
+  test('every node says what was lost, even after restarts, until the node has rejoined', async () => {
+    const { first, peers, writtenMs } = await loseWrite()
+    await expectReport(peers, true)
+    const [, from, to] = REPORT.exec((await conflictsOf(peers[0]))[0]!.message)!
+    expect([Date.parse(from!) <= writtenMs, writtenMs <= Date.parse(to!)]).toEqual([true, true])
+
+    for (const node of peers) node.crash()
+    await Promise.all(peers.map((node) => node.start()))
+    await sleep(90_000)
+    await expectReport(peers, true)
+
+    first.disk.wipe()
+    await first.start()
+    await replicated(peers[0])
+    await expectReport([first, ...peers], false)
+    first.crash()
+    await sleep(10_000)
+    await expectReport(peers, false)
+  })
+
+  test('the report ends when the node is removed', async () => {
+    const { c, peers } = await loseWrite()
+    const spare = c.add()
+    spare.settings = { 'cluster.seeds': [peers[0].address] }
+    await spare.start()
+    await sleep(5_000)
+    await expectReport([spare], true)
+    await peers[0].admin.request('/node/decommission', { method: 'PUT', body: JSON.stringify({ node: 'n1' }) })
+    await replicated(spare)
+    await expectReport([spare, ...peers], false)
+  })
+
+  test('the report ends after a week', async () => {
+    const { peers } = await loseWrite()
+    for (const { machine } of peers) machine.wallSkewMs = 7 * 24 * 3_600_000
+    await sleep(10_000)
+    await expectReport(peers, false)
+  })
+
+  test('a refused start repeats a report that did not arrive', async () => {
+    const { c, first, peers } = await serveSecondCluster()
+    c.heal()
+    await until('a peer has found it', () => first.logged('this node must stop serving'))
+    c.isolate(first)
+    await first.ended()
+    c.heal()
+    await sleep(10_000)
+    await expectReport(peers, false)
+    await expect(first.start()).rejects.toMatchObject({ code: 'BadConfig' })
+    await sleep(2_000)
+    await expectReport(peers, true)
+  })
 })

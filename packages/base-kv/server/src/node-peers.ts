@@ -177,6 +177,20 @@ export class NodePeers implements StoreTransport, OperationForwarder {
     }
   }
 
+  /** @internal Sends one handshake with the notice, even if no link is open. A failure is only logged. */
+  async notify(address: string, secondCluster: v1.SecondClusterNotice.$Properties): Promise<void> {
+    const { tls } = this.#options
+    const channel = this.#openChannel(address, { log: this.#log, ...(tls ? { tls } : {}) })
+    const request = v1.HelloRequest.encode({ ...this.#hello(), secondCluster }).finish()
+    try {
+      await channel.unary('/basekv.v1.Peer/Hello', request, { deadlineMs: HELLO_TIMEOUT_MS })
+    } catch (thrown) {
+      this.#log.warn('cannot tell a peer of the second cluster', { address, error: String(thrown) })
+    } finally {
+      channel.close()
+    }
+  }
+
   #epochs(): string {
     return JSON.stringify(this.#identity?.introduce().epochs ?? {})
   }

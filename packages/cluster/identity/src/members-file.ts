@@ -21,10 +21,12 @@ export interface MemberStore {
 }
 
 /** Why this data directory must not serve again. It applies while any of `stores` is in the directory. */
-interface Fence {
+export interface Fence {
   readonly stores: readonly string[]
   readonly message: string
   readonly hint: string
+  /** For a second cluster: what the original lacks, and the address of its member that found this node. */
+  readonly notice?: { readonly report: string; readonly member: string }
 }
 
 export interface MembersState {

@@ -5,7 +5,7 @@
 import { type Clock, type HostId, KvError, type Log, parseStoreId } from '@base-kv/base/internal'
 import type { v1 } from '@base-kv/protocol/internal'
 import { descendsFrom, latestRun, type Lineage, lostLineage, withRun } from './lineage.ts'
-import { emptyState, formatState, isEpoch, type MemberStore, parseState } from './members-file.ts'
+import { emptyState, type Fence, formatState, isEpoch, type MemberStore, parseState } from './members-file.ts'
 
 /** How long a conflict is reported after it was last observed. */
 const CONFLICT_REPORTED_MS = 60_000
@@ -16,7 +16,7 @@ const FORMER_MAX = 256
 /** A request or a reply of the handshake. */
 export type Hello = Pick<
   v1.HelloRequest.$Properties,
-  'hostId' | 'node' | 'address' | 'stores' | 'lineage' | 'epochs' | 'expectedNode'
+  'hostId' | 'node' | 'address' | 'stores' | 'lineage' | 'epochs' | 'expectedNode' | 'secondCluster'
 >
 
 export type Admission =
@@ -27,6 +27,8 @@ export type Admission =
 /** Why this node must stop serving. */
 export type Eviction =
   | { readonly kind: 'copy'; readonly reason: string }
+  /** The first node of this machine has found that the cluster which this node joined is a second one. */
+  | { readonly kind: 'sibling'; readonly reason: string }
   /** The evicted node bootstrapped `services` although the cluster of `member` already has them. */
   | {
       readonly kind: 'secondCluster'
@@ -44,6 +46,8 @@ interface NodeIdentityOptions {
   readonly dataDir: string
   /** `bootstrap.expect` is 1. */
   readonly bootstrapsAlone: boolean
+  /** @internal The addresses of the nodes that this node's configuration starts beside it. Absent if there are none. */
+  readonly siblings?: readonly string[] | undefined
 }
 
 interface NodeIdentityDeps {
@@ -56,6 +60,10 @@ interface NodeIdentityDeps {
   gossipEpoch?(service: string): string | null
   /** Asks the process at an address to identify itself. Resolves with null if none answers in time. */
   identify(address: string): Promise<Hello | null>
+  /** @internal Sends one handshake with the notice. It resolves even if that fails. Absent: no peer is told. */
+  notify?(address: string, notice: v1.SecondClusterNotice.$Properties): Promise<void>
+  /** @internal A node at the address of a present or former member reports that it has served a second cluster. */
+  onLostWrites?(peer: { readonly node: string; readonly address: string; readonly report: string }): void
   /** The members, the blocked processes or the conflicts changed. */
   onChange(): void
   /** Called at most once. */
@@ -96,7 +104,7 @@ export class NodeIdentity {
     const { file, log } = this.#deps
     const isReadable = await this.#load()
     const { fence, address: previous } = this.#state
-    if (fence?.stores.some((id) => this.#hosts(id))) throw new KvError('BadConfig', fence.message, { hint: fence.hint })
+    if (fence?.stores.some((id) => this.#hosts(id))) throw await this.#announceFence(fence)
     // An original at the bind address needs no check: this process will fail to listen there.
     const original = previous === null || previous === bind ? null : await this.#deps.identify(previous)
     if (original?.stores?.some(({ id }) => this.#hosts(id))) {
@@ -159,7 +167,7 @@ export class NodeIdentity {
     return {
       lineage: this.#lineage && { starts: this.#lineage.starts, runs: [...this.#lineage.runs] },
       epochs,
-      expectedNode: [...this.#state.former, ...this.members].findLast(({ address }) => address === dialled)?.node ?? '',
+      expectedNode: this.#nodeAt(dialled),
     }
   }
 
@@ -167,6 +175,10 @@ export class NodeIdentity {
   admit(peer: Hello): Admission {
     const host = peer.hostId ?? ''
     const address = peer.address ?? ''
+    if (peer.secondCluster) {
+      this.#receiveNotice(peer, peer.secondCluster)
+      return { kind: 'refused', reason: 'the caller has served a second cluster' }
+    }
     if (peer.expectedNode) remember(this.#claims, address, peer)
     this.reviewClaims()
     const admission = this.#judge(peer)
@@ -249,9 +261,15 @@ export class NodeIdentity {
    */
   async fence(eviction: Eviction): Promise<KvError> {
     const { message, hint } = explain(eviction, this.#options.dataDir)
-    this.#state.fence = { stores: [...this.#deps.stores.values()].map(({ id }) => id), message, hint }
+    const notice = eviction.kind === 'secondCluster' && {
+      report: this.#lostWrites(eviction.services),
+      member: eviction.member.address ?? '',
+    }
+    const stores = [...this.#deps.stores.values()].map(({ id }) => id)
+    const fence = { stores, message, hint, ...(notice && { notice }) }
+    this.#state.fence = fence
     await this.#save()
-    return new KvError('BadConfig', message, { hint })
+    return this.#announceFence(fence)
   }
 
   /** Makes the next start join the cluster of `member` and never bootstrap. */
@@ -259,6 +277,50 @@ export class NodeIdentity {
     this.#state.epochs = {}
     this.#record(member)
     await this.#save()
+  }
+
+  /**
+   * Every refused start repeats the notice, in case it was lost.
+   * @returns the error to exit with
+   */
+  async #announceFence({ message, hint, notice }: Fence): Promise<KvError> {
+    if (notice) {
+      const { report, member } = notice
+      const { siblings = [] } = this.#options
+      await Promise.all(
+        [...new Set([member, ...siblings])].map(async (address) =>
+          this.#deps.notify?.(address, { report, isToSibling: siblings.includes(address) }),
+        ),
+      )
+    }
+    return new KvError('BadConfig', message, { hint })
+  }
+
+  #lostWrites(services: readonly string[]): string {
+    const { node, dataDir } = this.#options
+    // An epoch is the HLC timestamp of its bootstrap.
+    const sinceMs = Math.min(...services.map((name) => Number(BigInt(this.epochOf(name) ?? 0) >> 16n)))
+    const [since, until] = [sinceMs, this.#deps.clock.wallMs()].map((ms) => new Date(ms).toISOString())
+    return (
+      `node ${node} lost its disk and served a second, empty cluster from ${since} to ${until}: ` +
+      `this cluster lacks every write that it acknowledged in that time, and they are kept in ${dataDir}`
+    )
+  }
+
+  #receiveNotice(peer: Hello, notice: v1.SecondClusterNotice.$Properties): void {
+    const [address, report] = [peer.address ?? '', notice.report ?? '']
+    if (this.#foreignServices(peer).length > 0) {
+      if (this.#nodeAt(address) !== '') this.#deps.onLostWrites?.({ node: peer.node ?? '', address, report })
+      return
+    }
+    const hasJoined = [...this.#deps.stores.keys()].some((name) => epochAt(peer, name) === this.epochOf(name))
+    if (notice.isToSibling && hasJoined)
+      this.#evict({ kind: 'sibling', reason: `node ${peer.node} bootstrapped it after losing its disk` })
+  }
+
+  /** The name of the present or former member at an address; empty if there is none. */
+  #nodeAt(address: string | undefined): string {
+    return [...this.#state.former, ...this.members].findLast((member) => member.address === address)?.node ?? ''
   }
 
   #judge(peer: Hello): Admission {
@@ -396,6 +458,12 @@ function explain(eviction: Eviction, dataDir: string): { message: string; hint: 
     return {
       message: `data directory ${dataDir} is a copy and must not rejoin the cluster: ${eviction.reason}`,
       hint: 'start this node on an empty data directory, with its own node.name if the original still runs',
+    }
+  }
+  if (eviction.kind === 'sibling') {
+    return {
+      message: `this node joined a second cluster: ${eviction.reason}; its data is kept in ${dataDir}`,
+      hint: "move that directory away together with the data directory of this machine's first node, and start again",
     }
   }
   const { member, services } = eviction

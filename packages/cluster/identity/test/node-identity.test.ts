@@ -191,6 +191,20 @@ describe('second clusters', () => {
     expect(seed.identity.eviction).toMatchObject({ kind: 'secondCluster', isAlone: true })
   })
 
+  test('a notice stops only a sibling that has joined the second cluster, and is never admitted', async () => {
+    const seed = await start(disk('n1', '200'), alone)
+    const evictionOf = async (epoch: string | null, isToSibling: boolean) => {
+      const { identity } = await start(disk('n1-2', epoch))
+      expect(identity.admit({ ...seed.hello(), secondCluster: { report: 'lost', isToSibling } }).kind).toBe('refused')
+      expect([identity.members, identity.epochOf('kv.store')]).toEqual([[], epoch])
+      return identity.eviction?.kind
+    }
+    expect(await evictionOf('200', true)).toBe('sibling')
+    expect(await evictionOf('200', false)).toBeUndefined()
+    expect(await evictionOf('100', true)).toBeUndefined()
+    expect(await evictionOf(null, true)).toBeUndefined()
+  })
+
   test('an older cluster that never had a member here cannot stop a node', async () => {
     const seed = await start(disk('n1', '200'), alone)
     expect(await seed.meet(await start(disk('n2')))).toBe('refused')

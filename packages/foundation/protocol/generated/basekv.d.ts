@@ -763,6 +763,9 @@ export namespace basekv {
             /** HelloRequest expectedNode. */
             expectedNode: string;
 
+            /** HelloRequest secondCluster. */
+            secondCluster?: (basekv.v1.SecondClusterNotice.$Properties|null);
+
             /**
              * Encodes the specified HelloRequest message. Does not implicitly {@link basekv.v1.HelloRequest.verify|verify} messages.
              * @param message HelloRequest message or plain object to encode
@@ -814,12 +817,78 @@ export namespace basekv {
                 /** HelloRequest expectedNode */
                 expectedNode?: (string|null);
 
+                /** HelloRequest secondCluster */
+                secondCluster?: (basekv.v1.SecondClusterNotice.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a HelloRequest. */
             type $Shape = basekv.v1.HelloRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SecondClusterNotice.
+         * @deprecated Use basekv.v1.SecondClusterNotice.$Properties instead.
+         */
+        interface ISecondClusterNotice extends basekv.v1.SecondClusterNotice.$Properties {
+        }
+
+        /** Represents a SecondClusterNotice. */
+        class SecondClusterNotice {
+
+            /**
+             * Constructs a new SecondClusterNotice.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: basekv.v1.SecondClusterNotice.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SecondClusterNotice report. */
+            report: string;
+
+            /** SecondClusterNotice isToSibling. */
+            isToSibling: boolean;
+
+            /**
+             * Encodes the specified SecondClusterNotice message. Does not implicitly {@link basekv.v1.SecondClusterNotice.verify|verify} messages.
+             * @param message SecondClusterNotice message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: basekv.v1.SecondClusterNotice.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SecondClusterNotice message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {basekv.v1.SecondClusterNotice & basekv.v1.SecondClusterNotice.$Shape} SecondClusterNotice
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): basekv.v1.SecondClusterNotice & basekv.v1.SecondClusterNotice.$Shape;
+        }
+
+        namespace SecondClusterNotice {
+
+            /** Properties of a SecondClusterNotice. */
+            interface $Properties {
+
+                /** SecondClusterNotice report */
+                report?: (string|null);
+
+                /** SecondClusterNotice isToSibling */
+                isToSibling?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SecondClusterNotice. */
+            type $Shape = basekv.v1.SecondClusterNotice.$Properties;
         }
 
         /**

@@ -1131,6 +1131,7 @@ export const basekv = $root.basekv = (() => {
             HelloRequest.prototype.lineage = null;
             HelloRequest.prototype.epochs = $util.emptyObject;
             HelloRequest.prototype.expectedNode = "";
+            HelloRequest.prototype.secondCluster = null;
 
             HelloRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1159,6 +1160,8 @@ export const basekv = $root.basekv = (() => {
                         writer.uint32(250).fork().uint32(10).string(keys[i]).uint32(18).string(message.epochs[keys[i]]).ldelim();
                 if (message.expectedNode != null && $Object.hasOwnProperty.call(message, "expectedNode") && message.expectedNode !== "")
                     writer.uint32(258).string(message.expectedNode);
+                if (message.secondCluster != null && $Object.hasOwnProperty.call(message, "secondCluster"))
+                    $root.basekv.v1.SecondClusterNotice.encode(message.secondCluster, writer.uint32(266).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1296,6 +1299,12 @@ export const basekv = $root.basekv = (() => {
                                 delete message.expectedNode;
                             continue;
                         }
+                    case 33: {
+                            if (wireType !== 2)
+                                break;
+                            message.secondCluster = $root.basekv.v1.SecondClusterNotice.decode(reader, reader.size(), $undefined, _depth + 1, message.secondCluster);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -1314,6 +1323,100 @@ export const basekv = $root.basekv = (() => {
             };
 
             return HelloRequest;
+        })();
+
+        v1.SecondClusterNotice = (function() {
+
+            const SecondClusterNotice = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            SecondClusterNotice.prototype.report = "";
+            SecondClusterNotice.prototype.isToSibling = false;
+
+            SecondClusterNotice.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.report != null && $Object.hasOwnProperty.call(message, "report") && message.report !== "")
+                    writer.uint32(10).string(message.report);
+                if (message.isToSibling != null && $Object.hasOwnProperty.call(message, "isToSibling") && message.isToSibling !== false)
+                    writer.uint32(16).bool(message.isToSibling);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            SecondClusterNotice.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.basekv.v1.SecondClusterNotice();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.report = value;
+                            else
+                                delete message.report;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isToSibling = value;
+                            else
+                                delete message.isToSibling;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SecondClusterNotice;
         })();
 
         v1.HelloReply = (function() {

@@ -1,4 +1,4 @@
-/** What membership stores in gossip: one report per node, and registers for node lifecycles, accepted sizes, retired services and upgrades. */
+/** What membership stores in gossip: one report per node, and registers for node lifecycles, accepted sizes, retired services, upgrades and lost writes. */
 import { createHash } from 'node:crypto'
 import { type ClusterMember, type HealthProblem, healthSeverities } from '@base-kv/health/internal'
 import { isEpoch } from '@base-kv/identity/internal'
@@ -53,10 +53,22 @@ export interface Retirement {
   readonly epoch: string
 }
 
+/** The report of a node that has acknowledged writes in a second cluster. */
+export interface LostWrites {
+  readonly node: string
+  readonly address: string
+  readonly report: string
+  /** The stores that this cluster had at that address when the report arrived. */
+  readonly stores: readonly string[]
+  /** When it arrived, by the wall clock. */
+  readonly atMs: number
+}
+
 const REGISTER_PREFIX = 'n/'
 const ACCEPTANCE_PREFIX = 'a/'
 const RETIREMENT_PREFIX = 's/'
 const UPGRADE_PREFIX = 'u/'
+const LOST_WRITES_PREFIX = 'w/'
 /** A register can never be deleted, and their number is limited. From this many on, new names reuse those of old ones. */
 const LIFECYCLE_REGISTERS_MAX = 256
 /** These keep a report below the size limit of a gossip entry. */
@@ -195,6 +207,21 @@ export function requestedLevel(registers: ReadonlyMap<string, Uint8Array>, epoch
   }
   return FIRST_LEVEL
 }
+
+export const lostWritesRegister = ({ address, node, report, ...rest }: LostWrites): [string, Uint8Array] => [
+  LOST_WRITES_PREFIX + address,
+  Buffer.from(
+    JSON.stringify({ ...rest, node: node.slice(0, MESSAGE_CHARS_MAX), report: report.slice(0, MESSAGE_CHARS_MAX) }),
+  ),
+]
+
+export const lostWritesRecords = (registers: ReadonlyMap<string, Uint8Array>): LostWrites[] =>
+  [...registers].flatMap(([key, value]) => {
+    if (!key.startsWith(LOST_WRITES_PREFIX)) return []
+    const { node, report, stores, atMs } = parseObject(value)
+    if (!isText(node) || !isText(report) || typeof atMs !== 'number') return []
+    return { address: key.slice(LOST_WRITES_PREFIX.length), node, report, stores: listOf(stores).filter(isText), atMs }
+  })
 
 /** Sorted by key. A register belongs to the node in its key, unless its value names another. */
 function lifecycleSlots(registers: ReadonlyMap<string, Uint8Array>) {

@@ -5,7 +5,14 @@ import type { NodeIdentity } from '@base-kv/identity/internal'
 import { MACHINE_ATTRIBUTE } from '@base-kv/landscape/internal'
 import type { Overlay } from '@base-kv/overlay/internal'
 import type { NodePeers } from '@base-kv/server/internal'
-import { acceptanceRegister, encodeReport, type OwnFindings } from './gossip-records.ts'
+import {
+  acceptanceRegister,
+  encodeReport,
+  type LostWrites,
+  lostWritesRegister,
+  type OwnFindings,
+} from './gossip-records.ts'
+import { storesAt } from './lost-writes.ts'
 import { Roster } from './roster.ts'
 
 /** Changes arrive in bursts, and one pass covers them all. */
@@ -101,6 +108,16 @@ export class Membership {
     this.#deps.onReconciled()
   }
 
+  /** Tells every node that a peer has served a second cluster. */
+  recordLostWrites(peer: Pick<LostWrites, 'node' | 'address' | 'report'>, atMs: number): void {
+    const { overlay, log } = this.#deps
+    log.error('a peer has served a second cluster', peer)
+    const stores = storesAt(peer.address, this.roster.members())
+    overlay.choose(new Map([lostWritesRegister({ ...peer, stores, atMs })])).catch((thrown: unknown) => {
+      log.error('cannot store the report of a second cluster', { error: String(thrown) })
+    })
+  }
+
   /** The stores of a service to which this node has no connection. */
   disconnected(service: string): string[] {
     const reachable = new Set<string>(this.#deps.peers.reachable(service))
@@ -154,7 +171,7 @@ export class Membership {
     if (bootstrapsAlone && !this.#hasWarned) {
       this.#hasWarned = true
       log.warn('this node is configured to bootstrap alone, but its cluster has other members', {
-        hint: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds, or losing its disk can start a second cluster',
+        hint: 'set bootstrap.expect to 0 and list other nodes in cluster.seeds, or it can start a second cluster if it loses its disk while they cannot reach it',
       })
     }
     const absent = identity.members.filter(({ id }) => !live.has(id))

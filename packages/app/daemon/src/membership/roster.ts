@@ -208,7 +208,7 @@ export class Roster {
     const ofNodes = reports.flatMap(({ node, conflicts, bootstrapsAlone, problems: own = [] }) => {
       const problems = [...own, ...conflicts.map((conflict) => healthProblem('IdentityConflict', conflict))]
       if (!bootstrapsAlone) return problems
-      const message = `node ${node} has bootstrap.expect 1 and can bootstrap a second cluster if it loses its disk`
+      const message = `node ${node} has bootstrap.expect 1 and can bootstrap a second cluster if it loses its disk while no other node can reach it`
       return [...problems, healthProblem('BootstrapsAlone', message, { node })]
     })
     return [...ofNodes, ...accessDifferences(reports)]

@@ -13,9 +13,11 @@ import { LandscapeDirectory } from '../landscape-directory.ts'
 import { ConnectionChecks } from '../membership/connection-checks.ts'
 import type { OwnFindings } from '../membership/gossip-records.ts'
 import { LocalLifecycle } from '../membership/local-lifecycle.ts'
+import { lostWriteProblems } from '../membership/lost-writes.ts'
 import { Membership } from '../membership/membership.ts'
 import { connectionProblem, expiryProblems, gossipProblem, loadProblem } from '../membership/own-problems.ts'
 import { RecoveryRecords } from '../membership/recovery-records.ts'
+import type { Roster } from '../membership/roster.ts'
 import { MeteredGateway } from '../metrics/metered-gateway.ts'
 import { MqttClients } from '../admin/mqtt-clients.ts'
 import { MqttView } from '../admin/mqtt-view.ts'
@@ -151,7 +153,7 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
       log,
       timers: realTimers,
       onReconciled: () => view.serving?.monitor.clusterChanged(),
-      findings: () => ownFindings(node, overlay, connectionChecks),
+      findings: () => ownFindings(node, overlay, membership.roster, connectionChecks),
     },
   )
   const level = new ClusterLevel({ stores, identity, overlay, roster: membership.roster, timers: realTimers, log })
@@ -185,6 +187,7 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
       peers.admissionsChanged()
       membership.changed()
     },
+    recordLostWrites: (peer) => membership.recordLostWrites(peer, realClock.wallMs()),
     routesChanged() {
       gateway.retryParked()
       overlay.changed()
@@ -192,9 +195,15 @@ export function createCluster(node: NodeContext, local: Local, balancing: () => 
   }
 }
 
-function ownFindings({ config, security }: NodeContext, overlay: Overlay, checks: ConnectionChecks): OwnFindings {
+function ownFindings(
+  { config, security }: NodeContext,
+  overlay: Overlay,
+  roster: Roster,
+  checks: ConnectionChecks,
+): OwnFindings {
   const { name } = config.node
   const problems = [
+    ...lostWriteProblems(overlay.choices(), () => roster.members(), realClock.wallMs()),
     ...security.chains.flatMap(({ setting, links }) => expiryProblems(name, setting, links, realClock.wallMs())),
     ...security.loadFailures().map((failure) => loadProblem(name, failure)),
     ...checks.failed().map((failure) => connectionProblem(name, failure)),

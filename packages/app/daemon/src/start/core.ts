@@ -9,6 +9,7 @@ import type { Store } from '@base-kv/store/internal'
 import { ClusterClock } from '../cluster-clock.ts'
 import { cpuLimitCores } from '../cpu/cpu-limit.ts'
 import { CpuUsage } from '../cpu/cpu-usage.ts'
+import type { LostWrites } from '../membership/gossip-records.ts'
 import { identifyPeer } from '../membership/identify-peer.ts'
 import type { NodeContext } from './context.ts'
 
@@ -29,6 +30,7 @@ export interface Core {
 export interface ClusterHooks {
   gossipEpoch(service: string): string | null
   identityChanged(): void
+  recordLostWrites(peer: Pick<LostWrites, 'node' | 'address' | 'report'>): void
   routesChanged(): void
 }
 
@@ -40,7 +42,15 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
   const bootstrapsAlone = config.bootstrap.expect === 1
   const eviction = withResolvers<Eviction>()
   const identity = new NodeIdentity(
-    { host, node: config.node.name, address, bind: config.rpc.bind, dataDir: config.dataDir, bootstrapsAlone },
+    {
+      host,
+      node: config.node.name,
+      address,
+      bind: config.rpc.bind,
+      dataDir: config.dataDir,
+      bootstrapsAlone,
+      siblings: config.siblings?.map((sibling) => sibling.address),
+    },
     {
       clock: realClock,
       log,
@@ -48,6 +58,8 @@ export function createCore(node: NodeContext, cluster: () => ClusterHooks | null
       file: io.keptFile(join(config.dataDir, MEMBERS_FILE)),
       identify: (at) => identifyPeer(openChannel(at, { log, ...node.tlsOption })),
       gossipEpoch: (service) => cluster()?.gossipEpoch(service) ?? null,
+      notify: (to, notice): Promise<void> => peers.notify(to, notice),
+      onLostWrites: (peer) => cluster()?.recordLostWrites(peer),
       onChange: () => cluster()?.identityChanged(),
       onEvicted: eviction.resolve,
     },
