@@ -67,6 +67,18 @@ test.each(['crash', 'pause'])('a %s does not shorten the wait', async (fault) =>
   await expectJoins(first, peers[0])
 })
 
+test('it refuses HTTP requests for keys until it has met a peer', async () => {
+  const { first, peers } = await loseFirstDisk()
+  for (const node of peers) node.pause()
+  await first.start()
+  const startedMs = Date.now()
+  expect((await first.admin.request('/kv/kept')).status).toBe(503)
+  expect(Date.now() - startedMs).toBeLessThan(100)
+  for (const node of peers) node.resume()
+  await sleep(2_000)
+  expect((await first.admin.request('/kv/kept')).status).toBe(200)
+})
+
 test('three seeds that have all lost their disks wait for a fourth node too', async () => {
   const c = new NodeCluster(3, { mayDiverge: true })
   const [seeds, survivor] = [[...c.nodes], c.add()]

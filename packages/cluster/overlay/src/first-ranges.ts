@@ -135,6 +135,12 @@ export class FirstRanges {
     return bootstrapper?.first?.range.split('_')[0] ?? bootstrapper?.joins ?? null
   }
 
+  /** @internal Whether it is still too soon after the start to propose a first range. */
+  get awaitsFormerPeers(): boolean {
+    const { expect, formerPeersWaitMs = 0 } = this.#options
+    return expect > 0 && !this.#isStateLost && this.#listenedMs < formerPeersWaitMs
+  }
+
   tick(nowMs: number): void {
     this.#nowMs = nowMs
     this.#listenedMs += this.#pauses.elapsedMs(nowMs) ?? 0
@@ -200,7 +206,7 @@ export class FirstRanges {
         epoch: () => hosted?.epoch() ?? null,
         knownEpoch: () => hosted?.knownEpoch?.() ?? null,
         isNewCluster: () => this.#options.isNewCluster?.() ?? true,
-        awaitsFormerPeers: () => this.#listenedMs < (this.#options.formerPeersWaitMs ?? 0),
+        awaitsFormerPeers: () => this.awaitsFormerPeers,
         // The epoch has the form of an HLC timestamp. Random low bits separate clusters created in the same
         // millisecond.
         newRange: () => rangeId((BigInt(clock.wallMs()) << 16n) | BigInt(random.below(1 << 16)), 0n),

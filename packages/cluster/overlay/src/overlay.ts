@@ -265,6 +265,11 @@ export class Overlay {
     return this.#firstRanges?.epochOf(service) ?? null
   }
 
+  /** @internal Whether this node has met no cluster, and waits to be contacted by one before it bootstraps its own. */
+  get awaitsFormerPeers(): boolean {
+    return this.epoch === null && (this.#firstRanges?.awaitsFormerPeers ?? false)
+  }
+
   states(): BalancerState[] {
     return balancerStates(this.#core.replicator.maps, (host) => this.#isLive(host))
   }

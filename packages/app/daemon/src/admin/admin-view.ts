@@ -157,6 +157,12 @@ export class AdminView implements AdminNode {
 
   /** Each HTTP request for keys calls this once. */
   keys(traffic: KeyTraffic = 'small'): CurrentClient {
+    // The node is still starting, and a prompt refusal lets a proxy try another.
+    if (this.serving?.stores.has(KV_STORE) && this.serving.overlay.awaitsFormerPeers) {
+      throw new KvError('TryLater', 'this node is empty, and waits a few seconds for an existing cluster', {
+        hint: 'retry when /readyz succeeds, or use another node',
+      })
+    }
     this.#options.calls.http()
     return this.#keys.client(traffic)
   }
