@@ -1,4 +1,5 @@
 /** What the patch changes in LevelDB. verified-reads.test.ts covers the checksums, and compaction-debt.test.ts the threads. */
+import { execFileSync, spawnSync } from 'node:child_process'
 import { cp, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -6,7 +7,7 @@ import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { LevelDatabase } from '../src/level/level-database.ts'
 import { classicLevelMain } from '../src/level/patched/binary.ts'
 import { applyPatch } from '../src/level/patched/patch.ts'
-import { bytes, temporaryFolder } from './fixtures.ts'
+import { bytes, childEnv, temporaryFolder } from './fixtures.ts'
 
 const KEYS = 200
 const key = (n: number) => bytes(`key ${String(n).padStart(3, '0')}`)
@@ -51,6 +52,33 @@ onLinux.each(THREADS)('tables are read without being mapped (%s)', async (thread
     expect(database.get(key(100))).toHaveLength(10_000)
     expect(await readFile('/proc/self/maps', 'latin1')).not.toMatch(/\/read\/\d+\.ldb$/m)
   })
+})
+
+/** The deletion of an existing table announces itself with a file, and never ends. */
+const HANGING_UNLINK = `
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+extern "C" int unlink(const char* path) {
+  if (!strstr(path, ".ldb") || access(path, F_OK) != 0) return unlinkat(AT_FDCWD, path, 0);
+  creat("deleting", 0600);
+  for (;;) pause();
+}`
+
+const withPreload = isLinuxFor('slow deletions', 'LD_PRELOAD') ? test : test.skip
+
+withPreload('a get does not wait while a compaction deletes its input', async () => {
+  await using folder = await temporaryFolder()
+  const library = join(folder.path, 'unlink.so')
+  execFileSync('c++', ['-shared', '-fPIC', '-x', 'c++', '-o', library, '-'], { input: HANGING_UNLINK })
+  const script = join(import.meta.dirname, 'slow-deletion-process.ts')
+  const { stdout, stderr } = spawnSync(process.execPath, [script, folder.path], {
+    cwd: folder.path,
+    env: { ...childEnv, LD_PRELOAD: library },
+    encoding: 'utf8',
+    timeout: 30_000,
+  })
+  expect({ stdout, stderr }).toMatchObject({ stdout: 'new' })
 })
 
 test.each(THREADS)('iterators trigger a compaction (%s)', async (thread) => {

@@ -30,6 +30,31 @@ const EDITS: readonly Edit[] = [
 `,
     after: '',
   },
+  // Freeing the space of large tables can take as long as an election timeout, and every read needs the mutex. No version refers to
+  // these files, and their numbers are never used again.
+  {
+    file: `${LEVELDB}/db/db_impl.cc`,
+    before: '  env_->GetChildren(dbname_, &filenames); // Ignoring errors on purpose\n',
+    after: `  env_->GetChildren(dbname_, &filenames); // Ignoring errors on purpose
+  std::vector<std::string> obsolete;
+`,
+  },
+  {
+    file: `${LEVELDB}/db/db_impl.cc`,
+    before: `        env_->DeleteFile(dbname_ + "/" + filenames[i]);
+      }
+    }
+  }
+`,
+    after: `        obsolete.push_back(dbname_ + "/" + filenames[i]);
+      }
+    }
+  }
+  mutex_.Unlock();
+  for (const std::string& path : obsolete) env_->DeleteFile(path);
+  mutex_.Lock();
+`,
+  },
   // Every block is verified as it is read from its file: by gets, iterators and compactions, and when a table opens.
   { file: `${LEVELDB}/table/format.cc`, before: '  if (options.verify_checksums) {\n', after: '  {\n' },
   // The footer has no checksum, and LevelDB would allocate whatever size it names.
