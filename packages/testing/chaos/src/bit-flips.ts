@@ -61,20 +61,16 @@ export class BitFlips {
   async supervise(isFree: (node: string) => boolean): Promise<void> {
     const flip = this.hidden
     if (flip === undefined) return
-    const line = await findQuarantine(this.#cluster.folder, flip)
-    if (line !== undefined) {
+    if ((await findQuarantine(this.#cluster.folder, flip)) !== undefined) {
       flip.toMs = sharedClock.monotonicMs()
-      const when = line.includes(join('undo', 'tables')) ? 'after' : 'before'
-      return this.#note(`${flip.node} found the bit in ${flip.table} ${when} a compaction consumed that table`)
+      return this.#note(`${flip.node} found the bit in ${flip.table}`)
     }
     const node = this.#cluster.nodes().find(({ name }) => name === flip.node)
     if (node && isFree(flip.node) && !isAlive(node)) await this.#cluster.start(flip.node)
   }
 
-  /** Whether a node had a flipped bit during `period`; with `key`, one in that key. */
-  overlaps(period: Period, key?: string): boolean {
-    return this.#flips.some(
-      (flip) => (key ?? flip.key) === flip.key && flip.fromMs <= period.toMs && period.fromMs <= flip.toMs,
-    )
+  /** Whether a node had a flipped bit during `period`. */
+  overlaps(period: Period): boolean {
+    return this.#flips.some((flip) => flip.fromMs <= period.toMs && period.fromMs <= flip.toMs)
   }
 }

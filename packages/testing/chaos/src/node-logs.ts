@@ -11,7 +11,7 @@ export const NEVER = [
   'fatal error; exiting',
 ] as const
 
-/** The patched LevelDB reports a flipped bit in these words, and names no table. */
+/** LevelDB reports a flipped bit in these words, and names no table. */
 const LEVELDB_REPORT = 'block checksum mismatch'
 
 /** @returns the offending lines, including those in rotated logs, each prefixed with its node */

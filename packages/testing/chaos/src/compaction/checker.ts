@@ -4,8 +4,6 @@ import type { KeyState, Model } from './model.ts'
 
 const VIOLATIONS_MAX = 100
 
-export type ReadChecker = Pick<Checker, 'checkKey'>
-
 export class Checker {
   /** The first violation for each key and source. */
   readonly #violations = new Map<string, string>()
@@ -36,15 +34,6 @@ export class Checker {
   ): void {
     for (const key of new Set([...keysInSpan, ...items.keys()])) {
       this.checkKey(source, key, items.get(key) ?? null, period)
-    }
-  }
-
-  /** A checker with the same record of violations, which leaves out the reads that `isExcused` accepts. */
-  excusing(isExcused: (period: Period, key: string) => boolean): ReadChecker {
-    return {
-      checkKey: (source, key, found, period) => {
-        if (!isExcused(period, key)) this.checkKey(source, key, found, period)
-      },
     }
   }
 

@@ -7,14 +7,14 @@
  */
 import type { KvClient } from '@base-kv/client/internal'
 import { sharedClock } from '../shared-clock.ts'
-import type { ReadChecker } from './checker.ts'
+import type { Checker } from './checker.ts'
 import type { Model } from './model.ts'
 import { getFromReplica, keysOfRange, listReplicas } from './replicas.ts'
 
 interface ProbeDeps {
   readonly client: KvClient
   readonly model: Model
-  readonly checker: ReadChecker
+  readonly checker: Pick<Checker, 'checkKey'>
 }
 
 /**

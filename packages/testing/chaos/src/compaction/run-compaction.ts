@@ -86,7 +86,7 @@ export async function runCompaction(cluster: TemporaryCluster, work: Work): Prom
   note('faults and writes have stopped; waiting for the cluster to recover')
   const problems: string[] = []
   if (flips.hidden) {
-    // A requested compaction verifies the live tables first, so only a bit that LevelDB has already compacted can stay hidden.
+    // A requested compaction reads every table.
     await client.compact({}).catch(() => {})
     const untilMs = performance.now() + FOUND_TIMEOUT_MS
     while (flips.hidden && performance.now() < untilMs) await sleep(200)

@@ -7,7 +7,7 @@ import { seededRandom } from '@base-kv/test-kit/internal'
 import type { BitFlips } from '../bit-flips.ts'
 import { sharedClock } from '../shared-clock.ts'
 import { takeBackup } from './backup.ts'
-import type { Checker, ReadChecker } from './checker.ts'
+import type { Checker } from './checker.ts'
 import type { KeyState, Model } from './model.ts'
 import { probeReplicas } from './probe-replicas.ts'
 import { decodeValue, encodeValue, VALUE_BYTES } from './values.ts'
@@ -75,8 +75,6 @@ export class Workload {
   }
   readonly #options: WorkloadOptions
   readonly #deps: WorkloadDeps
-  /** Until a node finds a flipped bit, it may answer wrongly for that key. Its backups may not. */
-  readonly #reads: ReadChecker
   readonly #stopping = new AbortController()
   readonly #signal: AbortSignal
   readonly #workers: readonly Promise<void>[]
@@ -84,7 +82,6 @@ export class Workload {
   constructor(options: WorkloadOptions, deps: WorkloadDeps) {
     this.#options = options
     this.#deps = deps
-    this.#reads = deps.checker.excusing((period, key) => deps.flips.overlaps(period, key))
     this.#signal = AbortSignal.any([deps.signal, this.#stopping.signal])
     const plan = planWrites(seededRandom(options.seed))
     const random = seededRandom(options.seed + 1)
@@ -153,12 +150,12 @@ export class Workload {
     if (key === undefined) return
     const fromMs = sharedClock.monotonicMs()
     const state = decodeValue(await client.get(key, { signal: this.#signal }))
-    this.#reads.checkKey('a linearizable get', key, state, { fromMs, toMs: sharedClock.monotonicMs() })
+    this.#deps.checker.checkKey('a linearizable get', key, state, { fromMs, toMs: sharedClock.monotonicMs() })
     this.counts.reads++
   }
 
   async #probe(): Promise<void> {
-    this.counts.replicaReads += await probeReplicas(this.#recentKeys(), { ...this.#deps, checker: this.#reads })
+    this.counts.replicaReads += await probeReplicas(this.#recentKeys(), this.#deps)
   }
 
   #recentKeys(): string[] {
@@ -181,7 +178,7 @@ export class Workload {
     }
     const period = { fromMs, toMs: sharedClock.monotonicMs() }
     for (const key of new Set([...model.keys, ...items.keys()]))
-      this.#reads.checkKey('a scan', key, items.get(key) ?? null, period)
+      this.#deps.checker.checkKey('a scan', key, items.get(key) ?? null, period)
     this.counts.scans++
   }
 
