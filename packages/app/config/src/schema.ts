@@ -343,7 +343,7 @@ export const schema: readonly SettingSpec[] = [
     about:
       'A store with at most this much data verifies all of it before it serves. A larger one verifies it in the background.',
     tradeOff:
-      'A higher value keeps larger stores from serving data that has not been verified, but adds a few seconds per GiB to each start.',
+      'A higher value finds corruption in larger stores before they serve, but adds a few seconds per GiB to each start.',
   },
   {
     key: 'storage.logCacheBytes',

@@ -27,7 +27,6 @@ type Added =
   | 'roundTripMs'
   | 'stalledVoter'
   | 'rankSources'
-  | 'paceSnapshot'
   | 'reportSends'
   | 'isLogNearLimit'
 export interface RangeDeps extends Omit<
@@ -65,7 +64,6 @@ const withDefaults = (deps: RangeDeps): WorkingDeps =>
       // The leader sends every snapshot itself.
       rankSources: (_range, _receiver, candidates) =>
         candidates.flatMap(({ member }) => (member.store === deps.storage.identity.store ? member : [])),
-      paceSnapshot: (bytes, isUrgent) => deps.reading.pace(bytes, isUrgent),
       reportSends() {},
       isLogNearLimit: () => false,
     },

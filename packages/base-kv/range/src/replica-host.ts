@@ -97,8 +97,6 @@ export interface SourceCandidate {
 interface SnapshotHost<R> {
   /** On the leader: the candidates that are fit to send a snapshot to `receiver`, the best first. The leader always is. */
   rankSources(range: R, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[]
-  /** Resolves when a snapshot may read `bytes` more bytes. */
-  paceSnapshot(bytes: number, isUrgent: boolean): Promise<void>
   /** Tells the leader about the snapshots that this replica sends on its behalf. */
   reportSends(range: RangeId, leader: StoreId, report: SendReport): void
   pullSnapshot(range: RangeId, from: Member, request: SnapshotRequest): SnapshotStream
@@ -132,8 +130,8 @@ export interface BackgroundReading {
   /** Returns false if too many scans are running. Otherwise the caller must call `end`. */
   begin(): boolean
   end(): void
-  /** Resolves when `bytes` more bytes may be read. An urgent copy may read faster. */
-  pace(bytes: number, isUrgent?: boolean): Promise<void>
+  /** Resolves when `bytes` more bytes may be read. */
+  pace(bytes: number): Promise<void>
   /** @deprecated Has no effect. */
   readonly slowdown?: number
 }

@@ -12,6 +12,8 @@ const TIMEOUT_MS = 60_000
 /** A view of one key a page that counts how often it is closed. */
 class View implements RangeView {
   closed = 0
+  /** Is thrown in place of the last page. */
+  corruption: KvError | null = null
   readonly record = {
     boundary: wholeKeySpace,
     applied: { index: logIndex(7), term: term(1) },
@@ -26,6 +28,7 @@ class View implements RangeView {
     return {
       next: async () => {
         if (this.closed > 0) throw new Error('the view is closed')
+        if (this.corruption && pages.length === 1) throw this.corruption
         return pages.shift() ?? []
       },
       close: async () => {},
@@ -42,18 +45,12 @@ class View implements RangeView {
 
 class Sender {
   nowMs = 0
-  /** What the files below the views have. */
-  corruption: KvError | null = null
-  readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, pace: async () => {}, opened() {} })
+  readonly out = new SnapshotsOut({ host: hostId('host'), nowMs: () => this.nowMs, opened() {} })
 
   send(view: View, resume: SnapshotResume | null = null): AsyncGenerator<SnapshotPart> {
     return this.out.send({ indexMin: logIndex(1), resume }, () => ({
       view,
       state: firstState(initialConfig([])),
-      checkFiles: async (pace) => {
-        await pace(1)
-        if (this.corruption) throw this.corruption
-      },
       failed: (thrown) => {
         throw thrown
       },
@@ -151,16 +148,10 @@ describe('outgoing snapshots', () => {
 
   test('one from corrupt files fails', async () => {
     const sender = new Sender()
-    sender.corruption = new KvError('Corrupt', 'a block fails its checksum')
     const view = new View()
-    await expect(rest(sender.send(view))).rejects.toBe(sender.corruption)
+    view.corruption = new KvError('Corrupt', 'block checksum mismatch')
+    await expect(rest(sender.send(view))).rejects.toBe(view.corruption)
     expect([sender.out.count, view.closed]).toEqual([0, 1])
-  })
-
-  test('one is sent if only the check of its files meets a bad sector', async () => {
-    const sender = new Sender()
-    sender.corruption = new KvError('StorageFailed', 'cannot read a table: EIO')
-    expect(await rest(sender.send(new View()))).toEqual(['host/1', ...WHOLE])
   })
 
   test('what the source refuses is the error of the stream', async () => {

@@ -42,7 +42,8 @@ export function replicaCalls(deps: StoreServiceDeps): ServiceTable['unary'] {
           })
         }
         try {
-          // A recovery fences all other replicas. This step is slow, so it precedes the checks that can go out of date.
+          // A recovery fences all other replicas, so corruption that a read finds later could no longer be repaired from them.
+          // This step is slow, so it precedes the checks that can go out of date.
           await range?.admin.verifyFiles().catch((thrown: unknown) => {
             // A bad sector may belong to another range, and must not keep the only survivor from serving.
             if (toKvError(thrown).code !== 'StorageFailed') throw thrown

@@ -64,7 +64,7 @@ export class DiskSpaceWatch {
   }
 
   /** The shortest time in which the disk could become low, so that a node with ample space checks rarely. */
-  get msUntilLow(): number {
+  get #msUntilLow(): number {
     const { freeBytes, totalBytes } = this.newest
     const fillMs = (freeBytes - this.#lowBelow(totalBytes)) / FILL_BYTES_PER_MS
     return Math.max(CHECK_MS, Math.min(fillMs, CHECK_MS_MAX))
@@ -84,7 +84,7 @@ export class DiskSpaceWatch {
 
   #schedule(): void {
     if (this.#stopped) return
-    this.#cancel = this.#timers.after(this.msUntilLow, () => {
+    this.#cancel = this.#timers.after(this.#msUntilLow, () => {
       this.check()
         .catch((thrown: unknown) => this.#log.warn('cannot measure disk space', { error: String(thrown) }))
         .finally(() => this.#schedule())

@@ -33,9 +33,8 @@ export interface Engine {
   /** Approximate bytes of [start, end) on disk, excluding the engine's memtable. */
   approximateSize(start: Uint8Array, end: Uint8Array): Promise<number>
   /**
-   * Verifies the checksums of the files that may hold keys of `slices`. The engine may not, so a flipped bit can
-   * silently hide keys. `pace` is awaited periodically with the bytes read since its last call, and aborts the check if
-   * it throws.
+   * Verifies the checksums of the files that may hold keys of `slices`, which finds corruption before a read does. `pace` is
+   * awaited periodically with the bytes read since its last call, and aborts the check if it throws.
    * @throws KvError Corrupt
    */
   checkFiles(slices: readonly EngineSlice[], pace: Pace): Promise<void>

@@ -1,6 +1,5 @@
 /** The engine on LevelDB, through `level`. */
-import { setImmediate } from 'node:timers/promises'
-import { assert, keyAfter, type KvError } from '@base-kv/base/internal'
+import { assert, type KvError } from '@base-kv/base/internal'
 import { syncDirectory } from './durable-file.ts'
 import type { Engine, EngineBatch, EngineSlice, EngineView, Pace } from './engine.ts'
 import { BatchKeys } from './level/batch-keys.ts'
@@ -8,7 +7,6 @@ import type { DeletedSpans } from './level/deleted-spans.ts'
 import { type DatabaseBatch, type DatabaseOptions, LevelDatabase } from './level/level-database.ts'
 import { engineError } from './level/level-error.ts'
 import { ReadViews, removeUndoLogs } from './level/read-views.ts'
-import { TableLinks } from './level/table-links.ts'
 import { TableVerifier } from './level/table-verifier.ts'
 import type { MemoryBudget } from './memory-budget.ts'
 
@@ -29,7 +27,7 @@ export async function openLevelDatabase(options: LevelEngineOptions): Promise<Le
     await removeUndoLogs(options.directory)
     // LevelDB has just replaced CURRENT, and does not sync that rename.
     await syncDirectory(options.directory)
-    return new LevelEngine(options, database, await TableLinks.read(options.directory))
+    return new LevelEngine(options, database)
   } catch (thrown) {
     await database.close()
     throw engineError(`cannot open ${options.directory}`, thrown)
@@ -52,10 +50,10 @@ export class LevelEngine implements Engine {
   /** LevelDB accepts writes after a failed append and then loses them, so the first failure is final. */
   #failure: KvError | null = null
 
-  constructor(options: LevelEngineOptions, database: LevelDatabase, links: TableLinks) {
+  constructor(options: LevelEngineOptions, database: LevelDatabase) {
     this.directory = options.directory
     this.#budget = options.budget
-    this.tables = new TableVerifier(options.directory, database, links)
+    this.tables = new TableVerifier(options.directory, database)
     this.views = new ReadViews(options, database)
     this.#database = database
     database.onCorrupt = () => this.onReadError?.()
@@ -86,18 +84,26 @@ export class LevelEngine implements Engine {
     return this.views.open(slices)
   }
 
-  /** Verifies the tables first: compaction would copy corrupt bytes into new blocks with valid checksums. */
+  /** @throws KvError Corrupt, StorageFailed */
   async compactRange(start: Uint8Array, end: Uint8Array): Promise<void> {
-    await this.tables.checkSlices([{ start, end }], () => setImmediate())
     await this.#database.compactRange(start, end)
+    await this.throwIfCompactionFailed()
+  }
+
+  /**
+   * LevelDB reports a failed compaction only by failing all later writes, so this writes.
+   * @throws KvError Corrupt, StorageFailed
+   */
+  throwIfCompactionFailed(): Promise<void> {
+    return this.#write(() => this.#database.writeNothing())
   }
 
   /**
    * `compactRange` including the deepest level, which LevelDB rewrites only where a newer table overlaps it. Writing both
-   * boundary keys again, unchanged, creates such a table. Read views need no undo entry for that.
+   * boundary keys again, unchanged, creates such a table. Read views need no undo entry for that. Call
+   * `throwIfCompactionFailed` after the last range; its write would widen the next range's table.
    */
   async rewriteRange(start: Uint8Array, end: Uint8Array): Promise<void> {
-    await this.tables.checkSlices([{ start, end: keyAfter(end) }], () => setImmediate())
     await this.#write(async () => {
       const batch = this.#database.batch()
       for (const key of [start, end]) {
@@ -108,8 +114,6 @@ export class LevelEngine implements Engine {
       await batch.write({ sync: true })
     })
     await this.#database.compactRange(start, end)
-    // The caller expects the space to be free now.
-    await this.tables.checkConsumed()
   }
 
   flushMemtable(): Promise<void> {

@@ -17,8 +17,8 @@ import { decodeValue } from './data/value-codec.ts'
 import type { EngineSlice, Pair } from './engine.ts'
 import { engineError } from './level/level-error.ts'
 import { loadLevelDb } from './level/level-library.ts'
-import { TableLinks } from './level/table-links.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
+import { checkConsumedTables } from './raw/consumed-tables.ts'
 import { repairKeyOrder } from './raw/key-order-repair.ts'
 import { KEY_SUFFIX, overlaps, type Table } from './raw/manifest.ts'
 import { TableReader } from './raw/table-reader.ts'
@@ -51,7 +51,7 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     const lost = await copyDatabase(resolve(directory), copy)
     for (const fault of await checkDatabase(directory, { tables: false }))
       yield { kind: 'warning', message: `recent writes to any key may be missing: ${fault}` }
-    for (const fault of await consumedFaults(directory))
+    for (const fault of await checkConsumedTables(directory, await liveTables(directory)))
       yield {
         kind: 'warning',
         message: `any key may be missing or out of date, because a corrupt table was compacted: ${fault}`,
@@ -73,17 +73,6 @@ export async function* salvageData(directory: string): AsyncGenerator<Salvaged> 
     await database?.close()
     await rm(copy, { recursive: true, force: true })
   }
-}
-
-/** The faults of the tables that compactions have consumed. The tables that replaced them have valid checksums. */
-async function consumedFaults(directory: string): Promise<string[]> {
-  const links = await TableLinks.read(directory)
-  const faults: string[] = []
-  for (const number of links.consumed(await liveTables(directory))) {
-    const fault = await links.check(number)
-    if (fault !== null) faults.push(fault)
-  }
-  return faults
 }
 
 async function* salvageSegment(

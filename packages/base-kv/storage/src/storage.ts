@@ -15,7 +15,7 @@ import { type LevelEngine, openLevelDatabase } from './level-engine.ts'
 import { isLevelCorruption } from './level/level-error.ts'
 import { LevelLog } from './level/level-log.ts'
 import { mirrorOf } from './level/log-mirror.ts'
-import { Maintenance } from './level/maintenance.ts'
+import { Maintenance, type MaintenanceDeps } from './level/maintenance.ts'
 import { ScrubRecord } from './level/scrub-record.ts'
 import { memoryEngine, type MemoryDisk } from './memory-engine.ts'
 import type { DiskSpace, LogEngineName, Storage, StorageDeps, StorageOptions } from './ports.ts'
@@ -54,8 +54,8 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
       ? (known.logEngine ?? 'journal')
       : ((await engineIn(join(directory, 'log'))) ?? options.logEngine ?? DEFAULT_LOG_ENGINE)
     const scrub = await ScrubRecord.read(directory)
-    const files = { directory, isNew: known === undefined, logEngine, isDiskLow: (await space.check()).low }
-    const corruption = await verifyAtStart(files, options, { scrub, progress })
+    const files = { directory, isNew: known === undefined, logEngine }
+    const { corruption, hasSkippedTables } = await verifyAtStart(files, options, { scrub, progress })
     if ((known?.formatVersion ?? 0) < LEVEL_3_FORMAT) await repairKeyOrders(directory, logEngine, deps)
     let isOnRecord = corruption.length > 0
     const disk: Disk = {
@@ -85,6 +85,9 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     const open = (): Promise<Opened> =>
       withEngines(options, logEngine, async (engines) => {
         progress.set('reading the Raft logs')
+        // LevelDB compacts from the moment that it opens, so a write can report a corrupt table before the maintenance starts.
+        engines.data.tables.onCorrupt = async (reason) =>
+          void (await scheduleQuarantine(directory, 'data', reason, deps))
         const reasons = engines.log instanceof Journal ? [...corruption, ...engines.log.corruptions] : corruption
         try {
           return { ...engines, storage: await EngineStorage.open(engines, reasons, disk, options, deps) }
@@ -111,7 +114,7 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
     await quarantine.start()
     if (known === undefined) await writeIdentity(directory, disk.identity)
     if (isOnRecord) await clearCorruptionRecord(directory)
-    maintenance = startMaintenance(opened, { space, scrub }, options, deps)
+    maintenance = startMaintenance(opened, { space, scrub, hasSkippedTables }, options, deps)
     return storage
   } catch (thrown) {
     space.stop()
@@ -120,27 +123,27 @@ export async function openStorage(options: StorageOptions, deps: StorageDeps): P
   }
 }
 
-/** `verifyFiles`, which leaves the tables of a large store to the scrub unless its last starts have died at once. */
+/** `verifyFiles`, which leaves the tables of a large store to the scrub. */
 async function verifyAtStart(
   files: StoreFiles,
   { verifyAtStartBytesMax = VERIFY_AT_START_BYTES_MAX }: StorageOptions,
   { scrub, progress }: { readonly scrub: ScrubRecord; readonly progress: StartProgress },
-): Promise<readonly string[]> {
+): Promise<{ readonly corruption: readonly string[]; readonly hasSkippedTables: boolean }> {
   let hasSkipped = false
   const corruption = await verifyFiles({
     ...files,
     data: {
-      tableBytesMax: scrub.suspectsCorruption ? Infinity : verifyAtStartBytesMax,
+      tableBytesMax: verifyAtStartBytesMax,
       onTables: ({ doneBytes, totalBytes, skippedBytes }) => {
         hasSkipped = skippedBytes > 0
         progress.set(`verifying its tables: ${Math.round(doneBytes / MIB)} of ${Math.round(totalBytes / MIB)} MiB`)
       },
     },
   })
-  if (hasSkipped && corruption.length === 0) scrub.earlyEnds++
-  else scrub.earlyEnds = scrub.nextTable = 0
+  const hasSkippedTables = hasSkipped && corruption.length === 0
+  if (!hasSkippedTables) scrub.nextTable = 0
   await scrub.save()
-  return corruption
+  return { corruption, hasSkippedTables }
 }
 
 /** Only releases before 0.2.0 leave keys at risk. They refuse a store of format 4, which was repaired before it got that format. */
@@ -163,18 +166,18 @@ interface Opened extends DiskEngines {
 
 function startMaintenance(
   { storage, log, data }: Opened,
-  { space, scrub }: { readonly space: DiskSpaceWatch; readonly scrub: ScrubRecord },
+  { space, ...scrubbing }: Pick<MaintenanceDeps, 'space' | 'scrub' | 'hasSkippedTables'>,
   options: StorageOptions,
   deps: StorageDeps,
 ): Maintenance {
   data.views.canSpill = () => space.newest.freeBytes >= (options.diskFreeBytesMin ?? limits.diskFreeBytesMin)
   return new Maintenance(options, {
     ...deps,
+    ...scrubbing,
     space,
-    scrub,
     data,
     raftLog: log instanceof LevelLog ? log.engine : null,
-    // Ranges share tables, and LevelDB may compact the corrupt one at any time, so the whole store stops.
+    // Ranges share tables, and LevelDB fails all writes once it has tried to compact the corrupt one, so the whole store stops.
     onCorrupt: async (database, reason) =>
       storage.fail(await scheduleQuarantine(options.directory, database, reason, deps)),
   })

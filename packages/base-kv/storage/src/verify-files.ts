@@ -1,6 +1,6 @@
 /**
- * Verifies a store's LevelDB files before LevelDB opens them. LevelDB skips corrupt log records and table blocks, may
- * compact them into tables with valid checksums, and aborts the process on some. The journal verifies itself as it opens.
+ * Verifies a store's LevelDB files before LevelDB opens them. LevelDB silently skips corrupt log records, and reports a corrupt
+ * table only when it reads the block. The journal verifies itself as it opens.
  *
  * A corrupt database is quarantined as `NAME.corrupt`. The reasons go into `corruption.json` first and stay there until every
  * replica is marked as corrupt, so a crash in between forgets nothing.
@@ -11,9 +11,9 @@ import { KvError } from '@base-kv/base/internal'
 import { quarantinePath, readIfThere, removeDurably, writeDurably } from './durable-file.ts'
 import { journalFiles } from './journal/segment.ts'
 import { mirrorOf } from './level/log-mirror.ts'
-import { TableLinks } from './level/table-links.ts'
 import type { LogEngineName } from './ports.ts'
 import { checkDatabase, type CheckOptions, inspectDatabase, namesIn } from './raw/check-database.ts'
+import { checkConsumedTables } from './raw/consumed-tables.ts'
 
 /** Failed starts with corruption on record, after which the store is abandoned. */
 const ATTEMPTS_MAX = 2
@@ -37,7 +37,6 @@ export interface StoreFiles {
    * anyway.
    */
   readonly data?: CheckOptions
-  readonly isDiskLow?: boolean
 }
 
 /**
@@ -45,7 +44,7 @@ export interface StoreFiles {
  * @throws KvError Corrupt, StorageFailed
  */
 export async function verifyFiles(files: StoreFiles): Promise<readonly string[]> {
-  const { directory, isNew, logEngine, data, isDiskLow = false } = files
+  const { directory, isNew, logEngine, data } = files
   const earlier = await readRecord(directory)
   if (earlier.attempts >= ATTEMPTS_MAX) throw giveUp(directory, earlier.reasons)
   for (const name of ['log', mirrorOf('log'), 'data']) await undoInterruptedCreation(join(directory, name))
@@ -56,7 +55,7 @@ export async function verifyFiles(files: StoreFiles): Promise<readonly string[]>
     const present = await engineIn(path)
     if (!isNew && present === undefined) found.add(`database ${name} is gone`)
     if (name === 'log' && logEngine === 'journal') continue
-    const faults = await verifyDatabase(path, isDiskLow, name === 'data' ? data : {})
+    const faults = await verifyDatabase(path, name === 'data' ? data : {})
     for (const fault of faults) found.add(fault)
     if (faults.length > 0 || (present && earlier.quarantine?.includes(name))) quarantine.push(name)
   }
@@ -75,24 +74,10 @@ export async function verifyFiles(files: StoreFiles): Promise<readonly string[]>
   return reasons
 }
 
-/**
- * Verifies one database and links its tables.
- * @returns the faults
- */
-async function verifyDatabase(path: string, isDiskLow: boolean, options?: CheckOptions): Promise<string[]> {
-  const { faults, manifest, hasSkippedTables } = await inspectDatabase(path, options)
-  if (manifest === null || faults.length > 0) return faults
-  const links = await TableLinks.read(path)
-  // A store also runs without links. The `LinkKeeper` tries again, and logs the failure.
-  await links.addBeforeOpening(manifest).catch(() => {})
-  // A large store verifies its consumed tables in the background too, unless LevelDB may need their space to open.
-  if (hasSkippedTables && !isDiskLow) return []
-  for (const number of links.consumed(manifest.tables)) {
-    const fault = await links.checkConsumed(number)
-    if (fault !== null) return [fault]
-    await links.remove(number)
-  }
-  return []
+/** @returns the faults */
+async function verifyDatabase(path: string, options?: CheckOptions): Promise<string[]> {
+  const { faults, manifest } = await inspectDatabase(path, options)
+  return manifest === null || faults.length > 0 ? faults : checkConsumedTables(path, manifest.tables)
 }
 
 /**

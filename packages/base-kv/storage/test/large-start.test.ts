@@ -1,5 +1,5 @@
 /** What a start does instead of reading all the data. With `LARGE`, every store counts as large. */
-import { cp, readdir, readFile, rm, stat, truncate, utimes, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rm, stat, truncate, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { type KvError, silentLog } from '@base-kv/base/internal'
@@ -59,22 +59,6 @@ describe('a large store', () => {
     await using folder = await temporaryFolder()
     await damage(await writeTwoVersions(folder.path))
     expect(await stateAtStart(folder.path)).toBe('damaged')
-  })
-
-  test('verifies everything after three starts that died at once', async () => {
-    await using folder = await temporaryFolder()
-    const directory = join(folder.path, 'store')
-    await rot(await writeTwoVersions(directory))
-    const recordFile = join(directory, 'scrub.json')
-    for (let start = 1; start <= 3; start++) {
-      const storage = await open(directory, { ...LARGE, scrubBytesPerSecond: 1 })
-      await cp(recordFile, join(folder.path, 'crashed'))
-      await storage.close()
-      expect(storage.found).toMatchObject([{ state: 'ok' }])
-      expect(JSON.parse(await readFile(recordFile, 'utf8'))).toMatchObject({ earlyEnds: 0 })
-      await cp(join(folder.path, 'crashed'), recordFile)
-    }
-    expect(await stateAtStart(directory)).toBe('damaged')
   })
 
   test('is quarantined after a start that met a corrupt table', async () => {

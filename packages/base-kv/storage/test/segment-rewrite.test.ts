@@ -108,12 +108,18 @@ const iteratorsOf = async (opened: Awaited<ReturnType<typeof openGated>>): Promi
 
 describe('a range of too many segments', () => {
   test('is not copied out of corrupt files', async () => {
-    const checkFiles = (): Promise<void> => Promise.reject(new KvError('Corrupt', 'a block fails its checksum'))
     const engines = { log: memoryEngine(new MemoryDisk()), data: memoryEngine(new MemoryDisk()) }
-    engines.data.checkFiles = checkFiles
     const errors: unknown[] = []
     const log = { ...deps.log, warn: (_: string, fields?: LogFields) => void errors.push(fields?.error) }
     const storage = await openStorageOver(engines, options, { ...deps, log })
+    const readView = engines.data.readView.bind(engines.data)
+    engines.data.readView = (slices) => {
+      const view = readView(slices)
+      const iterate = view.iterate.bind(view)
+      const next = () => Promise.reject(new KvError('Corrupt', 'a block fails its checksum'))
+      view.iterate = (bounds) => Object.assign(iterate(bounds), { next })
+      return view
+    }
     await prepare(storage)
     await until(() => errors.length > 0 || storage.data.stats.rewrites > 0)
     expect(errors[0]).toContain('fails its checksum')

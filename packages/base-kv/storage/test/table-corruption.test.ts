@@ -1,14 +1,17 @@
 /** A corrupt table must never expose the older versions and deleted keys that lie below it. */
 import { randomBytes } from 'node:crypto'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { expect, test } from '@jest/globals'
+import { basename, dirname, join } from 'node:path'
+import { expect, jest, test } from '@jest/globals'
 import type { KvError } from '@base-kv/base/internal'
 import { until } from '@base-kv/test-kit/internal'
+import { DiskSpaceWatch } from '../src/disk-space.ts'
+import { EngineStorage } from '../src/engine-storage.ts'
 import { MemoryBudget, openLevelEngine, type Storage } from '../src/internal.ts'
 import { Scrubber } from '../src/level/scrubber.ts'
+import { liveTables, tableName } from '../src/raw/check-database.ts'
 import { bytes, deps, open, R1, temporaryFolder, text } from './fixtures.ts'
-import { breakBlock, writeTwoVersions } from './two-versions.ts'
+import { hideKey, writeTwoVersions } from './two-versions.ts'
 
 const NEVER_MS = 3_600_000
 
@@ -28,7 +31,7 @@ test('a zeroed sector is found at start after a clean stop', async () => {
 
 test('an iterator fails before it returns a pair from below an unreadable block', async () => {
   await using folder = await temporaryFolder()
-  await breakBlock(await writeTwoVersions(folder.path))
+  await hideKey(await writeTwoVersions(folder.path))
   const directory = join(folder.path, 'data')
   const engine = await openLevelEngine({ directory, writeBufferBytes: 1 << 20, cacheBytes: 0, compression: true })
   for (const options of [{ pagePairs: 7 }, { pagePairs: 7, reverse: true }, { pageBytes: 100 }, {}]) {
@@ -45,51 +48,96 @@ test('an iterator fails before it returns a pair from below an unreadable block'
   await engine.close()
 })
 
-const readAll = async (storage: Storage) => {
+async function scanAll(storage: Storage, reverse: boolean): Promise<void> {
   await using view = storage.data.range(R1).readView()
-  const scan = view.scan('user', { start: null, end: null })
+  const scan = view.scan('user', { start: null, end: null, reverse })
   while ((await scan.next()).length > 0);
 }
 
-test.each([
-  { by: 'the scrubber', scrubPauseMs: 5, meet: null },
-  { by: 'a scan', scrubPauseMs: NEVER_MS, meet: readAll },
-  { by: 'a compaction', scrubPauseMs: NEVER_MS, meet: (storage: Storage) => storage.compact(R1) },
-])('corruption found at run time by $by stops the store and is remembered', async ({ scrubPauseMs, meet }) => {
+test.each<[string, ((storage: Storage, key: string) => Promise<unknown>) | null]>([
+  ['the scrubber', null],
+  ['a get', async (storage, key) => storage.data.range(R1).get('user', key)],
+  ['a scan', (storage) => scanAll(storage, false)],
+  ['a reverse scan', (storage) => scanAll(storage, true)],
+  ['a requested compaction', (storage) => storage.compact(R1)],
+])('corruption found at run time by %s stops the store and is remembered', async (_, meet) => {
   await using folder = await temporaryFolder()
   const table = await writeTwoVersions(folder.path)
   const intact = await readFile(table)
   const failures: KvError[] = []
+  const scrubPauseMs = meet ? NEVER_MS : 5
   const storage = await open(folder.path, { scrubPauseMs, onPoison: (error) => void failures.push(error) })
-  await breakBlock(table)
-  if (meet) await expect(meet(storage)).rejects.toMatchObject({ code: 'Corrupt' })
+  const key = await hideKey(table)
+  if (meet) await expect(meet(storage, key)).rejects.toMatchObject({ code: 'Corrupt' })
   await until(() => failures.length > 0)
   await storage.close()
-  expect(failures).toMatchObject([{ code: 'StorageFailed', message: expect.stringContaining('fails its checksum') }])
-  // A compaction could have given the corrupt data valid checksums by now.
-  await writeFile(table, intact)
-  await expectQuarantined(folder.path)
+  const message = expect.stringMatching(/^database data is corrupt: .*checksum/)
+  expect(failures).toMatchObject([{ code: 'StorageFailed', message }])
+  await expectRemembered(table, intact)
 })
 
-test('corruption that fails a background compaction stops the store and is remembered', async () => {
-  await using folder = await temporaryFolder()
-  const table = await writeTwoVersions(folder.path)
-  const intact = await readFile(table)
-  const options = { scrubPauseMs: NEVER_MS, reclaimCheckMs: NEVER_MS, memory: new MemoryBudget(16 << 20) }
-  const storage = await open(folder.path, { ...options, onPoison: () => {} })
-  await breakBlock(table)
+/** No compaction has replaced the table, and the next start needs no look at it, which that of a large store would not take. */
+async function expectRemembered(table: string, intact: Uint8Array): Promise<void> {
+  expect([...(await liveTables(dirname(table))).keys()].map(tableName)).toContain(basename(table))
+  await writeFile(table, intact)
+  await expectQuarantined(dirname(dirname(table)), 'checksum')
+}
+
+const UNATTENDED = { scrubPauseMs: NEVER_MS, reclaimCheckMs: NEVER_MS, onPoison: () => {} }
+
+function writeUntilFailure(storage: Storage): Promise<KvError> {
   const data = storage.data.range(R1)
-  const { message } = await until('a write fails', async () => {
+  return until('a write fails', async () => {
     data.put('user', 'key11000', randomBytes(1 << 20))
     data.setApplied(data.record.applied)
     await storage.data.flushNow().catch(() => {})
     return storage.poison
   })
+}
+
+test('corruption that fails a background compaction stops the store and is remembered', async () => {
+  await using folder = await temporaryFolder()
+  const table = await writeTwoVersions(folder.path)
+  const intact = await readFile(table)
+  const storage = await open(folder.path, { ...UNATTENDED, memory: new MemoryBudget(16 << 20) })
+  await hideKey(table)
+  const { message } = await writeUntilFailure(storage)
   await storage.close()
   expect(message).toMatch(/^database data is corrupt: .*Corruption/)
-  // The start of a large store would not verify the table.
-  await writeFile(table, intact)
-  await expectQuarantined(folder.path, 'Corruption')
+  await expectRemembered(table, intact)
+})
+
+test('it is also remembered if the write fails before the start has ended', async () => {
+  await using folder = await temporaryFolder()
+  const table = await writeTwoVersions(folder.path)
+  const intact = await readFile(table)
+  using opening = jest.spyOn(EngineStorage, 'open')
+  using _ = jest.spyOn(DiskSpaceWatch.prototype, 'start').mockImplementationOnce(async () => {
+    await hideKey(table)
+    await writeUntilFailure((await opening.mock.results[0]!.value) as Storage)
+  })
+  await (await open(folder.path, { ...UNATTENDED, memory: new MemoryBudget(16 << 20) })).close()
+  await expectRemembered(table, intact)
+})
+
+test('corruption that fails the reclaiming of space stops a store that writes nothing more', async () => {
+  await using folder = await temporaryFolder()
+  const table = await writeTwoVersions(folder.path)
+  const intact = await readFile(table)
+  const storage = await open(folder.path, { ...UNATTENDED, reclaimCheckMs: 5 })
+  await hideKey(table)
+  const data = storage.data.range(R1)
+  for (const value of [randomBytes(1 << 20), null]) {
+    for (const key of ['a', 'b', 'y', 'z']) {
+      if (value) data.put('user', key, value)
+      else data.delete('user', key)
+    }
+    data.setApplied(data.record.applied)
+    await storage.data.flushNow()
+  }
+  await until(() => storage.poison)
+  await storage.close()
+  await expectRemembered(table, intact)
 })
 
 test('the scrubber finds a table that was removed', async () => {

@@ -1,5 +1,5 @@
 /** A closed store whose newer table overwrites or deletes every key of an older one. */
-import { open as openFile, readdir, stat } from 'node:fs/promises'
+import { open as openFile, readdir, readFile, stat, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
 import { TableReader } from '../src/raw/table-reader.ts'
 import { bytes, newReplica, open, R1 } from './fixtures.ts'
@@ -33,4 +33,21 @@ export async function breakBlock(table: string): Promise<void> {
   const file = await openFile(table, 'r+')
   await file.write(Buffer.alloc(64), 0, 64, blocks[blocks.length >> 1]!.offset)
   await file.close()
+}
+
+/**
+ * Flips the bit that turns a put into a delete, in place and without a trace in the file's metadata. The block still parses, and
+ * only its checksum shows the change.
+ * @returns the key
+ */
+export async function hideKey(table: string): Promise<string> {
+  const { atime, mtime } = await stat(table)
+  // The first key of a block is stored whole, and is followed by LevelDB's type.
+  // oxlint-disable-next-line no-control-regex
+  const puts = [...(await readFile(table, 'latin1')).matchAll(/(key\d{5})\x01/g)]
+  const put = puts[puts.length >> 1]!
+  await using file = await openFile(table, 'r+')
+  await file.write(Buffer.of(0), 0, 1, put.index + put[0].length - 1)
+  await utimes(table, atime, new Date(mtime.getTime() - 1))
+  return put[1]!
 }

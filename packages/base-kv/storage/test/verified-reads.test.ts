@@ -1,18 +1,14 @@
-/** The patched LevelDB verifies every block that it reads. patched-leveldb.long.test.ts runs this if the clone has the stock binary. */
+/** The patched LevelDB verifies every block that it reads. */
 import { createHash } from 'node:crypto'
 import { readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { toKvError } from '@base-kv/base/internal'
 import { LevelDatabase } from '../src/level/level-database.ts'
-import { levelDbBinary } from '../src/level/level-libraries.ts'
 import { liveTables, tableName } from '../src/raw/check-database.ts'
 import { FOOTER, readRoots } from '../src/raw/table-file.ts'
 import { TableReader } from '../src/raw/table-reader.ts'
 import { bytes, temporaryFolder, text } from './fixtures.ts'
-
-const isPatched = levelDbBinary() === 'patched'
-if (!isPatched) process.stderr.write(`skipped, verified reads: the LevelDB binary is ${levelDbBinary()}\n`)
 
 const KEYS = Array.from({ length: 60 }, (_, at) => `key ${100 + at}`)
 /** Only the first values can be compressed, so the table has blocks of both types. */
@@ -77,11 +73,12 @@ async function scan(database: LevelDatabase, reverse: boolean): Promise<unknown[
   return reverse ? values.reverse() : values
 }
 
-;(isPatched ? describe : describe.skip)('with one flipped bit anywhere in a table', () => {
+describe('with one flipped bit anywhere in a table', () => {
   test('each kind of read reports it and returns nothing wrong, and no compaction hides it', async () => {
     await using folder = await temporaryFolder()
     const table = await writeTables(folder.path)
     const intact = await readFile(table)
+    const tables = new Set((await liveTables(folder.path)).keys())
     let corruptCount = 0
     for (const [byte, bit] of bitsToFlip(intact)) {
       await writeFile(table, intact.with(byte, intact[byte]! ^ (1 << bit)))
@@ -106,6 +103,7 @@ async function scan(database: LevelDatabase, reverse: boolean): Promise<unknown[
         const write = await batch.write({ sync: false }).catch((thrown: { code: string }) => thrown.code)
         const expected = { get: true, load: true, scan: true, reverse: true, write: 'LEVEL_CORRUPTION' }
         expect({ byte, bit, ...reported, write }).toEqual({ byte, bit, ...expected })
+        expect(new Set((await liveTables(folder.path)).keys())).toEqual(tables)
       } finally {
         await database.close()
       }

@@ -142,10 +142,6 @@ export class RangeHost implements RangeDeps {
     })
   }
 
-  paceSnapshot(bytes: number, isUrgent: boolean): Promise<void> {
-    return this.#context.snapshotPace.take(bytes, isUrgent)
-  }
-
   rankSources(range: Range, receiver: StoreId, candidates: readonly SourceCandidate[]): readonly Member[] {
     return this.#parts.sources.rank(range, receiver, candidates)
   }

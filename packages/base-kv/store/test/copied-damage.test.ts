@@ -48,7 +48,7 @@ function dataOf(node: StoreNode) {
 
 const holdsKey = (node: StoreNode): boolean => dataOf(node)?.get('user', bytes(KEY)) !== undefined
 
-/** As the compaction of a corrupt table does. */
+/** As a bit that flips in memory can. */
 function loseKey(node: StoreNode): void {
   const data = dataOf(node)!
   data.delete('user', bytes(KEY))
@@ -302,11 +302,19 @@ test('the only replica is not copied while its files are corrupt', async () => {
   const cluster = await startStores(1)
   await put(cluster, KEY, 'v')
   const [source, learner] = [cluster.nodes[0]!, await cluster.add().start()]
-  const checkFiles = jest.spyOn(dataOf(source)!, 'checkFiles').mockRejectedValue(new KvError('Corrupt', 'a bad table'))
+  const data = dataOf(source)!
+  const readView = data.readView.bind(data)
+  const corruptViews = jest.spyOn(data, 'readView').mockImplementation(() => {
+    const view = readView()
+    const scan = view.scan.bind(view)
+    const next = () => Promise.reject(new KvError('Corrupt', 'a bad table'))
+    view.scan = (space, options) => Object.assign(scan(space, options), space === 'user' ? { next } : {})
+    return view
+  })
   const change = changeReplicas(cluster, [source], [learner])
   await until('a transfer has ended', () => learner.logged('could not pull a snapshot') || holdsKey(learner))
   expect(holdsKey(learner)).toBe(false)
-  checkFiles.mockRestore()
+  corruptViews.mockRestore()
   await change
   await until('the learner has the key', () => holdsKey(learner))
 })

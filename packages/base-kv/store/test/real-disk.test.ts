@@ -3,7 +3,20 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@jest/globals'
-import { bytes, changeReplicas, converged, fill, get, put, type StoreNode, test, voters } from '@base-kv/sim/stores'
+import type { KvError } from '@base-kv/base/internal'
+import {
+  bytes,
+  changeReplicas,
+  converged,
+  fill,
+  get,
+  lead,
+  put,
+  type StoreNode,
+  test,
+  voters,
+} from '@base-kv/sim/stores'
+import { v1 } from '@base-kv/protocol/internal'
 import { until } from '@base-kv/test-kit/internal'
 import { startOnRealDisks } from './real-disk.ts'
 
@@ -70,6 +83,43 @@ test('a replica with a flipped bit in a table is replaced, even if no read would
   expect(readdirSync(pathOf(corrupt))).toContain('data.damaged')
   await converged(c)
   expect(await get(c, 'k')).toBe('new-value')
+})
+
+async function snapshotOf({ store, range }: StoreNode): Promise<unknown> {
+  const request = new v1.PullSnapshotRequest({ replica: range.self.replica, indexMin: 1 })
+  return Array.fromAsync(store.sendSnapshot(request, range.id))
+}
+
+async function backupOf({ store, range }: StoreNode): Promise<unknown> {
+  const backup = store.openBackup()
+  await backup.hold(60_000)
+  await backup.confirm()
+  return Array.fromAsync(backup.read(range.id)).finally(() => backup.close())
+}
+
+test.each([
+  ['snapshot', snapshotOf],
+  ['backup', backupOf],
+])('a %s that meets a flipped bit fails, and the store is quarantined and repaired', async (_, copy) => {
+  const failures: KvError[] = []
+  const storage = { scrubPauseMs: 3_600_000, onPoison: (error: KvError) => void failures.push(error) }
+  const { c, pathOf } = await startOnRealDisks(3, { storage })
+  const corrupt = c.nodes[0]!
+  // The large values give the key a block of its own, which no other read brings into LevelDB's cache.
+  for (const key of ['a', 'b', 'hidden', 'z']) await put(c, key, randomBytes(9_000).toString('base64'))
+  await converged(c)
+  await restart(corrupt)
+  await lead(c, 'a', corrupt)
+  const { replica } = corrupt.range.self
+  const table = filesIn(pathOf(corrupt, 'data'), '.ldb').find((path) => readFileSync(path).includes('hidden\x01'))!
+  // This turns the put into a delete, which only the checksum of the block reveals.
+  flipBit(table, readFileSync(table).indexOf('hidden\x01') + 'hidden'.length)
+  await expect(corrupt.run(() => copy(corrupt))).rejects.toMatchObject({ code: 'Corrupt' })
+  await until('the store stops', () => failures.length > 0)
+  await restart(corrupt)
+  expect(readdirSync(pathOf(corrupt))).toContain('data.damaged')
+  await replaced(corrupt, replica)
+  expect(await converged(c)).toHaveLength(4)
 })
 
 test('the only replica is not served from a corrupt table, and its files are kept', async () => {

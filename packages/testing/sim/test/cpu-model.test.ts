@@ -68,8 +68,8 @@ function copyTimes(usageOf: (n: number) => number, isLive = (_n: number) => true
   return times
 }
 
-test('busy nodes copy at the default rate, less the verification, and the first new replica sends two copies at once', () => {
-  expect(copyTimes(() => 0.5).map((seconds) => 5 * Math.floor(seconds / 5))).toEqual([25, 75, 75])
+test('busy nodes copy at the default rate, and the first new replica sends two copies at once', () => {
+  expect(copyTimes(() => 0.5).map((seconds) => 5 * Math.floor(seconds / 5))).toEqual([20, 60, 60])
 })
 
 test('an idle follower sends the first copy, and a repair has a higher rate', () => {

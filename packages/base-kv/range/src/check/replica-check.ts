@@ -195,7 +195,7 @@ export class ReplicaCheck {
   }
 
   async #read(view: RangeView, report: Omit<ReplicaReport, 'digest'>): Promise<void> {
-    const { id, storage, host, logger } = this.#context
+    const { host, logger } = this.#context
     const untilMs = this.#context.nowMs() + this.#readTimeMaxMs
     const pace = async (bytes: number): Promise<void> => {
       await host.reading.pace(bytes)
@@ -203,7 +203,6 @@ export class ReplicaCheck {
     }
     try {
       const digest = await digestOf(view, pace)
-      await storage.data.range(id).checkFiles(pace)
       this.#sendReport({ ...report, digest })
     } catch (thrown) {
       if (!(thrown instanceof KvError)) throw thrown

@@ -3,7 +3,7 @@
  * Pausing proposals only lets that proof succeed under load. Correctness does not depend on the pause.
  */
 import { KvError, type LogIndex, shortRangeId, type Term } from '@base-kv/base/internal'
-import type { Pace, RangeView } from '@base-kv/storage/internal'
+import type { RangeView } from '@base-kv/storage/internal'
 import type { Coprocessor } from '../apply/coprocessor.ts'
 import type { ReplicatedState } from '../range-state.ts'
 import * as refuse from '../refusals.ts'
@@ -16,11 +16,6 @@ export interface PinnedRange {
   readonly state: ReplicatedState
   /** Its state matches the view only while the hold lasts. */
   readonly coprocessor: Coprocessor
-  /**
-   * Verifies the checksums of the replica's table files.
-   * @throws KvError Corrupt
-   */
-  checkFiles(pace: Pace): Promise<void>
 }
 
 export class BackupHold {
@@ -48,12 +43,7 @@ export class BackupHold {
     if (!this.#isHolding)
       throw new KvError('TryLater', `range ${shortRangeId(id)} did not commit its pending writes in time`)
     this.#pinned = { index: machine.applied, term: raft.term }
-    return {
-      view: data.readView(),
-      state,
-      coprocessor: context.host.coprocessor,
-      checkFiles: (pace) => data.checkFiles(pace),
-    }
+    return { view: data.readView(), state, coprocessor: context.host.coprocessor }
   }
 
   /**

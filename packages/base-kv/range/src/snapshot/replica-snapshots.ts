@@ -36,7 +36,6 @@ export class ReplicaSnapshots {
     this.outgoing = new SnapshotsOut({
       host: host.host,
       nowMs: () => context.nowMs(),
-      pace: (bytes) => host.paceSnapshot(bytes, this.isUrgent),
       opened: () => this.#report(),
     })
   }
@@ -72,7 +71,6 @@ export class ReplicaSnapshots {
         state,
         provenance: data.provenance,
         bytes: context.dataBytes,
-        checkFiles: (pace) => data.checkFiles(pace),
         failed: (thrown) => this.#reads.failed(thrown),
       }
     })

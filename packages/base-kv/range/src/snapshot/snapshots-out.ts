@@ -6,7 +6,7 @@
  * fails, when it makes no progress, or when it is idle and another view or log compaction needs it released.
  */
 import { compareKeys, type HostId, KvError, type LogIndex, rangeReadTimeMaxMs } from '@base-kv/base/internal'
-import type { KeySpace, Pace, Provenance, RangeView } from '@base-kv/storage/internal'
+import type { KeySpace, Provenance, RangeView } from '@base-kv/storage/internal'
 import type { ReplicatedState } from '../range-state.ts'
 import { sendSnapshot, type SnapshotPairs, type SnapshotPart, type SnapshotRequest } from './snapshot-transfer.ts'
 
@@ -17,8 +17,6 @@ type Parts = AsyncGenerator<SnapshotPart>
  * another snapshot, which under heavy writes could repeat indefinitely.
  */
 const INSTALL_GRACE_MS = 10_000
-/** Measured cost of verifying a byte, relative to sending it. */
-const CHECK_COST = 0.25
 
 export interface SnapshotSource {
   readonly view: RangeView
@@ -27,13 +25,6 @@ export interface SnapshotSource {
   readonly provenance?: Provenance | undefined
   /** The size of the range, which sets how long the view may make no progress. */
   readonly bytes?: number
-  /**
-   * Verifies the files under the view.
-   * @throws KvError Corrupt, StorageFailed, or whatever `pace` throws
-   */
-  checkFiles(pace: Pace): Promise<void>
-  /** @deprecated Is never called: a snapshot of corrupt files always fails. */
-  givesWay?(corruption: KvError): boolean
   /** Reports a read error and rethrows it. */
   failed(thrown: unknown): never
 }
@@ -42,8 +33,6 @@ export interface SnapshotsOutHost {
   /** Identifies this process, so that view IDs are unique across restarts. */
   readonly host: HostId
   nowMs(): number
-  /** The throttle shared by all snapshots. */
-  readonly pace: Pace
   /** A view has been opened. */
   opened(): void
 }
@@ -59,9 +48,7 @@ export const lowest = (indexes: readonly LogIndex[]): LogIndex | null =>
 
 interface Open extends SnapshotSource {
   readonly id: string
-  /** Why the view's files must not be copied, if anything. */
-  readonly doubt: Promise<KvError | null>
-  /** When a part was last read, or a table verified. */
+  /** When a part was last read. */
   progressMs: number
   /** The furthest key that has been sent, by key space. */
   readonly sent: Map<KeySpace, Uint8Array>
@@ -133,10 +120,8 @@ export class SnapshotsOut {
         if ('pairs' in part && advances(open, part)) this.#progressed(open)
         yield part
       }
-      const doubt = await open.doubt
       // An aborted stream must not look complete.
       if (reader.failure) throw reader.failure
-      if (doubt) throw doubt
       this.#sent = [...this.#beingInstalled(), { index: open.view.record.applied.index, atMs: this.#host.nowMs() }]
       await this.#close(open)
     } catch (thrown) {
@@ -190,7 +175,6 @@ export class SnapshotsOut {
     const open: Open = {
       ...source,
       id,
-      doubt: this.#verify(id, source),
       progressMs: nowMs,
       sent: new Map(),
       reader: null,
@@ -199,23 +183,6 @@ export class SnapshotsOut {
     this.#open.set(open.id, open)
     this.#host.opened()
     return open
-  }
-
-  /** Runs alongside the reader, so that a key hidden by a flipped bit is not also lost on the new replica. */
-  async #verify(id: string, source: SnapshotSource): Promise<KvError | null> {
-    try {
-      await source.checkFiles(async (bytes) => {
-        await this.#host.pace(bytes * CHECK_COST)
-        const open = this.#open.get(id)
-        if (!open) throw new KvError('TryLater', 'the snapshot is no longer needed')
-        this.#progressed(open)
-      })
-      return null
-    } catch (thrown) {
-      // A bad sector hides no key, because a read of it fails too. It may belong to another range, and stay for ever.
-      if (thrown instanceof KvError) return thrown.code === 'StorageFailed' ? null : thrown
-      throw thrown
-    }
   }
 
   /** Takes over a view, aborting an earlier reader that may not have noticed its broken connection. */

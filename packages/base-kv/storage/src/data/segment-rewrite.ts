@@ -6,16 +6,7 @@
  * with the updated segment list. Readers and writers never wait, a crash leaves a prefix moved, and a split, merge or
  * snapshot invalidates only the current page.
  */
-import {
-  type Boundary,
-  compareStarts,
-  keyAfter,
-  KvError,
-  type LogFields,
-  type RangeId,
-  sleep,
-  type Timers,
-} from '@base-kv/base/internal'
+import { compareStarts, keyAfter, type LogFields, type RangeId, sleep, type Timers } from '@base-kv/base/internal'
 import type { BufferedRange } from './buffered-range.ts'
 import type { DataFlush } from './data-flush.ts'
 import type { Slots } from './slots.ts'
@@ -82,16 +73,7 @@ export class SegmentRewrite {
     const left = new Set<number>()
     // All keys before `at` have been moved.
     let at = range.record.boundary.start
-    let verified: Boundary | null = null
     while (this.#isLive(id, range) && range.stored.segments.length > 1) {
-      // A key that a corrupt table hides would be missing from the new slot, whose tables then pass every check.
-      if (verified !== range.record.boundary) {
-        verified = range.record.boundary
-        await range.checkFiles(async () => {
-          if (!this.#isLive(id, range)) throw new KvError('TryLater', 'the replica is closed')
-        })
-        continue
-      }
       // If part of the slot was released meanwhile, it is being cleared and must not be written.
       if (!isMovedUpTo(range, slot, at)) break
       // Merges may have brought more since the last page.

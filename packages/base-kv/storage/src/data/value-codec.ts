@@ -1,6 +1,6 @@
 /**
- * A stored value: the value, a version byte, and a CRC-32 over slot, key, value and version. The stock LevelDB does not verify
- * reads, so this checksum is what detects corruption. In version 2 the value ends in a metadata trailer (pair-meta.ts).
+ * A stored value: the value, a version byte, and a CRC-32 over slot, key, value and version. LevelDB's own checksums do not cover
+ * its memtable or its cache. In version 2 the value ends in a metadata trailer (pair-meta.ts).
  *
  * Encoding is the flush's hot loop. Key and value are adjacent in one scratch buffer, and views on it are cached by
  * length, so a pair needs no allocation.

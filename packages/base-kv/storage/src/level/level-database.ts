@@ -229,6 +229,14 @@ export class LevelDatabase {
     }
   }
 
+  /** Writes a batch that changes no stored key, unless the database is closing. classic-level would skip an empty one. */
+  async writeNothing(): Promise<void> {
+    if (!this.isOpen) return
+    const batch = this.batch()
+    batch.del(ANCHOR_KEY)
+    await batch.write({ sync: true })
+  }
+
   /** Writes the memtable to a table. LevelDB does that before any manual compaction, even of an empty range. */
   flushMemtable(): Promise<void> {
     return this.#compact(NO_KEY, NO_KEY)

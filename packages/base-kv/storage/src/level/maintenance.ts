@@ -1,13 +1,11 @@
-/** The background work on a store's open LevelDB databases: scrubbing, linking tables and reclaiming space. */
+/** The background work on a store's open LevelDB databases: scrubbing and reclaiming space. */
 import { SLOT_PREFIX_BYTES } from '../data/data-keys.ts'
-import type { DiskSpaceWatch } from '../disk-space.ts'
 import type { EngineSlice } from '../engine.ts'
 import type { LevelEngine } from '../level-engine.ts'
 import type { Compacted, StorageOptions } from '../ports.ts'
-import { LinkKeeper } from './link-keeper.ts'
 import type { ScrubRecord } from './scrub-record.ts'
 import { Scrubber } from './scrubber.ts'
-import { CHECK_MS, type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
+import { type ReclaimDeps, SpaceReclaimer } from './space-reclaimer.ts'
 
 /** Data is tracked per slot. The log deletes all the time under load, so it is compacted only once that stops. */
 const RECLAIM = {
@@ -15,13 +13,14 @@ const RECLAIM = {
   log: { prefixBytes: 1, idleChecks: 12, checksMax: Infinity },
 }
 
-/** A run that lasts this long is not part of a crash loop. The scrub's position is saved as often. */
+/** How often the scrub's position is saved. */
 const SAVE_SCRUB_MS = 15_000
 
 export interface MaintenanceDeps extends Omit<ReclaimDeps, 'engine'> {
-  readonly space: DiskSpaceWatch
   readonly data: LevelEngine
   readonly scrub: ScrubRecord
+  /** Whether the start has left tables unverified. The scrub then begins at once. */
+  readonly hasSkippedTables: boolean
   /** null for the journal, which verifies every read and deletes whole files. */
   readonly raftLog: LevelEngine | null
   /** Called once, for the first corrupt table. */
@@ -32,7 +31,6 @@ export class Maintenance {
   readonly #scrubber: Scrubber
   readonly #data: SpaceReclaimer
   readonly #log: SpaceReclaimer | null
-  readonly #links: LinkKeeper
   readonly #scrub: ScrubRecord
   #cancelSave = (): void => {}
   #reported: Promise<void> | null = null
@@ -52,15 +50,10 @@ export class Maintenance {
     }
     this.#data = attach('data', data)
     this.#log = raftLog && attach('log', raftLog)
-    this.#links = new LinkKeeper(
-      { checkMs: options.reclaimCheckMs ?? CHECK_MS },
-      { ...deps, data: data.tables, raftLog: raftLog?.tables },
-    )
-    // Scrub at once if this start has left tables unverified.
-    if (scrub.earlyEnds > 0) this.#scrubber.begin()
+    if (deps.hasSkippedTables) this.#scrubber.begin()
     const saveLater = (): void => {
       this.#cancelSave = deps.timers.after(SAVE_SCRUB_MS, () => {
-        void this.#saveScrub()
+        void scrub.save()
         saveLater()
       })
     }
@@ -73,18 +66,7 @@ export class Maintenance {
 
   async stop(): Promise<void> {
     this.#cancelSave()
-    await Promise.allSettled([
-      this.#scrubber.stop(),
-      this.#data.stop(),
-      this.#log?.stop(),
-      this.#links.stop(),
-      this.#reported,
-    ])
-    await this.#saveScrub()
-  }
-
-  #saveScrub(): Promise<void> {
-    this.#scrub.earlyEnds = 0
-    return this.#scrub.save()
+    await Promise.allSettled([this.#scrubber.stop(), this.#data.stop(), this.#log?.stop(), this.#reported])
+    await this.#scrub.save()
   }
 }

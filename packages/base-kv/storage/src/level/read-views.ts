@@ -12,12 +12,10 @@ import { KvError } from '@base-kv/base/internal'
 import { keyBytes } from '../data/key-text.ts'
 import type { EngineSlice, EngineView } from '../engine.ts'
 import { PointReads, type PointSource } from '../point-reads.ts'
-import { namesIn } from '../raw/check-database.ts'
 import type { BatchKeys } from './batch-keys.ts'
 import type { DatabaseOptions, LevelDatabase } from './level-database.ts'
 import { LevelView } from './level-view.ts'
 import type { SizeEstimate } from './run-iterator.ts'
-import { LINKS_PATH } from './table-links.ts'
 import { type OldValue, UndoLog } from './undo-log.ts'
 import { ViewGroup } from './view-group.ts'
 
@@ -32,13 +30,11 @@ const SLOW_STEP_KEYS = 64
 /** Undo logs may use this share of the memtable's size in memory, all together. */
 const MEMORY_SHARE = 1 / 4
 
-const [SPILL_NAME, LINKS_NAME] = LINKS_PATH
-const spillDirectory = (directory: string): string => join(directory, SPILL_NAME)
+const spillDirectory = (directory: string): string => join(directory, 'undo')
 
 /** Deletes the undo logs that a crash left. Call it with the database's lock held. */
-export async function removeUndoLogs(directory: string): Promise<void> {
-  for (const name of await namesIn(spillDirectory(directory)))
-    if (name !== LINKS_NAME) await rm(join(spillDirectory(directory), name), { recursive: true, force: true })
+export function removeUndoLogs(directory: string): Promise<void> {
+  return rm(spillDirectory(directory), { recursive: true, force: true })
 }
 
 export class ReadViews {

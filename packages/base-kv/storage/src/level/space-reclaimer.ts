@@ -14,7 +14,7 @@ import { type DeletedSpan, DeletedSpans, sliceOf } from './deleted-spans.ts'
 import { TaskTimer } from './task-timer.ts'
 
 const MIB = 1024 * 1024
-export const CHECK_MS = 5_000
+const CHECK_MS = 5_000
 /** Tables per compaction step. A step needs temporary space and occupies the process's only compaction thread. */
 const STEP_BYTES = 32 * MIB
 /** A span is compacted once its deleted bytes reach both thresholds; the share is of its size on disk. */
@@ -94,6 +94,7 @@ export class SpaceReclaimer {
       await this.#prepare(this.#requested)
       const bytesBefore = await this.#sizeOf(slices)
       for (const slice of slices) await this.#compact(slice, this.#requested, { onStep })
+      await this.#deps.engine.throwIfCompactionFailed()
       return { bytesBefore, bytesAfter: await this.#sizeOf(slices) }
     })
     this.#requests = done.catch(() => {}).finally(() => this.#requestCount--)
@@ -140,6 +141,7 @@ export class SpaceReclaimer {
       try {
         await this.#prepare(this.#automatic)
         await this.#compact(sliceOf(span), this.#automatic, { throttle: this.#throttle })
+        await this.#deps.engine.throwIfCompactionFailed()
       } catch (thrown) {
         this.#spans.add(span.first, span.last, span.bytes)
         throw thrown

@@ -37,7 +37,6 @@ export interface Inspection {
   readonly faults: string[]
   /** null if the database is absent or its MANIFEST is corrupt. */
   readonly manifest: Manifest | null
-  readonly hasSkippedTables: boolean
 }
 
 /** `checkDatabase` for a caller that also needs the MANIFEST, which can be too large to parse twice. */
@@ -46,9 +45,9 @@ export async function inspectDatabase(directory: string, options: CheckOptions =
   const files = await namesIn(directory)
   const manifest = await readManifest(directory, files)
   if (manifest === null || typeof manifest === 'string')
-    return { faults: manifest === null ? [] : [manifest], manifest: null, hasSkippedTables: false }
+    return { faults: manifest === null ? [] : [manifest], manifest: null }
   const corruption = await checkLogs(directory, files, manifest)
-  if (!tables) return { faults: corruption, manifest, hasSkippedTables: true }
+  if (!tables) return { faults: corruption, manifest }
   const all = [...manifest.tables]
   const chosen = bytesOf(all) > tableBytesMax ? await suspectTables(directory, all) : all
   const progress = { doneBytes: 0, totalBytes: bytesOf(chosen), skippedBytes: bytesOf(all) - bytesOf(chosen) }
@@ -61,7 +60,7 @@ export async function inspectDatabase(directory: string, options: CheckOptions =
     progress.doneBytes += size
     options.onTables?.(progress)
   }
-  return { faults: corruption, manifest, hasSkippedTables: progress.skippedBytes > 0 }
+  return { faults: corruption, manifest }
 }
 
 type Tables = readonly (readonly [number, LiveTable])[]

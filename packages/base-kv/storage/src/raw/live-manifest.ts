@@ -21,25 +21,9 @@ export class LiveManifest {
    * The tables at this moment, by file number.
    * @throws KvError Corrupt
    */
-  tables(): Promise<ReadonlyMap<number, LiveTable>> {
-    return this.withTables((tables) => new Map(tables))
-  }
-
-  /**
-   * Passes the tables at this moment to `read`, without copying them.
-   * @throws KvError Corrupt
-   */
-  async withTables<T>(read: (tables: ReadonlyMap<number, LiveTable>) => T): Promise<T> {
+  async tables(): Promise<ReadonlyMap<number, LiveTable>> {
     await this.#update()
-    return read(this.#edits.tables)
-  }
-
-  /** @throws KvError Corrupt */
-  async levelZeroTables(): Promise<[number, LiveTable][]> {
-    await this.#update()
-    const found: [number, LiveTable][] = []
-    for (const entry of this.#edits.tables) if (entry[1].level === 0) found.push(entry)
-    return found
+    return new Map(this.#edits.tables)
   }
 
   #update(): Promise<void> {

@@ -1,6 +1,5 @@
 /**
- * The format of a LevelDB table file. The stock LevelDB does not verify the block checksums when it reads or compacts, so
- * that a flipped bit makes keys vanish.
+ * The format of a LevelDB table file.
  *
  * Layout: blocks, each followed by a type byte and a masked CRC-32C; the last 48 bytes name the meta index block and the
  * index block and end with a magic number. The index block names every data block.

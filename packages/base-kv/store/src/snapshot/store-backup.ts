@@ -7,8 +7,6 @@ import { snapshotToChunks } from './snapshot-wire.ts'
 
 type Chunks = AsyncGenerator<v1.SnapshotChunk.$Properties>
 
-/** Cost of verifying a byte of a table file, relative to sending one. */
-const CHECK_COST = 0.25
 /** Weight of a backup's bytes in the snapshot throttle. A replica move loads two nodes, but a backup loads a whole quorum. */
 const BACKUP_COST = 1.5
 
@@ -89,15 +87,13 @@ export class StoreBackup {
     ])
   }
 
-  async *#stream(id: RangeId, { view, state, checkFiles }: PinnedRange, onProgress: () => void): Chunks {
+  async *#stream(id: RangeId, { view, state }: PinnedRange, onProgress: () => void): Chunks {
     const pace = async (bytes: number): Promise<void> => {
       await this.#context.snapshotPace.takeForScan(bytes * BACKUP_COST)
       this.#throwIfClosed()
       onProgress()
     }
     try {
-      // A corrupt table can hide keys from a scan without failing it.
-      await checkFiles((bytes) => pace(bytes * CHECK_COST))
       yield* snapshotToChunks(sendSnapshot({ id, view, state }, null), pace)
     } finally {
       await view.close()

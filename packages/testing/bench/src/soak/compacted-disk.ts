@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { openClient } from '@base-kv/client/internal'
 import { dataDirOf, diskUsageOf } from './sample.ts'
 
-/** Consumed tables and cleared replicas leave the disk in the background. A table that a read still uses waits for the next compaction. */
+/** Cleared replicas leave the disk in the background. A table that a read still uses waits for the next compaction. */
 const PAUSE_MS = 15_000
 const ROUNDS_MAX = 10
 const NEGLIGIBLE_BYTES = 1e6

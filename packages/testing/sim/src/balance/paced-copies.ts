@@ -12,8 +12,6 @@ const MIB = 1_048_576
 const BYTES_PER_SECOND = { usual: 32 * MIB, urgent: 40 * MIB, idle: 128 * MIB }
 /** Once other work takes `idleCores`, copies get this rate, and lose `slope` times the share of a core that it takes beyond that. */
 const THROTTLE = { bytesPerSecond: 40 * MIB, idleCores: 0.06, slope: 13 }
-/** The sender also verifies the range's tables. */
-const SENDER_CHARGE = 1.25
 /** Of the main thread. It was measured on the sender, and is assumed for the receiver. */
 const CORE_SECONDS_PER_BYTE = 0.013 / MIB
 /** What the leader pays for sending old entries, as a share of what the follower pays for replaying them. */
@@ -49,8 +47,8 @@ interface Copy {
 /** One of a node's two throttles. */
 interface Budget {
   leftBytesPerSecond: number
-  /** What a byte of each copy is charged. */
-  readonly charges: Map<Copy, number>
+  /** Those whose rate is not known yet. */
+  readonly copies: Set<Copy>
 }
 
 export class PacedCopies {
@@ -134,24 +132,20 @@ export class PacedCopies {
       const kind = copy.isRepair || copy.logBytes > keptLogBytes(copy.range.size) / 2 ? 'urgent' : 'usual'
       for (const node of [copy.sender, copy.receiver]) {
         const key = `${node} ${kind}`
-        if (!budgets.has(key)) budgets.set(key, { leftBytesPerSecond: this.#limitOf(node, kind), charges: new Map() })
-        budgets.get(key)?.charges.set(copy, node === copy.sender ? SENDER_CHARGE : 1)
+        if (!budgets.has(key)) budgets.set(key, { leftBytesPerSecond: this.#limitOf(node, kind), copies: new Set() })
+        budgets.get(key)?.copies.add(copy)
       }
     }
     const rates = new Map<Copy, number>()
-    const shareOf = ({ leftBytesPerSecond, charges }: Budget): number =>
-      leftBytesPerSecond / [...charges.values()].reduce((a, b) => a + b)
+    const shareOf = ({ leftBytesPerSecond, copies }: Budget): number => leftBytesPerSecond / copies.size
     for (;;) {
-      const open = [...budgets.values()].filter(({ charges }) => charges.size > 0)
+      const open = [...budgets.values()].filter(({ copies }) => copies.size > 0)
       const [tightest] = open.toSorted((a, b) => shareOf(a) - shareOf(b))
       if (tightest === undefined) return rates
       const rate = shareOf(tightest)
-      for (const copy of tightest.charges.keys()) {
+      for (const copy of tightest.copies) {
         rates.set(copy, rate)
-        for (const budget of open) {
-          budget.leftBytesPerSecond -= rate * (budget.charges.get(copy) ?? 0)
-          budget.charges.delete(copy)
-        }
+        for (const budget of open) if (budget.copies.delete(copy)) budget.leftBytesPerSecond -= rate
       }
     }
   }
