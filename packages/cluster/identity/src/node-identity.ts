@@ -62,7 +62,7 @@ interface NodeIdentityDeps {
   identify(address: string): Promise<Hello | null>
   /** @internal Sends one handshake with the notice. It resolves even if that fails. Absent: no peer is told. */
   notify?(address: string, notice: v1.SecondClusterNotice.$Properties): Promise<void>
-  /** @internal A node at the address of a present or former member reports that it has served a second cluster. */
+  /** @internal A node at the address of a present or former member reports a second cluster. Absent if reports are ignored. */
   onLostWrites?(peer: { readonly node: string; readonly address: string; readonly report: string }): void
   /** The members, the blocked processes or the conflicts changed. */
   onChange(): void

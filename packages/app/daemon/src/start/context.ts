@@ -23,6 +23,7 @@ export interface NodeDeps {
   readonly supportedLevel?: number | undefined
   /**
    * The caller knows that this node has not lost a disk, so it bootstraps without waiting for an existing cluster.
+   * Absent if it cannot know.
    * @internal
    */
   readonly hasNoFormerPeers?: boolean | undefined
