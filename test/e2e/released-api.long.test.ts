@@ -37,6 +37,9 @@ const WITH_EARLIER_STATE = ['0.1.0', '0.1.1', '0.2.0', '0.3.0']
 /** The patch to LevelDB now does this. */
 const REMOVED = 'keepTablesUnmapped'
 
+/** Snapshots and backups no longer verify their tables first. */
+const COPY_VERIFICATION = /\.(checkFiles|givesWay|paceSnapshot) is missing$/
+
 /** The host names apply to every admin route, so they have moved from the options of the key routes to those of the server. */
 const KEY_HOST_NAMES = /(keys|KeyRoutesOptions)\.hostNames? is missing$/
 
@@ -76,7 +79,7 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
         ...(WITH_EARLIER_STATE.includes(version) ? [BALANCER_STATE] : []),
         ...(version.startsWith('0.1.') ? [] : [KEY_HOST_NAMES]),
       ]
-      const unknown = breaks.filter((line) => !known.some((pattern) => pattern.test(line)))
+      const unknown = breaks.filter((line) => ![...known, COPY_VERIFICATION].some((pattern) => pattern.test(line)))
       expect(unknown.filter((line) => line !== `${REMOVED} is missing`)).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })
