@@ -41,7 +41,7 @@ import { AedesLink } from './aedes-link.ts'
 import { copySharedSubscriptions, patchSubscriptions, type SubscriptionHandlers } from './aedes-subscriptions.ts'
 import type { Client, Done, Packet } from './aedes-types.ts'
 import { type AedesBroker, ON_CLIENT, type PrivateBroker, type PrivateClient } from './private-members.ts'
-import { wrapHook } from './wrap-hook.ts'
+import { firstAnswer, wrapAnsweringHook } from './wrap-hook.ts'
 
 /** The adapter does not pass the properties of MQTT 5 between aedes and the engine. */
 const PROTOCOL_LEVEL_MAX = 4
@@ -121,7 +121,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       .removeAllListeners('error')
       .on('error', (error: Error) => refuseConnect(client, error, () => client.emit('error', error)))
   })
-  wrapHook(broker, 'preConnect', (own) => (client, packet, done) => {
+  wrapAnsweringHook(broker, 'preConnect', (own) => (client, packet, done) => {
     handlers.accept(new AedesLink(client, packet.protocolVersion ?? 0, handlers.inFlightMax))
     own(client, packet, (error, success) => {
       if (error || success !== true) {
@@ -136,7 +136,7 @@ export function patchBroker(given: AedesBroker, handlers: BrokerHandlers): void 
       else done(null, true)
     })
   })
-  wrapHook(broker, 'authenticate', (own) => (client, username, password, done) => {
+  wrapAnsweringHook(broker, 'authenticate', (own) => (client, username, password, done) => {
     own(client, username, password, (error, success) => {
       if (error || !success || client.closed || broker.closed) return done(error, success)
       handlers.open(client).then(
@@ -193,7 +193,7 @@ export function hostOf(given: AedesBroker): Host {
       return broker.queueLimit
     },
     nextNumber: () => ++broker.counter,
-    authorizePublish: (client, packet, done) => broker.authorizePublish(client, packet, done),
+    authorizePublish: (client, packet, done) => broker.authorizePublish(client, packet, firstAnswer(done)),
     authorizeForward: (client, packet) => broker.authorizeForward(client, packet),
     publish: (packet, client, done) => broker.publish(packet, client, done),
     published(packet, client, done) {

@@ -5,7 +5,7 @@ import { checkFilter, passingTopicLimits } from '@base-kv/topics/internal'
 import type { SubscribePacket, UnsubscribePacket } from 'aedes'
 import type { Client, Done, Packet, SubscribeDone, Subscription } from './aedes-types.ts'
 import type { PrivateBroker, PrivateClient } from './private-members.ts'
-import { wrapHook } from './wrap-hook.ts'
+import { wrapAnsweringHook, wrapHook } from './wrap-hook.ts'
 
 export const isListening = (client: Client, filter: string): boolean =>
   (client as PrivateClient).subscriptions[filter] !== undefined
@@ -83,7 +83,7 @@ export interface SubscriptionHandlers {
 }
 
 export function patchSubscriptions(broker: PrivateBroker, handlers: SubscriptionHandlers): void {
-  wrapHook(broker, 'authorizeSubscribe', (own) => (client, asked, done) => {
+  wrapAnsweringHook(broker, 'authorizeSubscribe', (own) => (client, asked, done) => {
     if (asked === SESSION_PRESENT) return recordingGrant(client, asked, done)(null, null)
     own(client, asked, (error, answer) => {
       // A hook may refuse by setting the QoS to the return code.

@@ -157,3 +157,30 @@ test('a session without subscriptions resumes without a write to them', async ()
   const [connack] = (await one.connect('c')).all('connack')
   expect([connack?.sessionPresent, writes.mock.calls]).toEqual([true, []])
 })
+
+test.each(['a', '$share/g/a'])('a hook that refuses %s and then grants it has refused it', async (filter) => {
+  const one = await (await startServices()).broker()
+  one.aedes.authorizeSubscribe = (_client, asked, done) => {
+    done(null, null)
+    done(null, asked)
+  }
+  const client = await one.connect('c')
+  client.send(subscribe(filter, 1))
+  await sleep(1_000)
+  ;(await one.connect('p')).send(publish('secret', 1, { topic: 'a' }))
+  await sleep(1_000)
+  expect([client.all('suback')[0]?.granted, await filtersOf(one), client.payloads]).toEqual([[0x80], [], []])
+})
+
+test('a hook that refuses a login and then accepts it leaves the session alone', async () => {
+  const one = await (await startServices()).broker()
+  const owner = await (await one.connect('c')).subscribe('a', 1)
+  one.aedes.authenticate = (_client, _user, _password, done) => {
+    done(null, false)
+    done(null, true)
+  }
+  const stranger = one.open()
+  stranger.send({ cmd: 'connect', clientId: 'c', clean: true })
+  await sleep(1_000)
+  expect([await filtersOf(one), owner.socket.destroyed, stranger.socket.destroyed]).toEqual([['a'], false, true])
+})
