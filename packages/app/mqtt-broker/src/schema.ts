@@ -115,7 +115,7 @@ export const brokerSchema: readonly SettingSpec[] = [
       'mqtt.queueMax',
       [1, 1_000_000],
       0,
-      "Messages that a persistent session's queue always accepts. It accepts more while the client is connected or briefly absent, unless `mqtt.dropOldest` is set.",
+      "Messages that a persistent session's queue always accepts. It accepts more, unless `mqtt.dropOldest` is set. If you set this value, it is the limit for a client that has been away for 10 minutes. Use the same value on every broker.",
     ),
     default: null,
     defaultText: "the cluster's `inboxStoreConfig.queueMax`",
@@ -147,8 +147,9 @@ export const brokerSchema: readonly SettingSpec[] = [
   {
     key: 'mqtt.disconnectOnRefusal',
     type: { kind: 'boolean' },
-    default: false,
-    about: 'Disconnect an MQTT 3 client whose message is refused, instead of acknowledging and discarding the message.',
+    default: true,
+    about:
+      'Disconnect an MQTT 3 client whose QoS 1 or 2 message is refused. If false, the message is acknowledged and lost.',
   },
   integer(
     'mqtt.heartbeatMs',

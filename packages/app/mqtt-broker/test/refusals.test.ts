@@ -1,4 +1,4 @@
-/** No permanent refusal traps a client in a loop of reconnecting and resending, and a granted subscription delivers. */
+/** A client learns of a refusal, which costs no other message, and a granted subscription delivers. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from '@jest/globals'
 import { MESSAGE_BYTES_MAX } from '@base-kv/mqtt-engine/internal'
@@ -17,7 +17,9 @@ import {
 import { field, raw, uint16, WILL, WILL_QOS_1, WILL_RETAIN } from '../../../services/mqtt-engine/test/raw-packets.ts'
 import { type Broker, publish, startServices, subscribe } from './servers.ts'
 
-const start = async () => (await startServices()).broker()
+const start = async (options = {}) => (await startServices()).broker(options)
+/** Its MQTT 3 clients stay connected after a refusal, as those of MQTT 5 always do. */
+const startDiscarding = (isV5: boolean) => start({ disconnectOnRefusal: isV5 })
 const LARGE = Buffer.alloc(MESSAGE_BYTES_MAX + 1_000)
 const CLIENTS = [
   ['a clean MQTT 3.1.1', { protocolVersion: 4, clean: true }],
@@ -25,6 +27,17 @@ const CLIENTS = [
   ['a clean MQTT 5', { protocolVersion: 5 }],
   ['a persistent MQTT 5', { protocolVersion: 5, properties: { sessionExpiryInterval: 60 } }],
 ] as const
+
+const REFUSED: [string, object, number][] = [
+  ['an unauthorized topic', { topic: 'secret' }, 0x87],
+  ['a topic under $SYS', { topic: '$SYS/b1/heartbeat' }, 0x87],
+  ["a group member's topic", { topic: '$shared/g/m/a' }, 0x87],
+  ['a control character', { topic: 'a\u0001' }, 0x90],
+  ['more levels than a broker takes', { topic: 'a/'.repeat(200) }, 0x90],
+  ['more levels than the cluster stores', { topic: 'a/'.repeat(40), retain: true }, 0x90],
+  ['a long topic', { topic: 'a'.repeat(65_535), retain: true }, 0x90],
+  ['an oversized payload', { payload: LARGE, retain: true }, 0x97],
+]
 
 /** Uses up the one DISCONNECT that an MQTT 5 client gets for an oversized message. */
 async function sendFirstOversized(at: Broker, id: string) {
@@ -39,17 +52,8 @@ async function sendFirstOversized(at: Broker, id: string) {
 describe.each(CLIENTS)('%s client', (_kind, options) => {
   const isV5 = options.protocolVersion === 5
 
-  test.each<[string, object, number]>([
-    ['an unauthorized topic', { topic: 'secret' }, 0x87],
-    ['a topic under $SYS', { topic: '$SYS/b1/heartbeat' }, 0x87],
-    ["a group member's topic", { topic: '$shared/g/m/a' }, 0x87],
-    ['a control character', { topic: 'a\u0001' }, 0x90],
-    ['more levels than a broker takes', { topic: 'a/'.repeat(200) }, 0x90],
-    ['more levels than the cluster stores', { topic: 'a/'.repeat(40), retain: true }, 0x90],
-    ['a long topic', { topic: 'a'.repeat(65_535), retain: true }, 0x90],
-    ['an oversized payload', { payload: LARGE, retain: true }, 0x97],
-  ])('loses only the messages of a batch that have %s', async (_name, refused, code) => {
-    const at = await start()
+  test.each(REFUSED)('loses only the messages of a batch that have %s', async (_name, refused, code) => {
+    const at = await startDiscarding(isV5)
     at.permissions.mayPublish = (_client, topic) => topic !== 'secret'
     if (isV5) await sendFirstOversized(at, 'pub')
     const subs = [
@@ -74,7 +78,7 @@ describe.each(CLIENTS)('%s client', (_kind, options) => {
   })
 
   test.each([1, 2])('loses only the QoS %i message whose subscribers cannot be looked up', async (qos) => {
-    const at = await start()
+    const at = await startDiscarding(isV5)
     const sub = await (await at.connect('sub')).subscribe('#', 2)
     const pub = await send(
       await at.connect('pub', options),
@@ -86,7 +90,7 @@ describe.each(CLIENTS)('%s client', (_kind, options) => {
   })
 
   test('may send an oversized message in pieces, for longer than its Keep Alive', async () => {
-    const at = await start()
+    const at = await startDiscarding(isV5)
     const sub = await (await at.connect('sub')).subscribe('a/b', 1)
     const pub = await at.connect('pub', { ...options, keepalive: 2 })
     const packets = [publish('1'), publish(LARGE, 1, { dup: true }), publish('2')]
@@ -213,13 +217,20 @@ test('an oversized message that is also malformed closes the connection', async 
   }
 })
 
-test('disconnectOnRefusal closes MQTT 3 connections over a filter that exceeds a limit, but not MQTT 5 ones', async () => {
-  const at = await (await startServices()).broker({ disconnectOnRefusal: true })
-  const requests = [subscribe('a/'.repeat(40), 1), publish('x', 1, { topic: '$SYS/x' })]
-  expect(outcome(await send(await at.connect('old'), ...requests))).toBe('connack 0, closed')
-  expect(outcome(await send(await at.connect('new', CLIENTS[3][1]), ...requests))).toBe(
-    'connack, suback, puback 0x87, open',
-  )
+describe.each([CLIENTS[0], CLIENTS[1]])('by default, %s client', (_kind, options) => {
+  test.each(REFUSED)('gets no acknowledgement for %s, and stays connected only at QoS 0', async (_name, refused) => {
+    const at = await start()
+    at.permissions.mayPublish = (_client, topic) => topic !== 'secret'
+    const sub = await (await at.connect('sub')).subscribe('#', 2)
+    const outcomes: string[] = []
+    for (const qos of [0, 1, 2]) {
+      const packets = [publish(`before ${qos}`, qos), publish('x', qos, refused), publish(`after ${qos}`, qos)]
+      outcomes.push(outcome(await send(await at.connect(`pub ${qos}`, options), ...packets)))
+    }
+    expect(outcomes).toEqual(['connack 0, open', 'connack 0, puback, closed', 'connack 0, pubrec, closed'])
+    expect(sub.payloads).toEqual(['before 0', 'after 0', 'before 1', 'before 2'])
+    expect([at.discarded.length, at.errors.length]).toEqual([1, 2])
+  })
 })
 
 describe('a Mosquitto bridge', () => {

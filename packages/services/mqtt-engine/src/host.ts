@@ -64,8 +64,8 @@ export interface Host {
   publish(packet: Packet, client: Client | null, done: Done): void
   /** The message is stored and emitted. It is acknowledged when this calls back. */
   published(packet: Packet, client: Client | null, done: Done): void
-  /** Whether the client's refused messages are acknowledged and discarded, instead of closing its connection. */
-  discardsRefused(client: Client): boolean
+  /** Whether a refused message is discarded and, above QoS 0, acknowledged. Otherwise it closes the client's connection. */
+  discardsRefused(client: Client, packet: Pick<Packet, 'topic' | 'qos'>): boolean
   /** A call to the cluster has failed in the background. */
   failed(error: unknown): void
   /** @param packet undefined unless it came from the queue */

@@ -18,7 +18,7 @@ import {
 import type * as mqtt from 'mqtt-packet'
 import { ClientSocket } from './client-socket.ts'
 import { type Encoded, MQTT_5, PacketEncoder, type Reply, TOPIC_ALIASES_MAX } from './packet-encoder.ts'
-import { PacketReader } from './packet-reader.ts'
+import { PacketReader, type PublishFlags } from './packet-reader.ts'
 import type { ServerClient, ServerOptions } from './server-types.ts'
 import type { WriteTurns } from './write-turns.ts'
 
@@ -31,7 +31,7 @@ export interface ClientLinkDeps {
   /** An invalid first packet. */
   refuse(link: ClientLink, error: Error): void
   changeSubscriptions(link: ClientLink, packet: Packet): Promise<void>
-  skipsOversized(link: ClientLink, isDuplicate: boolean): boolean
+  skipsOversized(link: ClientLink, flags: PublishFlags): boolean
   /** Whether a connection that should close may first complete its handshake. */
   mayLinger(link: ClientLink): boolean
   failed(link: ClientLink, error: Error): void
@@ -89,7 +89,7 @@ export class ClientLink implements Link, ServerClient {
     this.#reader = new PacketReader({
       packet: (packet) => this.closed || this.#receive(packet),
       malformed: (error, version) => this.#malformed(error, version),
-      skipsOversized: (isDuplicate) => this.#handlers !== null && deps.skipsOversized(this, isDuplicate),
+      skipsOversized: (flags) => this.#handlers !== null && deps.skipsOversized(this, flags),
     })
     stream.on('data', this.#read)
     stream.on('error', (error) => {

@@ -21,7 +21,8 @@ import { ClientLink, type ClientLinkDeps } from './client-link.ts'
 import { Handshake } from './handshake.ts'
 import { LiveFilters } from './live-filters.ts'
 import { MQTT_5 } from './packet-encoder.ts'
-import { isReserved } from './reserved-topics.ts'
+import type { PublishFlags } from './packet-reader.ts'
+import { isBridgeState, isReserved } from './reserved-topics.ts'
 import {
   type ConnectedClient,
   INCOMING_MAX,
@@ -109,7 +110,7 @@ export class MqttServer {
       connect: (link, packet) => handshake.begin(link, packet),
       refuse: (link, error) => handshake.refuse(link, error),
       changeSubscriptions: (link, packet) => this.#changeSubscriptions(link, packet),
-      skipsOversized: (link, isDuplicate) => this.#skipsOversized(link, isDuplicate),
+      skipsOversized: (link, flags) => this.#skipsOversized(link, flags),
       mayLinger: (link) => this.#lingering.add(link).size <= LINGERING_MAX,
       failed: (link, error) => events.connectionFailed(link, error),
       closed: (link) => this.#closed(link),
@@ -198,7 +199,7 @@ export class MqttServer {
         if (client) events.published()
         done()
       },
-      discardsRefused: (client) => linkOf(client).version === MQTT_5 || !this.#options.disconnectOnRefusal,
+      discardsRefused: (client, packet) => this.#discardsRefused(linkOf(client), packet),
       discarded: (_packet, client, error) => events.discarded(linkOf(client), reasonOf(error), error),
       overflowed: (clientId, limit) => events.overflowed(clientId, limit),
       skipped: ({ topic = '' }, client) => events.skipped(linkOf(client), topic),
@@ -229,12 +230,21 @@ export class MqttServer {
   }
 
   /**
+   * An acknowledgement in MQTT 3 cannot report a refusal, so the connection is closed instead. A Mosquitto bridge publishes its
+   * state on every connect and works without it, and so could never connect if that closed its connection.
+   */
+  #discardsRefused({ version }: ClientLink, { qos, topic = '' }: Pick<Packet, 'topic' | 'qos'>): boolean {
+    return version === MQTT_5 || !qos || isBridgeState(topic) || !this.#options.disconnectOnRefusal
+  }
+
+  /**
    * MQTT 5 requires DISCONNECT. A client that ignores the announced limit would retransmit the message forever, so its
    * next attempt is refused in the acknowledgement.
    */
-  #skipsOversized({ id, version }: ClientLink, isDuplicate: boolean): boolean {
-    if (version !== MQTT_5) return !this.#options.disconnectOnRefusal
-    if (isDuplicate || this.#oversized.has(id)) return true
+  #skipsOversized(link: ClientLink, flags: PublishFlags): boolean {
+    const { id, version } = link
+    if (version !== MQTT_5) return this.#discardsRefused(link, flags)
+    if (flags.dup || this.#oversized.has(id)) return true
     if (this.#oversized.size >= OVERSIZED_CLIENTS_MAX) this.#oversized.clear()
     this.#oversized.add(id)
     return false

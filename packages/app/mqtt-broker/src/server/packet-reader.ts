@@ -2,6 +2,7 @@
 import {
   makeStrict,
   MESSAGE_BYTES_MAX,
+  type Packet,
   type PrivateParser,
   PUBLISH_HEADER_BYTES,
   Reason,
@@ -16,6 +17,13 @@ const PUBLISH = 3
 const LENGTH_MAX = MESSAGE_BYTES_MAX + PUBLISH_HEADER_BYTES
 const LENGTH_BYTES_MAX = 4
 
+export type PublishFlags = Pick<Packet, 'dup' | 'qos'>
+
+const flagsOf = (firstByte: number): PublishFlags => ({
+  dup: Boolean(firstByte & 0x08),
+  qos: (firstByte >> 1) & 0x03,
+})
+
 export interface PacketReaderDeps {
   /** An oversized PUBLISH has a `refusal`, and no payload. */
   packet(packet: mqtt.Packet): void
@@ -25,7 +33,7 @@ export interface PacketReaderDeps {
    */
   malformed(error: Error, version: number | undefined): void
   /** Whether to skip an oversized PUBLISH instead of treating it as malformed. */
-  skipsOversized(isDuplicate: boolean): boolean
+  skipsOversized(flags: PublishFlags): boolean
 }
 
 /** A parser keeps a buffer of 8 bytes. If that came from Node's pool, each connection could hold on to 64 KiB of the pool. */
@@ -96,7 +104,7 @@ export class PacketReader {
     const [first = 0] = this.#header
     this.#left = this.#length
     if (this.#length <= LENGTH_MAX || byte >= 0x80) this.#parser.parse(Buffer.from(this.#header))
-    else if (first >> 4 === PUBLISH && this.#deps.skipsOversized(Boolean(first & 0x08))) {
+    else if (first >> 4 === PUBLISH && this.#deps.skipsOversized(flagsOf(first))) {
       const header = Buffer.alloc(1 + LENGTH_BYTES_MAX, first)
       this.#parser.parse(header.subarray(0, writeVarint(header, LENGTH_MAX, 1)))
     } else {

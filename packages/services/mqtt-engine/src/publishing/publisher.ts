@@ -96,8 +96,8 @@ export class Publisher {
   }
 
   /** A client retransmits from its first failed message, so its later ones must fail too. */
-  #willBeRetransmitted({ client, error }: Publication): boolean {
-    return client !== null && error !== undefined && !(isRefusal(error) && this.#broker.discardsRefused(client))
+  #willBeRetransmitted({ client, given, error }: Publication): boolean {
+    return client !== null && error !== undefined && !(isRefusal(error) && this.#broker.discardsRefused(client, given))
   }
 
   async #retain(batch: readonly Publication[]): Promise<void> {
