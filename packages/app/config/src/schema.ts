@@ -410,7 +410,8 @@ export const schema: readonly SettingSpec[] = [
     default: inboxDefaults.queueMax,
     about:
       "Maximum number of messages in each of a session's two queues (QoS 0, and QoS 1 and 2), unless the " +
-      'broker sets a limit. Brokers queue more for a client that is connected or briefly absent.',
+      'broker sets a limit. Brokers queue more. If you change this value, they do so only until the client has been ' +
+      'away for 10 minutes.',
     tradeOff: 'A full queue drops messages. Longer queues use more disk and take longer to deliver on reconnect.',
   },
   {

@@ -28,7 +28,7 @@ test.each(['a/b', '$share/g/a/b'])('a prompt QoS 2 subscriber of %s gets a burst
   expect(await countInOrder(client)).toBe(300)
 })
 
-test.each(['a/b', '$share/g/a/b'])('only what an absent subscriber of %s loses is counted', async (filter) => {
+test.each(['a/b', '$share/g/a/b'])('a queueMax that is set limits a long absent subscriber of %s', async (filter) => {
   const cluster = await startCluster()
   const [one, two] = [await cluster.broker({ queueMax: 30 }), await cluster.broker({ queueMax: 30 })]
   const reports: string[] = []
@@ -47,17 +47,37 @@ test.each(['a/b', '$share/g/a/b'])('only what an absent subscriber of %s loses i
   expect(back.payloads).toHaveLength(200)
 })
 
-test('a worker that does not return hands on its jobs beyond queueMax', async () => {
+test.each([
+  ['a/b', 1],
+  ['a/b', 2],
+  ['$share/g/a/b', 1],
+  ['$oshare/g/a/b', 2],
+])('by default, a long absent subscriber of %s loses no QoS %i message', async (filter, qos) => {
+  const cluster = await startCluster()
+  const one = await cluster.broker()
+  const reports: string[] = []
+  one.events.overflowed = (id) => void reports.push(id)
+  await (await (await one.connect('c')).subscribe(filter, 2)).disconnect()
+  await sleep(1.5 * backlogLimits.absenceMs)
+  await sendBurst(one, { count: 1_250, bytes: 10, qos })
+  expect([reports, (await cluster.session('c'))?.qos12?.dropped]).toEqual([[], 0])
+  expect(await countInOrder(await one.connect('c'))).toBe(1_250)
+})
+
+test.each([
+  [1, 400],
+  [2, 380],
+])('a worker that does not return hands on its QoS %i jobs, except those in a QoS 2 exchange', async (qos, moved) => {
   const cluster = await startCluster()
   const one = await cluster.broker({ queueMax: 30 })
   const slow = await (await one.connect('slow', {}, ['publish'])).subscribe('$share/g/a/b', 2)
-  await sendBurst(one, { count: 400, bytes: 10, qos: 2 })
+  await sendBurst(one, { count: 400, bytes: 10, qos })
   const other = await (await one.connect('other')).subscribe('$share/g/a/b', 2)
   await slow.disconnect()
   await sleep(backlogLimits.absenceMs - 5_000)
   expect(other.payloads).toEqual([])
   await sleep(2 * backlogLimits.absenceMs)
-  expect(other.payloads).toHaveLength(370)
+  expect(other.payloads).toHaveLength(moved)
   const back = await one.connect('slow')
   await sleep(2_000)
   const received = [...other.payloads, ...back.payloads]

@@ -140,6 +140,62 @@ test('a member that left long ago gets jobs only when no other has room', async 
   expect([(await queues('gone'))[0]?.[0], three.errors]).toEqual([10, []])
 })
 
+test('a slow read of its session sends no job to a member that left long ago', async () => {
+  const { two, three, send, join, joinAndLeave, queues } = await start()
+  await joinAndLeave('gone')
+  await sleep(backlogLimits.absenceMs)
+  const worker = await join(two, 'worker')
+  const slowDownReads = (...ids: string[]): void => {
+    three.faults.around = (call, run) =>
+      !call.write && ids.some((id) => isAbout(id, call)) ? sleep(800).then(run) : run()
+  }
+  slowDownReads('worker')
+  await send(20)
+  await sleep(2_000)
+  slowDownReads('worker', 'gone')
+  await send(20)
+  expect([jobsOf(worker), await queues('gone')]).toEqual([numbers(40), [[0, 0]]])
+})
+
+test('the jobs of members that left long ago wait, unread, until another member joins', async () => {
+  const { one, two, three, send, join, joinAndLeave } = await start()
+  for (const id of ['gone1', 'gone2']) await joinAndLeave(id)
+  await send(20)
+  await sleep(backlogLimits.absenceMs - 5_000)
+  for (const { calls } of [one, two, three]) calls.length = 0
+  await sleep(60_000)
+  const fetches = [one, two, three].flatMap(({ calls }) =>
+    calls.filter(({ kind, write }) => !write && kind === inboxCalls.fetch.kind),
+  )
+  expect(fetches).toEqual([])
+  const worker = await join(two, 'worker')
+  await sleep(60_000)
+  expect(jobsOf(worker)).toEqual(numbers(20))
+})
+
+test('a member that unsubscribed before it left hands on its jobs', async () => {
+  const { one, two, send, join } = await start()
+  const retired = await join(one, 'retired', {}, ['publish'])
+  await send(50)
+  retired.send({ cmd: 'unsubscribe', unsubscriptions: ['$share/g/jobs/+'] })
+  await retired.expect('unsuback')
+  await retired.disconnect()
+  await sleep(backlogLimits.absenceMs + 60_000)
+  const worker = await join(two, 'worker')
+  await sleep(60_000)
+  expect(jobsOf(worker)).toEqual(numbers(50))
+})
+
+test('a member of an ordered group keeps its jobs however long it is away', async () => {
+  const { one, two, send, join, joinAndLeave } = await start({ queueMax: 5 }, '$oshare/g/jobs/+')
+  await joinAndLeave('away')
+  await send(20)
+  const other = await join(two, 'other')
+  await sleep(backlogLimits.absenceMs + 60_000)
+  expect(other.payloads).toEqual([])
+  expect(await (await one.connect('away')).payloadsUpTo('19')).toEqual(numbers(20).map(String))
+})
+
 test('a job that a full queue refuses goes to another member', async () => {
   const { one, two, send, joinAndLeave } = await start({ queueMax: 10 })
   for (const id of ['w1', 'w2']) await joinAndLeave(id)

@@ -13979,6 +13979,9 @@ export namespace basekv {
             /** RawInsertRequest expirySeconds. */
             expirySeconds: number;
 
+            /** RawInsertRequest ignoresAbsence. */
+            ignoresAbsence: boolean;
+
             /** RawInsertRequest absentBacklogBytesMax. */
             absentBacklogBytesMax: number;
 
@@ -14035,6 +14038,9 @@ export namespace basekv {
 
                 /** RawInsertRequest expirySeconds */
                 expirySeconds?: (number|null);
+
+                /** RawInsertRequest ignoresAbsence */
+                ignoresAbsence?: (boolean|null);
 
                 /** RawInsertRequest absentBacklogBytesMax */
                 absentBacklogBytesMax?: (number|null);

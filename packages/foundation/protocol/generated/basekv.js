@@ -21717,6 +21717,7 @@ export const basekv = $root.basekv = (() => {
             RawInsertRequest.prototype.queueMax = 0;
             RawInsertRequest.prototype.nowMs = 0;
             RawInsertRequest.prototype.expirySeconds = 0;
+            RawInsertRequest.prototype.ignoresAbsence = false;
             RawInsertRequest.prototype.absentBacklogBytesMax = 0;
             RawInsertRequest.prototype.backlogBytesMax = 0;
             RawInsertRequest.prototype.callerMs = 0;
@@ -21745,6 +21746,8 @@ export const basekv = $root.basekv = (() => {
                     writer.uint32(48).uint64(message.nowMs);
                 if (message.expirySeconds != null && $Object.hasOwnProperty.call(message, "expirySeconds") && message.expirySeconds !== 0)
                     writer.uint32(56).uint32(message.expirySeconds);
+                if (message.ignoresAbsence != null && $Object.hasOwnProperty.call(message, "ignoresAbsence") && message.ignoresAbsence !== false)
+                    writer.uint32(88).bool(message.ignoresAbsence);
                 if (message.absentBacklogBytesMax != null && $Object.hasOwnProperty.call(message, "absentBacklogBytesMax") && (typeof message.absentBacklogBytesMax === "object" ? message.absentBacklogBytesMax.low || message.absentBacklogBytesMax.high : message.absentBacklogBytesMax !== 0))
                     writer.uint32(96).uint64(message.absentBacklogBytesMax);
                 if (message.backlogBytesMax != null && $Object.hasOwnProperty.call(message, "backlogBytesMax") && (typeof message.backlogBytesMax === "object" ? message.backlogBytesMax.low || message.backlogBytesMax.high : message.backlogBytesMax !== 0))
@@ -21845,6 +21848,15 @@ export const basekv = $root.basekv = (() => {
                                 message.expirySeconds = value;
                             else
                                 delete message.expirySeconds;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.ignoresAbsence = value;
+                            else
+                                delete message.ignoresAbsence;
                             continue;
                         }
                     case 12: {

@@ -6,7 +6,7 @@ export const backlogLimits = {
   messagesMax: 200_000,
   /** Of the messages beyond `queueMax`. */
   bytesMax: 128 * 1024 * 1024,
-  /** How long a backlog may still grow after its client has disconnected. */
+  /** A client that has been disconnected for this long is long absent. An ordinary insert no longer adds to its backlog. */
   absenceMs: 600_000,
 } as const
 
@@ -29,5 +29,4 @@ export const isLongAbsent = ({ detachedMs }: Session, nowMs: number): boolean =>
   Boolean(detachedMs) && nowMs - (detachedMs ?? 0) >= backlogLimits.absenceMs
 
 /** Whether the session's queue accepts messages beyond `queueMax`, within `backlogLimits` and the room on the disk. */
-export const acceptsBacklog = (session: Session, nowMs: number): boolean =>
-  Boolean(session.allowsBacklog) && !session.dropOldest && !isLongAbsent(session, nowMs)
+export const acceptsBacklog = ({ allowsBacklog, dropOldest }: Session): boolean => Boolean(allowsBacklog) && !dropOldest

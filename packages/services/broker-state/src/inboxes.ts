@@ -55,6 +55,15 @@ export interface Inserted {
   readonly accepted: Readonly<Record<'incarnation' | 'sequence' | 'count', number>> | null
 }
 
+type EncodedInsert = Omit<v1.RawInsertRequest.$Properties, 'messages' | 'targets'> & { readonly messages: Uint8Array[] }
+
+/** Joins the results of two inserts for one target. If both have added messages, their positions need not be consecutive. */
+function continuing(first: NonNullable<Inserted['accepted']>, second: Inserted): Inserted {
+  if (first.count === 0) return second
+  const count = first.count + (second.accepted?.count ?? 0)
+  return { result: second.result, accepted: count === first.count ? first : { incarnation: 0, sequence: 0, count } }
+}
+
 /** Whether a command was refused by a range below its feature level, or by a node whose release predates it. */
 export const isUnsupported = (thrown: unknown): boolean =>
   thrown instanceof KvError && (thrown.code === 'Unimplemented' || thrown.reason === 'unknownKind')
@@ -117,29 +126,69 @@ export class Inboxes {
 
   /**
    * Like `insert`, with the positions of the messages.
+   *
+   * An insert has one time for all its targets, which decides both what has expired and which clients are long absent. With
+   * `ignoresAbsence`, the messages that queues refuse are therefore sent again, in an insert for which the leader logs a time
+   * at which no client is long absent. Only that second refusal counts as a dropped message.
+   * @param ignoresAbsence the backlogs of long absent clients grow too. All messages must have QoS 1 or 2.
    * @internal
    */
-  async enqueue({ targets, ...request }: InsertRequest): Promise<Inserted[]> {
+  async enqueue({ targets, ...request }: InsertRequest, { ignoresAbsence = false } = {}): Promise<Inserted[]> {
     const messages = (request.messages ?? []).map((message) => v1.QueuedMessage.encode(message).finish())
-    const nowMs = request.nowMs || this.#caller.wallMs()
-    return inParts(targets ?? [], {
-      keyOf: ({ client }) => entityKey(request.tenant ?? '', nameText(client ?? '')),
+    const insert = { ...request, messages, nowMs: request.nowMs || this.#caller.wallMs() }
+    return this.#inParts(insert, targets ?? [], (key, part) =>
+      ignoresAbsence ? this.#sendTwice(key, insert, part) : this.#send(key, insert, part),
+    )
+  }
+
+  #inParts(
+    { tenant, messages }: EncodedInsert,
+    targets: readonly InsertTarget[],
+    send: (key: Uint8Array, part: InsertTarget[]) => Promise<Inserted[]>,
+  ): Promise<Inserted[]> {
+    return inParts(targets, {
+      keyOf: ({ client }) => entityKey(tenant ?? '', nameText(client ?? '')),
       boundaryOf: (key) => this.#caller.boundaryOf(key),
-      send: async (key, part) => {
-        const wanted = part.length === targets?.length ? { messages, targets } : withReferencedMessages(messages, part)
-        const body = v1.RawInsertRequest.encode({ ...request, nowMs, ...wanted }).finish()
-        const { results, incarnations, sequences, counts } = v1.RawInsertReply.decode(
-          await this.#insertPart(key, body, part),
-        )
-        return results.map((result, at) => {
-          const count = counts[at]
-          const accepted =
-            count === undefined ? null : { incarnation: incarnations[at] ?? 0, sequence: sequences[at] ?? 0, count }
-          return { result, accepted }
-        })
-      },
+      send,
       isElsewhere: ({ result }) => result === v1.InboxResult.INBOX_ELSEWHERE,
       bytesOf: (target) => insertedBytes(messages, target),
+    })
+  }
+
+  /** Both inserts end before the next part begins, so that no later message overtakes a refused one. */
+  async #sendTwice(key: Uint8Array, insert: EncodedInsert, targets: readonly InsertTarget[]): Promise<Inserted[]> {
+    const results = await this.#send(
+      key,
+      insert,
+      targets.map((one) => ({ ...one, hasAlternative: true })),
+    )
+    const refused = targets.flatMap((target, at) => {
+      const { result, accepted } = results[at] as Inserted
+      if (result !== v1.InboxResult.LIMIT_REACHED || !accepted) return []
+      return { at, accepted, rest: { ...target, messages: target.messages?.slice(accepted.count) ?? [] } }
+    })
+    if (refused.length === 0) return results
+    const second = { ...insert, ignoresAbsence: true }
+    const retried = await this.#inParts(
+      second,
+      refused.map(({ rest }) => rest),
+      (partKey, part) => this.#send(partKey, second, part),
+    )
+    for (const [index, { at, accepted }] of refused.entries())
+      results[at] = continuing(accepted, retried[index] as Inserted)
+    return results
+  }
+
+  async #send(key: Uint8Array, insert: EncodedInsert, targets: readonly InsertTarget[]): Promise<Inserted[]> {
+    const body = v1.RawInsertRequest.encode({ ...insert, ...withReferencedMessages(insert.messages, targets) }).finish()
+    const { results, incarnations, sequences, counts } = v1.RawInsertReply.decode(
+      await this.#insertPart(key, body, targets),
+    )
+    return results.map((result, at) => {
+      const count = counts[at]
+      const accepted =
+        count === undefined ? null : { incarnation: incarnations[at] ?? 0, sequence: sequences[at] ?? 0, count }
+      return { result, accepted }
     })
   }
 

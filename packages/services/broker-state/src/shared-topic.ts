@@ -21,8 +21,9 @@ export const ADDRESS_LEVELS = 3
 /** Enough hash bytes to rule out collisions between members. */
 const MEMBER_BYTES = 16
 
-export const isMembersTopic = (topic: string): boolean =>
-  topic.startsWith(`${ROOT}/`) || topic.startsWith(`${ORDERED_ROOT}/`)
+export const isOrderedMembersTopic = (topic: string): boolean => topic.startsWith(`${ORDERED_ROOT}/`)
+
+export const isMembersTopic = (topic: string): boolean => topic.startsWith(`${ROOT}/`) || isOrderedMembersTopic(topic)
 
 /** @param topic a message's topic, or the group's filter */
 export function membersTopic({ group, filter, client, ordered }: Membership, topic: string): string {

@@ -62,7 +62,7 @@ import {
 import { attach, detach, end, subscribe, unsubscribe } from './owner-commands.ts'
 import { deleteIncoming, putIncoming, putWill, takeWill } from './packet-commands.ts'
 import { receive } from './receive.ts'
-import { hasBacklogs, type InboxDefaults, readSession } from './session.ts'
+import { hasBacklogs, type InboxDefaults, inboxDefaults, latestMs, readSession } from './session.ts'
 
 const { itemsMax, insertBytesMax } = stateLimits
 
@@ -159,6 +159,7 @@ interface CheckedInsert {
   readonly callerMs: number
   /** Total size of all copies. */
   readonly bytes: number
+  readonly ignoresAbsence: boolean
 }
 
 export interface InboxOptions extends InboxDefaults {
@@ -180,7 +181,9 @@ export class InboxCoprocessor implements Coprocessor {
   readonly #clock: Clock
   readonly #backlogs: Backlogs
   readonly #reports: InsertDeps
-  #insert: CheckedInsert = { callerMs: 0, bytes: 0 }
+  /** An operator has changed `queueMax`, which then limits the queues of long absent clients. */
+  readonly #limitsLongAbsent: boolean
+  #insert: CheckedInsert = { callerMs: 0, bytes: 0, ignoresAbsence: false }
 
   constructor(
     { topics, queueMax, subscriptionsMax, incomingMax }: InboxOptions,
@@ -189,10 +192,11 @@ export class InboxCoprocessor implements Coprocessor {
     this.#limits = topics
     // `defaults` has the same field number in every request that carries it.
     this.#defaults = v1.AttachRequest.encode({ defaults: { queueMax, subscriptionsMax, incomingMax } }).finish()
+    this.#limitsLongAbsent = queueMax !== inboxDefaults.queueMax
     this.#clock = clock
     this.#backlogs = backlogs
     const { droppedForActive } = backlogs
-    this.#reports = { dropped, droppedForActive, droppedOldest, backlogs: new RangeBacklogs(backlogs) }
+    this.#reports = { dropped, droppedForActive, droppedOldest, backlogs: new RangeBacklogs(backlogs, clock) }
   }
 
   /** @internal */
@@ -300,19 +304,33 @@ export class InboxCoprocessor implements Coprocessor {
   #checkInsert(body: Uint8Array): KvError | null {
     const request = readMessage(v1.RawInsertRequest, body)
     if (request instanceof KvError) return request
-    const { messages, targets, nowMs } = request
-    this.#insert = { callerMs: nowMs, bytes: targets.reduce((sum, target) => sum + insertedBytes(messages, target), 0) }
+    const { messages, targets, nowMs, ignoresAbsence, create } = request
+    const bytes = targets.reduce((sum, target) => sum + insertedBytes(messages, target), 0)
+    // A new session needs the real time.
+    this.#insert = { callerMs: nowMs, bytes, ignoresAbsence: ignoresAbsence && !create }
     return checkInsert(request) ?? checkCopies(this.#insert)
   }
 
   #completeInsert(body: Uint8Array, level: number): Uint8Array {
     const { callerMs } = this.#insert
-    const allowances = hasBacklogs({ level }) ? this.#backlogs.allowances : {}
-    const always = v1.RawInsertRequest.encode({ ...twoClocks(callerMs, this.#clock), ...allowances }).finish()
+    const always = v1.RawInsertRequest.encode(this.#admission(level)).finish()
     return withDefaults(toLeaderClock(body, callerBehindMs(callerMs, this.#clock)), {
       defaults: this.#defaults,
       always,
     })
+  }
+
+  /**
+   * The times and allowances from which every replica decides whether a queue has room. At a `nowMs` of 1, no client is long
+   * absent. Nothing has expired at that time either, which the caller's preceding insert has checked.
+   */
+  #admission(level: number): v1.RawInsertRequest.$Properties {
+    const clocks = twoClocks(this.#insert.callerMs, this.#clock)
+    if (!hasBacklogs({ level })) return clocks
+    const { allowances } = this.#backlogs
+    if (!this.#insert.ignoresAbsence || this.#limitsLongAbsent) return { ...clocks, ...allowances }
+    const absentBacklogBytesMax = Math.min(allowances.absentBacklogBytesMax, this.#backlogs.longAbsentRoomBytes)
+    return { nowMs: 1, callerMs: latestMs(clocks), ...allowances, absentBacklogBytesMax }
   }
 }
 

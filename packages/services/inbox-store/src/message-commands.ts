@@ -12,7 +12,7 @@ import { type EncodedMessage, MessageQueue, parseHead } from './message-queue.ts
 import { OpenSession, openSession } from './open-session.ts'
 import { createSession } from './owner-commands.ts'
 import { encodeSession } from './session-record.ts'
-import { hasBacklogs, isStale, liveSession, type Session, touch } from './session.ts'
+import { hasBacklogs, isStale, latestMs, liveSession, type Session, touch } from './session.ts'
 
 /** The most messages that one commit removes. */
 const COMMIT_STEP = 1_000
@@ -141,7 +141,7 @@ function insertOne(
   const count = droppedOf(session) - before
   const which = session.dropOldest ? 'oldest' : 'newest'
   dropped[which] += count
-  if (!isLongAbsent(session, request.nowMs)) droppedForActive[which] += count
+  if (!isLongAbsent(session, latestMs(request))) droppedForActive[which] += count
   if (session.dropOldest && count > 0) lostOldest.set(client ?? '', (lostOldest.get(client ?? '') ?? 0) + count)
   // Once a client has detached or reattached, only its own activity extends the session.
   if (session.version.mod === 0) touch(session, request)

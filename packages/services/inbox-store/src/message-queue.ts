@@ -2,7 +2,7 @@
  * A session has two queues: one for QoS 0 and one for QoS 1 and 2. Each message is a separate record, so messages can
  * be removed in any order. The second queue is also indexed by origin and by packet identifier.
  */
-import { acceptsBacklog, backlogLimits, QUEUED_ID_MAX, usualIdOf } from '@base-kv/broker-state/internal'
+import { acceptsBacklog, backlogLimits, isLongAbsent, QUEUED_ID_MAX, usualIdOf } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
 import { byteText, textOfBytes } from '@base-kv/topics/internal'
@@ -200,7 +200,7 @@ export class MessageQueue {
       count < backlogLimits.messagesMax &&
       excessBytesOf(session) < backlogLimits.bytesMax &&
       session.queuedBytes < roomBytes
-    return this.#isQos0 || !hasRoom || !acceptsBacklog(session, nowMs)
+    return this.#isQos0 || !hasRoom || !acceptsBacklog(session) || isLongAbsent(session, nowMs)
   }
 
   #countBytes(change: number): void {

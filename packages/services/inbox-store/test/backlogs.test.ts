@@ -1,5 +1,5 @@
 /** Queues beyond `queueMax`, and the cursor that marks messages as sent. Both need feature level 5. */
-import { expect } from '@jest/globals'
+import { describe, expect } from '@jest/globals'
 import { backlogLimits, Inboxes } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import type { RangeWriter } from '@base-kv/range/internal'
@@ -16,10 +16,10 @@ const { INBOX_DONE, LIMIT_REACHED } = v1.InboxResult
 const tenant = 't'
 const c = { tenant, client: 'c' }
 
-async function start(level = 5) {
+async function start(level = 5, queueMax = 2) {
   const space = { totalBytes: 1_000_000, freeBytes: 1_000_000, lowBelowBytes: 40_000, low: false }
   const backlogs = new Backlogs(() => space)
-  const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax: 2 }
+  const options = { topics: defaultTopicLimits, ...inboxDefaults, queueMax }
   const service = await startService('inbox.store', ({ clock }) => new InboxCoprocessor(options, { clock, backlogs }))
   const { node } = service
   await node.run(() => node.store.enableLevel(level))
@@ -155,7 +155,7 @@ test('the limit in bytes does not count the first queueMax messages', () => {
   expect(session.qos12.count).toBe(4 + 2)
 })
 
-test('a backlog stops growing ten minutes after its client has left', async () => {
+test('an ordinary insert adds nothing to a backlog ten minutes after its client has left', async () => {
   const { service, inboxes, attach, add } = await start()
   await attach('c')
   await inboxes.detach(c)
@@ -164,6 +164,75 @@ test('a backlog stops growing ten minutes after its client has left', async () =
     expect(await add('c')).toMatchObject({ result: INBOX_DONE, accepted: { sequence: count, count: 1 } })
   service.time.nowMs++
   expect((await add('c')).result).toBe(LIMIT_REACHED)
+})
+
+describe('an insert that ignores absence', () => {
+  /** The clients have queues of two messages, and left ten minutes ago. */
+  async function startAbsent(clients: string[], { queueMax = inboxDefaults.queueMax, expirySeconds = 0 } = {}) {
+    const started = await start(5, queueMax)
+    const { service, inboxes, attach } = started
+    await Promise.all(clients.map((client) => attach(client, { queueMax: 2, expirySeconds })))
+    await Promise.all(clients.map((client) => inboxes.detach({ tenant, client })))
+    service.time.nowMs += backlogLimits.absenceMs
+    function broadcast(count: number, fields = {}) {
+      const messages = Array.from({ length: count }, () => ({ qos: 1, packet: Buffer.alloc(990), ...fields }))
+      const targets = clients.map((client) => ({ client, messages: messages.map((_, at) => at) }))
+      return inboxes.enqueue({ tenant, messages, targets }, { ignoresAbsence: true })
+    }
+    const queue = async () => (await inboxes.getSession(c)).session?.qos12
+    return { ...started, broadcast, queue }
+  }
+
+  test('fills the room of long absent clients, and counts each dropped message once', async () => {
+    const { backlogs, broadcast, queue } = await startAbsent(['c'])
+    expect(await broadcast(5)).toMatchObject([{ result: INBOX_DONE, accepted: { count: 5 } }])
+    expect(await broadcast(60)).toMatchObject([{ result: LIMIT_REACHED, accepted: { count: 43 } }])
+    expect([await queue(), backlogs.droppedForActive.newest]).toMatchObject([{ count: 48, dropped: 17 }, 0])
+  })
+
+  test('is limited by a queueMax that is set on the node', async () => {
+    const { broadcast, queue } = await startAbsent(['c'], { queueMax: 2 })
+    await broadcast(5)
+    expect(await queue()).toMatchObject({ count: 2, dropped: 3 })
+  })
+
+  test('still replaces expired messages, and finds a session expired', async () => {
+    const { service, broadcast, queue } = await startAbsent(['c'], { expirySeconds: 700 })
+    await broadcast(4, { expiresMs: service.time.nowMs + 1_000 })
+    service.time.nowMs += 2_000
+    await broadcast(5)
+    expect(await queue()).toMatchObject({ count: 5, dropped: 0 })
+    service.time.nowMs += 100_000
+    expect(await broadcast(1)).toMatchObject([{ result: v1.InboxResult.NO_SESSION }])
+  })
+
+  test('leaves half of the space of a disk that is almost full', async () => {
+    const { space, backlogs } = await startAbsent([])
+    Object.assign(space, { freeBytes: 60_000 })
+    backlogs.longAbsentBytes = 10_000
+    expect([backlogs.longAbsentRoomBytes, backlogs.roomBytes]).toEqual([0, 10_000])
+  })
+
+  test.each(['connected', 'briefly absent'])(
+    'leaves a %s client its room beside 2,000 abandoned sessions',
+    async (kind) => {
+      const abandoned = Array.from({ length: 2_000 }, (_, at) => `device ${at}`)
+      const { inboxes, space, backlogs, attach, add, broadcast } = await startAbsent(abandoned)
+      space.totalBytes = space.freeBytes = 200_000_000
+      async function room(): Promise<number> {
+        await attach('c', { queueMax: 2 })
+        if (kind !== 'connected') await inboxes.detach(c)
+        let count = 0
+        while ((await add('c', { packet: Buffer.alloc(500_000) })).result === INBOX_DONE) count++
+        await inboxes.delete(c)
+        return count
+      }
+      const before = await room()
+      while ((await broadcast(1)).some(({ result }) => result === INBOX_DONE));
+      expect(backlogs.longAbsentBytes).toBeGreaterThan(0.049 * space.totalBytes)
+      expect([before, await room()]).toEqual(kind === 'connected' ? [21, 21] : [11, 11])
+    },
+  )
 })
 
 test('a refused QoS 2 message is accepted when it is retransmitted, and counts as dropped only without an alternative', async () => {

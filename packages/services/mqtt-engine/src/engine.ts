@@ -50,11 +50,11 @@ export class Engine {
   /** Must run before the host announces itself. */
   constructor(broker: Host, deps: EngineDeps) {
     const { state, sessions, retained } = deps
-    const { tenant } = sessions.options
+    const { tenant, queueMax } = sessions.options
     const detector = new FailureDetector(broker)
     const isLeaving = (client: string): boolean => Boolean(connections.byId(client)?.link.client.closed)
     const members = (this.#members = new MemberStates({ tenant, state, detector, isLeaving }))
-    const dispatcher = new Dispatcher(broker, { tenant, state })
+    const dispatcher = new Dispatcher(broker, { tenant, state, limitsLongAbsent: queueMax > 0 })
     const screen = new QueueScreen({ broker, sessions, detector })
     const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen })
     const memory = new MessageMemory(deps.memoryBytes)

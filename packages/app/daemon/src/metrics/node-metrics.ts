@@ -161,7 +161,16 @@ const componentMetrics = ({
   overflows.metric(),
   ...(storages.has('inbox.store')
     ? [
-        metric('base_kv_inbox_backlog_bytes', 'Size of the queued MQTT messages beyond queueMax', backlogs.bytes),
+        metric(
+          'base_kv_inbox_absent_backlog_bytes',
+          'Size of the queued MQTT messages beyond queueMax for clients that have been away for 10 minutes',
+          backlogs.longAbsentBytes,
+        ),
+        metric(
+          'base_kv_inbox_backlog_bytes',
+          'Size of the queued MQTT messages beyond queueMax, except those within the room for absent clients',
+          backlogs.bytes,
+        ),
         metric(
           'base_kv_inbox_backlog_room_bytes',
           'How much more of the disk the queued MQTT messages beyond queueMax may take',

@@ -4,7 +4,6 @@ import {
   type BrokerState,
   isCleanSession,
   isLongAbsent,
-  queueMaxOf,
   type Membership,
   membershipOf,
 } from '@base-kv/broker-state/internal'
@@ -14,7 +13,7 @@ import type { FailureDetector } from '../sessions/failure-detector.ts'
 import { brokerOf, DRAIN_MS, type GroupUpkeep, privateFilter } from './group-members.ts'
 import type { Host, Listener } from '../host.ts'
 import type { JobHandover } from './job-handover.ts'
-import { type MemberStates, membershipOfRoute } from './member-states.ts'
+import { type MemberStates, membershipOfRoute, Rank, rankOf } from './member-states.ts'
 import type { LivePacket } from '../packets/packet.ts'
 import type { Sessions } from '../sessions/sessions.ts'
 import { allowsAll, isDenied, rightsOf } from '../publishing/subscriber-rights.ts'
@@ -45,6 +44,8 @@ export class Departures implements GroupUpkeep {
   #cleared = new Set<string>()
   /** The offline sessions that the last scan found to have all permissions for their groups. */
   #permitted = new Set<string>()
+  /** For each long absent session of the last scan, the sequence number up to which its queue has no job to pass on. */
+  #searched = new Map<string, number>()
   readonly #removals = new Set<Promise<void>>()
 
   constructor(deps: DeparturesDeps) {
@@ -90,6 +91,7 @@ export class Departures implements GroupUpkeep {
     if (!detector.isCoordinator) return null
     const rulesVersion = broker.access?.rulesVersion()
     const permitted = new Set<string>()
+    const searched = new Map<string, number>()
     const before = this.#cleared
     const cleared = new Set<string>()
     const ofDeadBrokers = new Set<string>()
@@ -97,9 +99,12 @@ export class Departures implements GroupUpkeep {
       visit: async ({ client, session }) => {
         if (!client || !session) return
         const key = `${session.version?.incarnation} ${client}`
+        // A job that was on its way can still reach a session that has just expired.
+        const withJobs = `${session.qos12?.next} ${key}`
         if (isCleanSession(session)) {
           if (detector.isDead(session.broker ?? '')) (before.has(key) ? cleared : ofDeadBrokers).add(key)
-        } else if (mayHaveExpired(session) && (before.has(key) || (await this.#clearExpired(client)))) cleared.add(key)
+        } else if (mayHaveExpired(session) && (before.has(withJobs) || (await this.#clearExpired(client))))
+          cleared.add(withJobs)
         else if (
           rulesVersion &&
           session.qos12?.count &&
@@ -108,12 +113,16 @@ export class Departures implements GroupUpkeep {
           const state = `${rulesVersion} ${session.stamp} ${key}`
           if (this.#permitted.has(state) || (await this.#passOnDenied(client))) permitted.add(state)
         }
-        if ((session.qos12?.count ?? 0) > queueMaxOf(session) && isLongAbsent(session, Date.now()))
-          await this.#passOnBacklog(client)
+        if (session.qos12?.count && isLongAbsent(session, Date.now())) {
+          const absence = `${session.version?.mod} ${key}`
+          const upTo = this.#searched.get(absence) ?? -1
+          searched.set(absence, upTo + 1 < (session.qos12.next ?? 0) ? await this.#passOnJobs(client, upTo) : upTo)
+        }
       },
       finish: async () => {
         this.#cleared = cleared
         this.#permitted = permitted
+        this.#searched = searched
         // Only the routes record the memberships of a clean session.
         if (ofDeadBrokers.size > 0) await this.#removeOfDeadBrokers()
         for (const key of ofDeadBrokers) cleared.add(key)
@@ -132,10 +141,28 @@ export class Departures implements GroupUpkeep {
     return true
   }
 
-  async #passOnBacklog(client: string): Promise<void> {
+  /**
+   * @param searched see `#searched`
+   * @returns its new value
+   */
+  async #passOnJobs(client: string, searched: number): Promise<number> {
     const { session, subscriptions } = await this.#deps.sessions.read(client)
-    if (session?.detachedMs && subscriptions?.some(({ filter }) => membershipOf(client, filter ?? '')))
-      await this.#deps.jobs.moveBacklog(client, session)
+    if (!session || !isLongAbsent(session, Date.now())) return searched
+    // A client without subscriptions may have left its groups before it had taken all its jobs.
+    if (subscriptions?.length) {
+      const members = subscriptions.flatMap(({ filter }) => membershipOf(client, filter ?? '') ?? [])
+      const unordered = members.filter(({ ordered }) => !ordered)
+      if (unordered.length === 0) return Infinity
+      // Otherwise every scan would read the whole queue in vain.
+      if (!(await Promise.all(unordered.map((one) => this.#hasActiveMember(one)))).includes(true)) return searched
+    }
+    return this.#deps.jobs.moveFromAbsent(client, session, searched)
+  }
+
+  async #hasActiveMember(group: Membership): Promise<boolean> {
+    for await (const routes of this.#membersOf(group))
+      for (const route of routes) if (rankOf(await this.#deps.members.of(route), 1) < Rank.unknown) return true
+    return false
   }
 
   /** @returns true if the client has all permissions for its groups, so that it can have no denied jobs */
@@ -161,14 +188,17 @@ export class Departures implements GroupUpkeep {
     }
   }
 
-  async #checkGroup({ group, filter, ordered }: Membership, isSuspect: (route: Route) => boolean): Promise<void> {
+  async #checkGroup(group: Membership, isSuspect: (route: Route) => boolean): Promise<void> {
+    for await (const routes of this.#membersOf(group))
+      await Promise.all(routes.filter(isSuspect).map((one) => this.#removeIfGone(one)))
+  }
+
+  /** Yields the routes of a group in pages. */
+  async *#membersOf({ group, filter, ordered }: Membership): AsyncGenerator<Route[]> {
     const { state, sessions } = this.#deps
-    for await (const { routes } of allPages((from) =>
-      state.routes.list({ tenant: sessions.options.tenant, filter, from }),
-    )) {
-      const members = (routes ?? []).filter((one) => one.group === group && Boolean(one.ordered) === ordered)
-      await Promise.all(members.filter(isSuspect).map((one) => this.#removeIfGone(one)))
-    }
+    const { tenant } = sessions.options
+    for await (const { routes } of allPages((from) => state.routes.list({ tenant, filter, from })))
+      yield (routes ?? []).filter((one) => one.group === group && Boolean(one.ordered) === ordered)
   }
 
   async #removeIfGone(route: Route): Promise<void> {

@@ -26,8 +26,8 @@ export interface SharedMessage extends Waiting {
   readonly id?: PublishId | undefined
   /** Null if they have not been looked up. */
   readonly routes: readonly Route[] | null
-  /** The job can stay where it is, so it goes only to a member that has room for it and may receive it. */
-  readonly mustFit?: boolean
+  /** See `Job`. */
+  readonly betterThan?: Rank | undefined
   /** Set when a member has been given a copy. */
   isAssigned?: boolean
   error?: Error
@@ -81,8 +81,8 @@ export class GroupPublisher {
             hasAlternative: choice.hasAlternative(job),
           })
       }
-      // A job that must fit has a member that may receive it.
-      await this.#deps.screen.apply(copies.filter(({ job }) => !job.mustFit))
+      // A job that can stay where it is has a member that may receive it.
+      await this.#deps.screen.apply(copies.filter(({ job }) => !job.betterThan))
       await this.#deps.dispatcher.store(copies)
       jobs = []
       for (const copy of copies) {
@@ -177,13 +177,13 @@ function jobFor(members: readonly Route[], message: SharedMessage): GroupJob {
       message,
       topic: packet.topic ?? '',
       qos: packet.qos ?? 0,
-      mustFit: Boolean(message.mustFit),
+      betterThan: message.betterThan,
       candidates: inOrderOfPreference(fitting.length > 0 ? fitting : members, key),
       sufficient,
     }
   }
   // To keep its order, a publisher stays with its member for as long as that can queue the messages.
-  if (members[0]?.ordered) return job(client?.id ?? '', Rank.unknown)
+  if (members[0]?.ordered) return job(client?.id ?? '', Rank.longAbsent)
   // A retransmission should reach the member that can recognise it.
   return id ? job(`${id.publisher} ${id.token}`, Rank.busy) : job(undefined, Rank.idle)
 }

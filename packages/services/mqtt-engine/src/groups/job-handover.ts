@@ -1,21 +1,21 @@
 /**
- * Gives the unfinished messages of a shared subscription's member to another member when its session ends, or when it
- * may no longer receive them. A job is passed on before it is removed, so a failure can repeat it but not lose it.
+ * Gives the unfinished messages of a shared subscription's member to another member when its session ends, when it has
+ * been away for long, or when it may no longer receive them. A job is passed on before it is removed, so a failure can repeat it but not lose it.
  */
 import {
   type BrokerState,
   isMembersTopic,
+  isOrderedMembersTopic,
   membershipOf,
   membersTopic,
   publishedTopic,
-  queueMaxOf,
 } from '@base-kv/broker-state/internal'
 import { v1 } from '@base-kv/protocol/internal'
 import { type Route, topicMatcher } from '../publishing/enqueue.ts'
 import { brokerOf } from './group-members.ts'
 import type { GroupPublisher, SharedMessage } from './group-publisher.ts'
 import type { Host } from '../host.ts'
-import { membershipOfRoute } from './member-states.ts'
+import { membershipOfRoute, Rank } from './member-states.ts'
 import { sizeOf } from '../packets/message-limits.ts'
 import { hasSameOwner, type OwnedSession, SessionLost } from '../sessions/owned-session.ts'
 import { fromBytes } from '../packets/packet-bytes.ts'
@@ -48,11 +48,13 @@ export interface JobHandoverDeps {
 type IsDenied = (topic: string, wasSent: boolean) => boolean
 
 interface Move {
-  /** See `SharedMessage`. */
-  readonly mustFit?: boolean
+  /** See `Job`. */
+  readonly betterThan?: Rank
   readonly picks?: (job: v1.QueuedMessage.$Properties) => boolean
   /** The messages up to this sequence number stay. */
   readonly after?: number | null
+  /** Called for each picked job that no member has taken. */
+  readonly stays?: (sequence: number) => void
 }
 
 /** The next page shows whether the session has another version. */
@@ -127,20 +129,37 @@ export class JobHandover {
 
   /** Moves the denied jobs of a queue to the members that can take them. The others stay in the queue. */
   async moveDenied(owned: OwnedSession, isDenied: IsDenied): Promise<void> {
-    await this.#move(owned, { mustFit: true, picks: (one) => isDenied(one.topic ?? '', one.messageId != null) })
+    await this.#move(owned, { betterThan: Rank.full, picks: (one) => isDenied(one.topic ?? '', one.messageId != null) })
   }
 
-  /** Moves the jobs beyond an absent member's `queueMax` to the members that can take them. */
-  async moveBacklog(client: string, session: v1.Session.$Properties): Promise<void> {
-    const owned = { tenant: this.#deps.tenant, client, version: session.version ?? null }
-    await this.#move(owned, { mustFit: true, after: (session.qos12?.start ?? 0) + queueMaxOf(session) - 1 })
+  /**
+   * Moves the jobs of a long absent member to the members that are not. Those of ordered groups stay, because they must not
+   * be overtaken by the later ones.
+   * @param after the messages up to this sequence number are not read
+   * @returns the `after` for the next call
+   */
+  async moveFromAbsent(client: string, session: v1.Session.$Properties, after: number): Promise<number> {
+    let searched = (session.qos12?.next ?? 0) - 1
+    const isComplete = await this.#move(
+      { tenant: this.#deps.tenant, client, version: session.version ?? null },
+      {
+        betterThan: Rank.unknown,
+        picks: ({ topic }) => !isOrderedMembersTopic(topic ?? ''),
+        after: after < 0 ? null : after,
+        stays: (sequence) => (searched = Math.min(searched, sequence - 1)),
+      },
+    )
+    return isComplete ? searched : after
   }
 
   /**
    * Passes jobs on, a page at a time, and removes them from the queue.
    * @returns false if the session has another version
    */
-  async #move(owned: OwnedSession, { mustFit = false, picks = () => true, after = null }: Move = {}): Promise<boolean> {
+  async #move(
+    owned: OwnedSession,
+    { betterThan, picks = () => true, after = null, stays }: Move = {},
+  ): Promise<boolean> {
     const { inboxes } = this.#deps.state
     const queue = new StoredQueue(owned, { inboxes, throttle: this.#throttle })
     for (;;) {
@@ -149,18 +168,19 @@ export class JobHandover {
       )
       const jobs = removableOf((page.messages ?? []).filter((one) => isJob(one) && picks(one)))
       const gone = new Set<LivePacket>()
-      const passed = (job: LivePacket, isAssigned: boolean): unknown => (isAssigned || !mustFit) && gone.add(job)
+      const passed = (job: LivePacket, isAssigned: boolean): unknown => (isAssigned || !betterThan) && gone.add(job)
       try {
         await this.#passOn(
           owned.client,
           jobs.map(({ stored }) => stored),
           passed,
-          { mustFit },
+          betterThan,
         )
       } finally {
         const remove = jobs.filter(({ stored }) => gone.has(stored))
         if (remove.length > 0) await queue.advance({ remove, release: [] }).catch(throwUnlessLost)
       }
+      for (const { sequence, stored } of jobs) if (!gone.has(stored)) stays?.(sequence)
       if (page.isEnd) return page.result !== CONFLICT
       after = page.messages?.at(-1)?.sequence ?? after
     }
@@ -169,14 +189,14 @@ export class JobHandover {
   /**
    * A job whose group has no other member ends with the subscription.
    * @param passed called for each job that needs no retry
-   * @param mustFit see `SharedMessage`
+   * @param betterThan see `Job`
    * @throws the first failure
    */
   async #passOn(
     client: string,
     jobs: readonly LivePacket[],
     passed: (job: LivePacket, isAssigned: boolean) => unknown,
-    { mustFit = false } = {},
+    betterThan?: Rank,
   ): Promise<void> {
     const { tenant, state, groups } = this.#deps
     const match = topicMatcher(state, tenant)
@@ -187,7 +207,7 @@ export class JobHandover {
       const routes = isExpired(job) ? [] : this.#successors(client, job, matched[at] ?? [])
       const { isAssigned = false } = await new Promise<SharedMessage>((resolve, reject) => {
         const done = (error?: Error | null): void => (error && !isPermanent(error) ? reject(error) : resolve(message))
-        const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, mustFit, done }
+        const message: SharedMessage = { packet, routes, bytes: sizeOf(packet), client: lane, betterThan, done }
         groups.publish(message)
       })
       passed(job, isAssigned)

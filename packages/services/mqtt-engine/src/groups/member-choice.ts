@@ -11,8 +11,8 @@ export interface Job {
   readonly candidates: Route[]
   readonly topic: string
   readonly qos: number
-  /** No member is taken unless it has room for the job and may receive it. */
-  readonly mustFit: boolean
+  /** If set, the job can stay where it is, and only a member of a better rank than this is taken. */
+  readonly betterThan: Rank | undefined
   /** The first candidate of at least this rank is taken. Failing that, the best one is. */
   readonly sufficient: Rank
 }
@@ -58,7 +58,7 @@ export class MemberChoice {
       if (isSufficient) break
     }
     const [chosen] = candidates.splice(best, 1)
-    if (chosen && job.mustFit && this.#rank(chosen, job) >= Rank.full) return undefined
+    if (chosen && job.betterThan && this.#rank(chosen, job) >= job.betterThan) return undefined
     const state = chosen && this.#known.get(keyOf(chosen))
     if (state && job.qos > 0) state.room--
     return chosen
@@ -66,7 +66,7 @@ export class MemberChoice {
 
   /** Whether the job is still safe if the queue of the member that was taken refuses it. */
   hasAlternative(job: Job): boolean {
-    return job.mustFit || job.candidates.some((one) => this.#rank(one, job) < Rank.full)
+    return Boolean(job.betterThan) || job.candidates.some((one) => this.#rank(one, job) < Rank.full)
   }
 
   /** Notes that a member's queue has refused a job. */
@@ -81,8 +81,8 @@ export class MemberChoice {
     return state?.presence === 'connected' ? null : (state?.options ?? null)
   }
 
-  #needsStates({ candidates, mustFit, qos }: Job): boolean {
-    return candidates.length > 1 || mustFit || (qos > 0 && Boolean(this.#broker.access?.rulesVersion()))
+  #needsStates({ candidates, betterThan, qos }: Job): boolean {
+    return candidates.length > 1 || Boolean(betterThan) || (qos > 0 && Boolean(this.#broker.access?.rulesVersion()))
   }
 
   #rank(member: Route, { qos, topic }: Job): Rank {

@@ -30,10 +30,10 @@ export const Rank = {
   long: 4,
   /** The same, but it may not be connected. */
   longAndAway: 5,
-  /** Has room, but has been away for so long that it may never return. */
-  longAbsent: 6,
   /** Its session could not be read in time. */
-  unknown: 7,
+  unknown: 6,
+  /** May have room, but has been away for so long that it may never return. */
+  longAbsent: 7,
   /** Has no queue, and its broker has missed a heartbeat. */
   suspect: 8,
   full: 9,
@@ -78,6 +78,8 @@ export interface MemberStatesDeps {
 interface Cached {
   readonly read: Promise<MemberState>
   done?: { readonly state: MemberState; readonly atMs: number }
+  /** The result of this read, also if it came too late. Until then, that of the previous one. */
+  latest: MemberState | undefined
 }
 
 export const membershipOfRoute = ({ group, filter, receiver, ordered }: Route): Membership => ({
@@ -94,8 +96,10 @@ export function rankOf(state: MemberState, qos: number): Rank {
   const isQueued = qos > 0 && capacity < Infinity
   if (presence === 'unknown' || presence === 'absent') return Rank[presence]
   if (!isQueued) return presence === 'connected' ? Rank.idle : presence === 'uncertain' ? Rank.suspect : Rank.absent
-  if (room <= 0) return !state.acceptsBacklog ? Rank.full : presence === 'connected' ? Rank.long : Rank.longAndAway
-  if (room <= reserve && presence !== 'longAbsent') return Rank.offline
+  if (room <= 0 && !state.acceptsBacklog) return Rank.full
+  if (presence === 'longAbsent') return Rank.longAbsent
+  if (room <= 0) return presence === 'connected' ? Rank.long : Rank.longAndAway
+  if (room <= reserve) return Rank.offline
   if (presence !== 'connected') return Rank[presence]
   return isHalfEmpty(state) ? Rank.idle : Rank.busy
 }
@@ -125,7 +129,7 @@ export class MemberStates {
     // A clean member lives only as long as its broker.
     if (broker) return withoutQueue(isLeaving ? 'uncertain' : this.#presenceAt(broker))
     const known = this.#cached.get(client)?.get(incarnation)
-    const state = await (known && isFresh(known) ? known : this.#startRead(route)).read
+    const state = await (known && isFresh(known) ? known : this.#startRead(route, known?.latest)).read
     return isLeaving && state.presence === 'connected' ? { ...state, presence: 'offline' } : state
   }
 
@@ -156,12 +160,16 @@ export class MemberStates {
     return detector.isDead(broker) ? 'offline' : detector.isSuspect(broker) ? 'uncertain' : 'connected'
   }
 
-  #startRead(route: Route): Cached {
+  /**
+   * If the read is slow, a member that was long absent still counts as such. Any other becomes unknown, because an insert into
+   * its queue would be slow too.
+   */
+  #startRead(route: Route, latest: MemberState | undefined): Cached {
     if (this.#cached.size >= CACHED_MAX) this.#cached.clear()
-    let state = withoutQueue('unknown')
-    const reading = this.#read(route).then((read) => (state = read))
+    let state = latest?.presence === 'longAbsent' ? latest : withoutQueue('unknown')
+    const reading = this.#read(route).then((read) => (cached.latest = state = read))
     const finish = (): MemberState => (cached.done = { state, atMs: performance.now() }).state
-    const cached: Cached = { read: within(READ_MS, reading).then(finish, finish) }
+    const cached: Cached = { read: within(READ_MS, reading).then(finish, finish), latest }
     const ofClient = this.#cached.get(route.receiver ?? '') ?? new Map<number, Cached>()
     for (const [key, one] of ofClient) if (!isFresh(one)) ofClient.delete(key)
     this.#cached.set(route.receiver ?? '', ofClient.set(route.incarnation ?? 0, cached))
@@ -189,7 +197,7 @@ export class MemberStates {
           ? 'longAbsent'
           : 'offline',
       capacity,
-      acceptsBacklog: acceptsBacklog(found.session, Date.now()) || isQueueMaxRaised(found.session),
+      acceptsBacklog: acceptsBacklog(found.session) || isQueueMaxRaised(found.session),
       reserve: dropOldest ? Math.floor(capacity * RESERVE_SHARE) : 0,
       room: capacity - (qos12?.count ?? 0),
       options: subscription.options ?? null,

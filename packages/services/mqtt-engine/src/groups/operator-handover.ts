@@ -39,7 +39,7 @@ export function handOverJobs(
   }
   const isLeaving = (): boolean => false
   const members = new MemberStates({ tenant, state, detector: new FailureDetector(broker), isLeaving })
-  const dispatcher = new Dispatcher(broker, { tenant, state })
+  const dispatcher = new Dispatcher(broker, { tenant, state, limitsLongAbsent: false })
   const groups = new GroupPublisher(broker, { tenant, state, dispatcher, members, screen: { async apply() {} } })
   return new JobHandover({ broker, tenant, state, groups, memory: new MessageMemory(), isLeaving }).beforeDelete(
     client,

@@ -1,7 +1,6 @@
 /** The last two steps of publishing: adding messages to queues, and emitting them to all brokers. */
-import type { BrokerState } from '@base-kv/broker-state/internal'
 import { EmitOrder } from './emit-order.ts'
-import { type Enqueued, Enqueuer, type Route } from './enqueue.ts'
+import { type Enqueued, Enqueuer, type EnqueuerDeps, type Route } from './enqueue.ts'
 import type { PublishingHost } from '../host.ts'
 import { MESSAGE_BYTES_MAX } from '../packets/message-limits.ts'
 import type { Done, LivePacket } from '../packets/packet.ts'
@@ -26,9 +25,9 @@ export class Dispatcher {
   #lastNumber = 0
   #listsBytes = 0
 
-  constructor(broker: PublishingHost, { tenant, state }: { readonly tenant: string; readonly state: BrokerState }) {
+  constructor(broker: PublishingHost, deps: EnqueuerDeps) {
     this.#broker = broker
-    this.#queues = new Enqueuer(tenant, state)
+    this.#queues = new Enqueuer(deps)
     this.#order = new EmitOrder(broker)
   }
 

@@ -99,15 +99,20 @@ const continues = ({ qos, routes, items: [first] }: Run, item: Enqueued, own: re
   own.length === routes.length &&
   own.every(({ filter }, at) => filter === routes[at]?.filter)
 
+export interface EnqueuerDeps {
+  readonly tenant: string
+  readonly state: BrokerState
+  /** An operator has set `queueMax`, which then limits the queues of long absent clients. */
+  readonly limitsLongAbsent: boolean
+}
+
 export class Enqueuer {
-  readonly #tenant: string
-  readonly #state: BrokerState
+  readonly #deps: EnqueuerDeps
   /** Below feature level 5, a reply does not say which messages of a target were refused, so each needs its own. */
   #formsRuns = false
 
-  constructor(tenant: string, state: BrokerState) {
-    this.#tenant = tenant
-    this.#state = state
+  constructor(deps: EnqueuerDeps) {
+    this.#deps = deps
   }
 
   /** Stores one copy for each client, in the order of the batch. */
@@ -141,12 +146,13 @@ export class Enqueuer {
   }
 
   async #insert(messages: v1.QueuedMessage.$Properties[], all: readonly Run[]): Promise<void> {
+    const { tenant, state, limitsLongAbsent } = this.#deps
     for (let runs = all; runs.length > 0;) {
       const targets = runs.map(({ client, routes, indexes, items: [first] }) => {
         const filter = routes[0]?.filter ?? ''
         return { client, filter, messages: indexes, id: first?.id, hasAlternative: first?.hasAlternative || null }
       })
-      const results = await this.#state.inboxes.enqueue({ tenant: this.#tenant, messages, targets })
+      const results = await state.inboxes.enqueue({ tenant, messages, targets }, { ignoresAbsence: !limitsLongAbsent })
       runs = runs.filter(({ client, qos, routes, items }, at) => {
         const { result, accepted } = results[at] ?? {}
         const { incarnation = 0, sequence = 0, count = 0 } = accepted ?? {}
