@@ -398,7 +398,12 @@ tests:
         values: 0+5x30
       - series: base_kv_inbox_dropped_active_total{job="base-kv-dead-device", instance="n1", which="newest"}
         values: 0x30
-      # Beside such a device, a connected client loses a message.
+      # Only a connected client loses messages.
+      - series: base_kv_inbox_dropped_total{job="base-kv-active", instance="n1", which="newest"}
+        values: 0+5x30
+      - series: base_kv_inbox_dropped_active_total{job="base-kv-active", instance="n1", which="newest"}
+        values: 0+5x30
+      # Beside a device that never returns, a connected client loses a message.
       - series: base_kv_inbox_dropped_total{job="base-kv-both", instance="n1", which="newest"}
         values: 0+5x25 131+5x4
       - series: base_kv_inbox_dropped_active_total{job="base-kv-both", instance="n1", which="newest"}
@@ -407,10 +412,19 @@ tests:
       - alertname: BaseKvMqttMessagesLost
         eval_time: 30m
         exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv-active, which: newest }
+            exp_annotations: { summary: Full MQTT queues have dropped their newest messages }
           - exp_labels: { severity: warning, job: base-kv-both, which: newest }
             exp_annotations: { summary: Full MQTT queues have dropped their newest messages }
           - exp_labels: { severity: warning, job: base-kv, which: newest }
             exp_annotations: { summary: Full MQTT queues have dropped their newest messages }
+      - alertname: BaseKvMqttAbsentQueueFull
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: base-kv-both, which: newest }
+            exp_annotations: { summary: The full queues of long absent MQTT clients have dropped their newest messages }
+          - exp_labels: { severity: warning, job: base-kv-dead-device, which: newest }
+            exp_annotations: { summary: The full queues of long absent MQTT clients have dropped their newest messages }
 
   - interval: 1m
     input_series:

@@ -161,7 +161,7 @@ groups:
         annotations:
           summary: 'The backlog of MQTT subscribers has grown for 20 minutes'
 
-      # Backlogs have taken a quarter of their room. From here on, the queue of an absent client can be refused.
+      # Backlogs have taken a quarter of their room. From here on, the queue of a briefly absent client can be refused.
       - alert: BaseKvMqttBacklogRoomLow
         expr: base_kv_inbox_backlog_room_bytes < 3 * base_kv_inbox_backlog_bytes
         for: 1m
@@ -178,6 +178,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Full MQTT queues have dropped their {{ $labels.which }} messages'
+
+      # It is apart from the previous alert, so that an abandoned session cannot hide the losses of active clients.
+      - alert: BaseKvMqttAbsentQueueFull
+        expr: |
+          sum without (instance) (
+            increase(base_kv_inbox_dropped_total[10m]) - increase(base_kv_inbox_dropped_active_total[10m])
+          ) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The full queues of long absent MQTT clients have dropped their {{ $labels.which }} messages'
 
       - alert: BaseKvCertificateExpiring
         expr: base_kv_certificate_expiry_timestamp_seconds - time() < 14 * 86400
