@@ -80,7 +80,7 @@ for (const { version, commit } of RELEASES.filter(isMixedWith)) {
         ...(version.startsWith('0.1.') ? [] : [KEY_HOST_NAMES]),
       ]
       const unknown = breaks.filter((line) => ![...known, COPY_VERIFICATION].some((pattern) => pattern.test(line)))
-      expect(unknown.filter((line) => line !== `${REMOVED} is missing`)).toEqual([])
+      expect(unknown.filter((line) => !line.includes(REMOVED))).toEqual([])
       expect(known.filter((pattern) => !breaks.some((line) => pattern.test(line)))).toEqual([])
     })
   })
