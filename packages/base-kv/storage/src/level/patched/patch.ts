@@ -1,6 +1,6 @@
 /**
  * The patch to the sources that classic-level ships. It changes no file format, and no result unless a table is corrupt
- * (docs/adr/0022-leveldb-has-an-optional-patch.md).
+ * (docs/adr/0022-leveldb-is-patched.md).
  */
 import { hash } from 'node:crypto'
 import { readFile, writeFile } from 'node:fs/promises'
