@@ -27,8 +27,6 @@ export type Admission =
 /** Why this node must stop serving. */
 export type Eviction =
   | { readonly kind: 'copy'; readonly reason: string }
-  /** The first node of this machine has found that the cluster which this node joined is a second one. */
-  | { readonly kind: 'sibling'; readonly reason: string }
   /** The evicted node bootstrapped `services` although the cluster of `member` already has them. */
   | {
       readonly kind: 'secondCluster'
@@ -36,6 +34,8 @@ export type Eviction =
       readonly services: readonly string[]
       /** No other node has joined the second cluster. */
       readonly isAlone: boolean
+      /** @internal `member` is the first node of this machine, and bootstrapped the second cluster. Absent if this node did. */
+      readonly hasJoined?: true
     }
 
 interface NodeIdentityOptions {
@@ -261,10 +261,11 @@ export class NodeIdentity {
    */
   async fence(eviction: Eviction): Promise<KvError> {
     const { message, hint } = explain(eviction, this.#options.dataDir)
-    const notice = eviction.kind === 'secondCluster' && {
-      report: this.#lostWrites(eviction.services),
-      member: eviction.member.address ?? '',
-    }
+    const notice = eviction.kind === 'secondCluster' &&
+      !eviction.hasJoined && {
+        report: this.#lostWrites(eviction.services),
+        member: eviction.member.address ?? '',
+      }
     const stores = [...this.#deps.stores.values()].map(({ id }) => id)
     const fence = { stores, message, hint, ...(notice && { notice }) }
     this.#state.fence = fence
@@ -313,9 +314,9 @@ export class NodeIdentity {
       if (this.#nodeAt(address) !== '') this.#deps.onLostWrites?.({ node: peer.node ?? '', address, report })
       return
     }
-    const hasJoined = [...this.#deps.stores.keys()].some((name) => epochAt(peer, name) === this.epochOf(name))
-    if (notice.isToSibling && hasJoined)
-      this.#evict({ kind: 'sibling', reason: `node ${peer.node} bootstrapped it after losing its disk` })
+    const services = [...this.#deps.stores.keys()].filter((name) => epochAt(peer, name) === this.epochOf(name))
+    if (notice.isToSibling && services.length > 0)
+      this.#evict({ kind: 'secondCluster', member: peer, services, isAlone: false, hasJoined: true })
   }
 
   /** The name of the present or former member at an address; empty if there is none. */
@@ -460,9 +461,9 @@ function explain(eviction: Eviction, dataDir: string): { message: string; hint: 
       hint: 'start this node on an empty data directory, with its own node.name if the original still runs',
     }
   }
-  if (eviction.kind === 'sibling') {
+  if (eviction.hasJoined) {
     return {
-      message: `this node joined a second cluster: ${eviction.reason}; its data is kept in ${dataDir}`,
+      message: `this node joined a second cluster, which ${eviction.member.node} bootstrapped after losing its disk; its data is kept in ${dataDir}`,
       hint: "move that directory away together with the data directory of this machine's first node, and start again",
     }
   }

@@ -197,9 +197,9 @@ describe('second clusters', () => {
       const { identity } = await start(disk('n1-2', epoch))
       expect(identity.admit({ ...seed.hello(), secondCluster: { report: 'lost', isToSibling } }).kind).toBe('refused')
       expect([identity.members, identity.epochOf('kv.store')]).toEqual([[], epoch])
-      return identity.eviction?.kind
+      return identity.eviction ?? undefined
     }
-    expect(await evictionOf('200', true)).toBe('sibling')
+    expect(await evictionOf('200', true)).toMatchObject({ kind: 'secondCluster', hasJoined: true })
     expect(await evictionOf('200', false)).toBeUndefined()
     expect(await evictionOf('100', true)).toBeUndefined()
     expect(await evictionOf(null, true)).toBeUndefined()
