@@ -72,6 +72,30 @@ test('a node with a corrupt table gets new replicas, and its intact keys can be 
   expect((await nodes.ok(['export'], { inProcess: true })).split('\n')).toEqual(expect.arrayContaining(salvaged))
 })
 
+test('salvaged keys keep their own deadline, or that of their lease', async () => {
+  await using lease = await nodes.kv.lease({ key: 'timed/m-lease', ttlMs: 7_200_000 })
+  await nodes.kv.put('timed/a-leased', '', { lease })
+  await nodes.kv.put('timed/permanent', '')
+  await nodes.kv.put('timed/token', '', { ttlMs: 3_600_000 })
+  await nodes.replicated()
+  await nodes.stop('n2', 'SIGTERM')
+  const { stdout } = await nodes.run(['node', 'salvage', join(nodes.dataDir('n2'), 'stores/kv.store/data')])
+  nodes.startNode('n2')
+  await nodes.ready('n2')
+  await nodes.replicated()
+  const hoursLeft = stdout
+    .split('\n')
+    .filter((line) => line.startsWith('{"key":"timed/'))
+    .map((line) => JSON.parse(line))
+    .map(({ key, expiresAt }) => [key, expiresAt && Math.round((Date.parse(expiresAt) - Date.now()) / 3_600_000)])
+  expect(Object.fromEntries(hoursLeft)).toStrictEqual({
+    'timed/a-leased': 2,
+    'timed/m-lease': 2,
+    'timed/permanent': undefined,
+    'timed/token': 1,
+  })
+})
+
 test('a flipped bit in the Raft log is reported, and no write is lost', async () => {
   const keys = Array.from({ length: 10 }, (_, i) => `log${i}`)
   for (const key of keys) await nodes.kv.put(key, key)

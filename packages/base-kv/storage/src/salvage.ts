@@ -10,11 +10,11 @@ import { join, resolve } from 'node:path'
 import { compareKeys, compareStarts, KvError, rangeIdFromBytes } from '@base-kv/base/internal'
 import type { ClassicLevel } from 'classic-level'
 import { dataKeys, SLOT_PREFIX_BYTES, slotRange } from './data/data-keys.ts'
-import { valueOf } from './data/pair-meta.ts'
+import { isPlain, valueOf } from './data/pair-meta.ts'
 import { decodeRange } from './data/range-record.ts'
 import type { Segment } from './data/segments.ts'
 import { decodeValue } from './data/value-codec.ts'
-import type { EngineSlice, Pair } from './engine.ts'
+import type { EngineSlice, Pair, PairMeta } from './engine.ts'
 import { engineError } from './level/level-error.ts'
 import { loadLevelDb } from './level/level-library.ts'
 import { checkDatabase, liveTables, namesIn, tableName } from './raw/check-database.ts'
@@ -29,7 +29,7 @@ const PAGE_PAIRS = 256
 type Database = ClassicLevel<Uint8Array, Uint8Array>
 
 export type Salvaged =
-  | { readonly kind: 'pair'; readonly key: Uint8Array; readonly value: Uint8Array }
+  | { readonly kind: 'pair'; readonly key: Uint8Array; readonly value: Uint8Array; readonly meta?: PairMeta }
   /** Keys from `first` to `last` inclusive were left out; null is unbounded. */
   | { readonly kind: 'lost'; readonly first: Uint8Array | null; readonly last: Uint8Array | null }
   | { readonly kind: 'warning'; readonly message: string }
@@ -98,7 +98,8 @@ async function* salvageSegment(
 function salvagePair(slotKey: Uint8Array, stored: Uint8Array): Salvaged {
   const key = slotKey.subarray(SLOT_PREFIX_BYTES)
   try {
-    return { kind: 'pair', key, value: valueOf(decodeValue(slotKey, stored)) }
+    const content = decodeValue(slotKey, stored)
+    return { kind: 'pair', key, value: valueOf(content), ...(!isPlain(content) && { meta: content }) }
   } catch (thrown) {
     if (thrown instanceof KvError && thrown.code === 'Corrupt') return { kind: 'lost', first: key, last: key }
     throw thrown

@@ -104,7 +104,7 @@ export async function exportBackup(
   return manifest
 }
 
-const leaseName = ({ key, revision }: { readonly key: string; readonly revision: number }): string =>
+export const leaseName = ({ key, revision }: { readonly key: string; readonly revision: number }): string =>
   `${revision} ${key}`
 
 /** The pages of one range, with the writes of its committed transactions. */
