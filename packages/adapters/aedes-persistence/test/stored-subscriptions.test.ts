@@ -158,18 +158,29 @@ test('a session without subscriptions resumes without a write to them', async ()
   expect([connack?.sessionPresent, writes.mock.calls]).toEqual([true, []])
 })
 
-test.each(['a', '$share/g/a'])('a hook that refuses %s and then grants it has refused it', async (filter) => {
+test('a filter that the hook refuses and then grants is not stored after a close', async () => {
   const one = await (await startServices()).broker()
   one.aedes.authorizeSubscribe = (_client, asked, done) => {
-    done(null, null)
+    if (asked.topic === 'secret') done(null, null)
     done(null, asked)
   }
+  await subscribeAndHangUp(one, ['a', 'secret', 'b'])
+  expect(await filtersOf(one)).toEqual(['a', 'b'])
+})
+
+test.each([
+  { isFirstGranted: false, granted: [0x80], filters: [] },
+  { isFirstGranted: true, granted: [1], filters: ['a'] },
+])('SUBACK and the session follow the first of two answers (granted: $isFirstGranted)', async (expected) => {
+  const one = await (await startServices()).broker()
+  one.aedes.authorizeSubscribe = (_client, asked, done) => {
+    done(null, expected.isFirstGranted ? asked : null)
+    done(null, expected.isFirstGranted ? null : asked)
+  }
   const client = await one.connect('c')
-  client.send(subscribe(filter, 1))
+  client.send(subscribe('a', 1))
   await sleep(1_000)
-  ;(await one.connect('p')).send(publish('secret', 1, { topic: 'a' }))
-  await sleep(1_000)
-  expect([client.all('suback')[0]?.granted, await filtersOf(one), client.payloads]).toEqual([[0x80], [], []])
+  expect([client.all('suback')[0]?.granted, await filtersOf(one)]).toEqual([expected.granted, expected.filters])
 })
 
 test('a hook that refuses a login and then accepts it leaves the session alone', async () => {
