@@ -77,7 +77,7 @@ export const schema: readonly SettingSpec[] = [
     secret: true,
     about:
       'Shared secret that encrypts gossip. To change it without downtime, set it to `OLD,NEW`, then to `NEW,OLD`, ' +
-      'then to `NEW`, with a rolling restart after each step.',
+      'then to `NEW`, where these stand for the two secrets, with a rolling restart after each step.',
   },
   {
     key: 'cluster.deadKeptMs',

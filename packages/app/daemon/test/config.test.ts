@@ -179,7 +179,7 @@ describe('a valid file', () => {
     expect(loadNodeConfig({ file: write(open), env: { BASE_KV_INSECURE: 'true' } }).insecure).toBe(true)
   })
 
-  test('the secrets that the manual shows are refused, also among others and with insecure', () => {
+  test('the secrets that the manual shows are refused, also with insecure, unless they are being replaced', () => {
     const docs = new URL('../../../../docs/', import.meta.url)
     const shown = globSync('**/*.md', { cwd: docs }).flatMap((page) =>
       Array.from(readFileSync(new URL(page, docs), 'utf8').matchAll(/^ +secret: (\S+)/gm), ([, secret]) => secret!),
@@ -187,9 +187,11 @@ describe('a valid file', () => {
     expect(shown).not.toEqual([])
     const load = (overrides: object) => () =>
       loadNodeConfig({ file: write(minimal), env: {}, overrides: { insecure: true, ...overrides } })
-    for (const secret of [...shown, `known to the nodes,${shown[0]}`, 'OLD,NEW', 'known to the nodes,NEW'])
-      expect(load({ 'cluster.secret': secret })).toThrow('cluster.secret contains a placeholder')
-    expect(load({ 'auth.nodeToken': shown[0] })).toThrow('auth.nodeToken contains a placeholder')
+    for (const secret of [...shown, 'OLD,NEW'])
+      expect(load({ 'cluster.secret': secret })).toThrow('cluster.secret is a placeholder')
+    for (const secret of [`${shown[0]},known to the nodes`, `known to the nodes,${shown[0]}`])
+      expect(load({ 'cluster.secret': secret })().cluster.secret).toBe(secret)
+    expect(load({ 'auth.nodeToken': shown[0] })).toThrow('auth.nodeToken is a placeholder')
   })
 
   test('every key of the schema reaches the configuration and has a variable of its own', () => {

@@ -6,6 +6,14 @@ import type { NodeConfig, TlsPaths } from './node-config.ts'
 /** The manual shows these in place of a secret, so everyone knows them. */
 const PLACEHOLDERS = ['replace-with-a-long-random-string', 'OLD', 'NEW']
 
+/** Whether TLS protects the node's network address from everything but gossip. */
+export const lacksGossipSecret = ({ tls, cluster, rpc }: Pick<NodeConfig, 'tls' | 'cluster' | 'rpc'>): boolean =>
+  Boolean(tls) && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)
+
+/** The entries of a list of secrets that are placeholders, and the others. */
+export const sortSecrets = (secrets: string | null | undefined): { placeholder?: string[]; real?: string[] } =>
+  Object.groupBy(secrets?.split(',') ?? [], (secret) => (PLACEHOLDERS.includes(secret.trim()) ? 'placeholder' : 'real'))
+
 /** @throws KvError BadConfig */
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
   checkTimes(config, origin)
@@ -64,7 +72,8 @@ function checkAddresses(config: NodeConfig, origin: (key: string) => Origin): vo
   }
 }
 
-function checkAuth({ auth, tls, rpc, cluster }: NodeConfig, origin: (key: string) => Origin): void {
+function checkAuth(config: NodeConfig, origin: (key: string) => Origin): void {
+  const { auth, tls, rpc } = config
   if (!auth?.file && !auth?.nodeToken) return
   const key = auth.file === null ? 'auth.nodeToken' : 'auth.file'
   const refusal = (requirement: string, hint: string) =>
@@ -74,28 +83,31 @@ function checkAuth({ auth, tls, rpc, cluster }: NodeConfig, origin: (key: string
   if (!tls && auth.nodeToken === null) {
     throw refusal('a credential for the node itself', 'set tls.ca, tls.cert and tls.key, or auth.nodeToken')
   }
-  if (cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)) {
+  if (lacksGossipSecret(config)) {
     throw refusal('cluster.secret, because TLS does not cover gossip', 'set the same cluster.secret on every node')
   }
 }
 
-function checkSecrets({ auth, tls, rpc, cluster, insecure }: NodeConfig, origin: (key: string) => Origin): void {
-  for (const [key, secrets] of Object.entries({
-    'cluster.secret': cluster.secret,
-    'auth.nodeToken': auth?.nodeToken,
-  })) {
-    if (!secrets?.split(',').some((secret) => PLACEHOLDERS.includes(secret.trim()))) continue
+function checkSecrets(config: NodeConfig, origin: (key: string) => Origin): void {
+  const { auth, rpc, cluster, insecure } = config
+  const randomHint =
+    'use the same random string on every node, such as the output of `head -c 32 /dev/urandom | base64`'
+  if (sortSecrets(auth?.nodeToken).placeholder)
+    throw configError(origin('auth.nodeToken'), 'auth.nodeToken is a placeholder from the manual', randomHint)
+  // Beside a real secret, the placeholder is being replaced, which takes three rolling restarts.
+  const { placeholder, real } = sortSecrets(cluster.secret)
+  if (placeholder && !real) {
     throw configError(
-      origin(key),
-      `${key} contains a placeholder from the manual`,
-      'use the same random string on every node, such as the output of `head -c 32 /dev/urandom | base64`',
+      origin('cluster.secret'),
+      'cluster.secret is a placeholder from the manual',
+      `${randomHint}; if other nodes run with the placeholder, change it in steps, as docs/configuration.md describes`,
     )
   }
-  if (tls && !insecure && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)) {
+  if (!insecure && lacksGossipSecret(config)) {
     throw configError(
       origin('rpc.bind'),
       `rpc.bind is "${rpc.bind}", a non-loopback address, but cluster.secret is not set, and TLS does not cover gossip`,
-      'set the same cluster.secret on every node, or allow plaintext gossip with "insecure: true" (BASE_KV_INSECURE=true)',
+      'set the same cluster.secret on every node and restart them all at once, or allow plaintext gossip with "insecure: true" (BASE_KV_INSECURE=true)',
     )
   }
 }

@@ -9,7 +9,6 @@ import {
   certificateProblem,
   chainOf,
   describeCertificate,
-  isLoopback,
   namesOf,
   parseAddress,
   parseCertificates,
@@ -17,6 +16,7 @@ import {
   type TlsOptions,
 } from '@base-kv/rpc/internal'
 import type { NodeConfig } from '../config/index.ts'
+import { lacksGossipSecret, sortSecrets } from '../config/relations.ts'
 import { type AccessFile, accessFileReader } from './access-file.ts'
 
 const CLOCK_SKEW_MS = 60_000
@@ -105,10 +105,11 @@ export class NodeSecurity {
       const mode = path ? ((await stat(path).catch(() => null))?.mode ?? 0) : 0
       return (mode & bits) !== 0 && `${setting}: all users can ${verb} ${path}; run chmod 600 on it`
     }
-    const isGossipOpen = tls && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)
     return [
       this.#problemOf(this.tls),
-      isGossipOpen &&
+      sortSecrets(cluster.secret).placeholder &&
+        'cluster.secret still contains a placeholder from the manual, which everyone knows; finish changing it',
+      lacksGossipSecret(this.#config) &&
         `cluster.secret is not set, and TLS does not cover gossip: anyone who can send UDP to ${rpc.bind} can disrupt the cluster; set the same cluster.secret on every node`,
       await exposed('tls.key', tls?.key, 0o006, 'access'),
       await exposed('tls.clientKey', tls?.clientKey, 0o006, 'access'),
