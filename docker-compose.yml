@@ -31,8 +31,8 @@ x-broker: &broker
   # For the order of stopping: a broker needs the nodes to publish its clients' wills.
   depends_on: [n1, n2, n3]
 
-x-broker-environment:
-  &broker-environment # The brokers have no users. Set BASE_KV_MQTT_USERS_FILE instead before you publish their ports more widely.
+# The brokers have no users. Before you publish their ports more widely, set BASE_KV_MQTT_USERS_FILE in place of BASE_KV_INSECURE.
+x-broker-environment: &broker-environment
   BASE_KV_INSECURE: 'true'
   BASE_KV_ENDPOINTS: n1:7701,n2:7702,n3:7703
   BASE_KV_MQTT_TCP_BIND: 0.0.0.0:1883

@@ -2,7 +2,6 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { hostname } from 'node:os'
 import { isForeignHost } from '@base-kv/access/internal'
-import { isLoopback } from '@base-kv/rpc/internal'
 
 const CONNECTIONS_MAX = 64
 const IDLE_MS = 10_000
@@ -28,13 +27,12 @@ const json = (status: number, value: object): Reply => ({
 
 export function createAdminServer(deps: AdminDeps): Server {
   const { id } = deps
-  const answer = async ({ method, url, headers, socket }: IncomingMessage): Promise<Reply> => {
+  const answer = async ({ method, url, headers }: IncomingMessage): Promise<Reply> => {
     const path = url?.split('?')[0]
     if (method !== 'GET' && method !== 'HEAD') return json(405, { detail: 'use GET' })
     if (path === '/healthz') return json(200, { id })
     if (path === '/metrics') {
-      // On other addresses, the operator has opened the port, and the broker does not know its names.
-      const mayBeWebPage = isLoopback(socket.localAddress ?? '') && isForeignHost(headers.host, [hostname()])
+      const mayBeWebPage = isForeignHost(headers.host, [hostname()])
       return { status: 200, ...(await deps.metrics(!mayBeWebPage)) }
     }
     if (path !== '/readyz') return json(404, { detail: 'the paths are /healthz, /readyz and /metrics' })

@@ -10,7 +10,7 @@ test.each([
   ['127.0.0.1:2273', true],
   ['localhost:2273', true],
   ['page.example:2273', false],
-])('on loopback, the metrics under the host name %s name clients: %s', async (host, namesClients) => {
+])('the metrics under the host name %s name clients: %s', async (host, namesClients) => {
   const metrics = createMetrics()
   metrics.countOverflow('door-lock-7', 'queue')
   await using server = createAdminServer({
