@@ -138,14 +138,19 @@ export function readSettings(options: AnyClientOptions): Settings {
 const namesService = ({ meant, value }: UnknownField): boolean =>
   meant === 'storeName' && typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE
 
-/** The names under which other clients turn on TLS, or take its certificates. */
-const TLS_NAME = /^(use_?)?(ssl|secure|(ssl_?|tls_?)?(ca|cert)(_?file)?)$/i
+/** Matches the names under which other clients turn on TLS or take its certificates, once their words are separated. */
+const TLS_NAME = /(^|_)(m?tls|ssl(mode)?|https|secure|encrypt(ed|ion)?|ca|(ca)?cert(ificate)?s?)(_|$)/i
+
+const isTlsField = ([name, value]: [string, unknown]): boolean =>
+  Boolean(value) && TLS_NAME.test(name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'))
 
 /** Ignoring such a field would connect in plain text. A misspelt `token` only gets the client rejected. */
 function asksForTls({ name, meant, value }: UnknownField): boolean {
-  if (TLS_NAME.test(name)) return Boolean(value)
-  const hasField = (...fields: string[]): boolean => fields.some((field) => field in Object(value))
-  return hasField('ca', 'cert', 'rootCertificate') || (meant === 'tls' && (value === true || hasField('key')))
+  const inner = typeof value === 'object' && value !== null ? Object.entries(value) : []
+  return (
+    [[name, value] as [string, unknown], ...inner].some(isTlsField) ||
+    (meant === 'tls' && (value === true || 'key' in Object(value)))
+  )
 }
 
 function checkedToken(token: Settings['token']): Settings['token'] {
