@@ -127,18 +127,18 @@ describe('with a cluster', () => {
       import { KeyvBaseKv } from 'base-kv/keyv'
       import Keyv from '${name}'
       const client = openClient({ endpoints: process.env.ENDPOINTS.split(',') })
-      for (const [first, second] of [[{ namespace: 'a' }, 'b'], [{}, 'b'], [{ namespace: 'a' }, 'a']]) {
+      for (const [first, second] of [[{ namespace: 'a' }, { namespace: 'b' }], [{}, { namespace: 'b' }], [{ namespace: 'a' }, {}], [{}, {}]]) {
         const store = new KeyvBaseKv(client).on('error', console.error)
         new Keyv({ store, ...first })
         try {
-          new Keyv({ store, namespace: second })
+          new Keyv({ store, ...second })
           console.log('shared')
         } catch (error) {
           console.log(error.code)
         }
       }
       client.close()`)
-    expect(printed).toBe('BadConfig\nBadConfig\nshared\n')
+    expect(printed).toBe('BadConfig\nBadConfig\nBadConfig\nshared\n')
   })
 
   test('Cacheable can change the namespace of the only Keyv instance of a store', async () => {

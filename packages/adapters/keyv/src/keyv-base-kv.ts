@@ -22,6 +22,11 @@ interface NewEntry {
 /** Keeps the values that one call writes at once below the client's limit on bytes. A character takes up to three. */
 const CONCURRENT_CHARACTERS_MAX = limits.pendingBytesMax / 8
 
+const sharedStoreError = (): KvError =>
+  new KvError('BadConfig', 'another Keyv instance uses this store, and their entries would mix', {
+    hint: 'give each Keyv instance its own KeyvBaseKv; the stores can share one client',
+  })
+
 /**
  * A store for Keyv 4, 5 or 6. Give each Keyv instance a store of its own; stores can share a client.
  * A store's calls on one key, and its calls of `clear`, take effect in the order in which they were made.
@@ -60,17 +65,17 @@ export class KeyvBaseKv {
    * @throws KvError BadConfig if the namespace of another Keyv instance would change
    */
   set namespace(namespace: string | undefined) {
-    if (this.#isShared && namespace !== this.#namespace) {
-      throw new KvError('BadConfig', `another Keyv instance uses this store, so its namespace cannot change`, {
-        hint: 'give each Keyv instance its own KeyvBaseKv; the stores can share one client',
-      })
-    }
+    if (this.#isShared && namespace !== this.#namespace) throw sharedStoreError()
     this.#namespace = namespace
     this.#isTaken = true
   }
 
-  /** Only Keyv 6 asks for this, which tells `deleteMany` which result is expected. */
+  /**
+   * Only Keyv 6 asks for this, once for each instance. That tells `deleteMany` which result is expected.
+   * @throws KvError BadConfig for a second instance, which would adopt the namespace of the first without setting it
+   */
   get capabilities(): undefined {
+    if (this.#isKeyv6 && this.#isTaken && this.#namespace !== undefined) throw sharedStoreError()
     this.#isKeyv6 = true
     return undefined
   }
