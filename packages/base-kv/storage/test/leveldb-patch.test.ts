@@ -65,20 +65,35 @@ extern "C" int unlink(const char* path) {
   for (;;) pause();
 }`
 
-const withPreload = isLinuxFor('slow deletions', 'LD_PRELOAD') ? test : test.skip
+/** LevelDB syncs files with `fdatasync`, and only directories with `fsync`. */
+const PRINTING_FSYNC = `
+#include <unistd.h>
+extern "C" int fsync(int) { return write(1, "fsync\\n", 6) < 0; }`
 
-withPreload('a get does not wait while a compaction deletes its input', async () => {
+const withPreload = isLinuxFor('replaced system calls', 'LD_PRELOAD') ? test : test.skip
+
+/** Runs a script of this folder with the C library's functions replaced by those of `source`. */
+async function runPreloaded(script: string, source: string) {
   await using folder = await temporaryFolder()
-  const library = join(folder.path, 'unlink.so')
-  execFileSync('c++', ['-shared', '-fPIC', '-x', 'c++', '-o', library, '-'], { input: HANGING_UNLINK })
-  const script = join(import.meta.dirname, 'slow-deletion-process.ts')
-  const { stdout, stderr } = spawnSync(process.execPath, [script, folder.path], {
+  const library = join(folder.path, 'preload.so')
+  execFileSync('c++', ['-shared', '-fPIC', '-x', 'c++', '-o', library, '-'], { input: source })
+  const { stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, script), folder.path], {
     cwd: folder.path,
     env: { ...childEnv, LD_PRELOAD: library },
     encoding: 'utf8',
     timeout: 30_000,
   })
-  expect({ stdout, stderr }).toMatchObject({ stdout: 'new' })
+  return { stdout, stderr }
+}
+
+withPreload('a get does not wait while a compaction deletes its input', async () => {
+  expect(await runPreloaded('slow-deletion-process.ts', HANGING_UNLINK)).toMatchObject({ stdout: 'new' })
+})
+
+withPreload('the first sync of a write-ahead log also syncs its directory', async () => {
+  expect(await runPreloaded('new-log-process.ts', PRINTING_FSYNC)).toMatchObject({
+    stdout: expect.stringContaining('first\nfsync\nsecond\nend\n'),
+  })
 })
 
 test.each(THREADS)('iterators trigger a compaction (%s)', async (thread) => {

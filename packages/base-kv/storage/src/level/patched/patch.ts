@@ -161,6 +161,20 @@ class PosixWritableFile : public WritableFile {
 `,
   },
   { file: ENV_SOURCE, before: 'fdatasync(fileno(file_))', after: 'SyncToDrive(fileno(file_))' },
+  // The first sync of a write-ahead log also syncs its name, which a file system need not save with the contents.
+  {
+    file: ENV_SOURCE,
+    before: '  FILE* file_;\n\n public:\n  PosixWritableFile',
+    after: '  FILE* file_;\n  bool is_first_sync_ = true;\n\n public:\n  PosixWritableFile',
+  },
+  {
+    file: ENV_SOURCE,
+    before: '    if (basename.starts_with("MANIFEST")) {\n',
+    after: `    const bool is_new_log = is_first_sync_ && filename_.rfind(".log") == filename_.size() - 4;
+    is_first_sync_ = false;
+    if (is_new_log || basename.starts_with("MANIFEST")) {
+`,
+  },
   // Each Env has one compaction thread and its own limit on descriptors. The open option `dataThread` selects a second one.
   {
     file: ENV_SOURCE,
