@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cp, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, test } from '@jest/globals'
 import { isLinuxFor } from '@base-kv/test-kit/internal'
 import { LevelDatabase } from '../src/level/level-database.ts'
@@ -72,12 +73,12 @@ extern "C" int fsync(int) { return write(1, "fsync\\n", 6) < 0; }`
 
 const withPreload = isLinuxFor('replaced system calls', 'LD_PRELOAD') ? test : test.skip
 
-/** Runs a script of this folder with the C library's functions replaced by those of `source`. */
-async function runPreloaded(script: string, source: string) {
+/** Runs a script with the C library's functions replaced by those of `source`. */
+async function runPreloaded(script: URL, source: string) {
   await using folder = await temporaryFolder()
   const library = join(folder.path, 'preload.so')
   execFileSync('c++', ['-shared', '-fPIC', '-x', 'c++', '-o', library, '-'], { input: source })
-  const { stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, script), folder.path], {
+  const { stdout, stderr } = spawnSync(process.execPath, [fileURLToPath(script), folder.path], {
     cwd: folder.path,
     env: { ...childEnv, LD_PRELOAD: library },
     encoding: 'utf8',
@@ -87,11 +88,13 @@ async function runPreloaded(script: string, source: string) {
 }
 
 withPreload('a get does not wait while a compaction deletes its input', async () => {
-  expect(await runPreloaded('slow-deletion-process.ts', HANGING_UNLINK)).toMatchObject({ stdout: 'new' })
+  expect(await runPreloaded(new URL('slow-deletion-process.ts', import.meta.url), HANGING_UNLINK)).toMatchObject({
+    stdout: 'new',
+  })
 })
 
 withPreload('the first sync of a write-ahead log also syncs its directory', async () => {
-  expect(await runPreloaded('new-log-process.ts', PRINTING_FSYNC)).toMatchObject({
+  expect(await runPreloaded(new URL('new-log-process.ts', import.meta.url), PRINTING_FSYNC)).toMatchObject({
     stdout: expect.stringContaining('first\nfsync\nsecond\nend\n'),
   })
 })
