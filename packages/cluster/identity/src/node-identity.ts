@@ -304,7 +304,7 @@ export class NodeIdentity {
     const [since, until] = [sinceMs, this.#deps.clock.wallMs()].map((ms) => new Date(ms).toISOString())
     return (
       `node ${node} lost its disk and served a second, empty cluster from ${since} to ${until}: ` +
-      `this cluster lacks every write that it acknowledged in that time, and they are kept in ${dataDir}`
+      `this cluster lacks any writes that it acknowledged in that time, and they are kept in ${dataDir}`
     )
   }
 
