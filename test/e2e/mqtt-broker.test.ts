@@ -108,19 +108,19 @@ describe('without users', () => {
   test('reserved topics are closed to messages and wills', async () => {
     for (const topic of ['$SYS/open/heartbeat', '$shared/g/member/a']) {
       await expect(open.connect(will(topic))).rejects.toMatchObject({ code: 5 })
-      await closed((await open.connect()).publish(topic, 'x', { qos: 1 }))
+      await (await open.connect()).publishAsync(topic, 'x', { qos: 1 })
       await expect(
         (await open.connect({ protocolVersion: 5 })).publishAsync(topic, 'x', { qos: 1 }),
       ).rejects.toMatchObject({ code: 0x87 })
     }
-    expect(await open.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 2\n')
+    expect(await open.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 4\n')
   })
 
-  test('without mqtt.disconnectOnRefusal, a refused message is acknowledged', async () => {
-    const lenient = await startBroker(['tcp'], [], { BASE_KV_MQTT_DISCONNECT_ON_REFUSAL: 'false' })
-    await lenient.ready()
-    await (await lenient.connect()).publishAsync('$SYS/x', 'x', { qos: 1 })
-    expect(await lenient.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 1\n')
+  test('mqtt.disconnectOnRefusal closes the connection over a refused message', async () => {
+    const strict = await startBroker(['tcp'], [], { BASE_KV_MQTT_DISCONNECT_ON_REFUSAL: 'true' })
+    await strict.ready()
+    await closed((await strict.connect()).publish('$SYS/x', 'x'))
+    expect(await strict.metrics()).toContain('base_kv_mqtt_discarded_total{reason="not_authorized"} 0\n')
   })
 
   test('a metric and a log line name the client whose queue is full', async () => {
@@ -269,7 +269,7 @@ describe('with users', () => {
     for (const topic of ['bob/kept', 'home/job']) await root.publishAsync(topic, 'live', { qos: 1 })
     expect(await receivedUpTo(alice, 'home/job live')).toEqual(['home/kept r', 'home/job live'])
 
-    await closed(alice.publish('bob/kept', 'overwritten', { qos: 1, retain: true }))
+    await alice.publishAsync('bob/kept', 'overwritten', { qos: 1, retain: true })
     expect(await cluster.ok(['retain', 'get', 'bob/kept'], { inProcess: true })).toMatch(/^r\n?$/)
   })
 

@@ -25,7 +25,7 @@ export async function startBroker(
   const endpoints = cluster.nodes.map(({ address }) => address)
   const config = loadBrokerConfig({ env: {}, overrides: { endpoints, 'mqtt.id': id, ...settings } })
   connectTo((address) => deps.openChannel(address, {}))
-  const unset = { inFlightMax: IN_FLIGHT_DEFAULT, expirySeconds: 0, keepAliveMaxSeconds: 0, disconnectOnRefusal: true }
+  const unset = { inFlightMax: IN_FLIGHT_DEFAULT, expirySeconds: 0, keepAliveMaxSeconds: 0, disconnectOnRefusal: false }
   const server = new MqttServer(
     { ...unset, ...config },
     {

@@ -162,7 +162,7 @@ export class Broker {
   }
 
   #createServer(): MqttServer {
-    const { sessionExpiryMs, keepAliveMaxMs = 0, disconnectOnRefusal = true, ...config } = this.#config
+    const { sessionExpiryMs, keepAliveMaxMs = 0, disconnectOnRefusal = false, ...config } = this.#config
     const expirySeconds = Math.ceil(sessionExpiryMs / 1_000)
     const keepAliveMaxSeconds = Math.ceil(keepAliveMaxMs / 1_000)
     return new MqttServer(

@@ -147,9 +147,9 @@ export const brokerSchema: readonly SettingSpec[] = [
   {
     key: 'mqtt.disconnectOnRefusal',
     type: { kind: 'boolean' },
-    default: true,
+    default: false,
     about:
-      'Disconnect an MQTT 3 client whose QoS 1 or 2 message is refused. If false, the message is acknowledged and lost.',
+      'Disconnect an MQTT 3 client over every refused message, also one that is denied or has QoS 0, and over a filter that exceeds a limit.',
   },
   integer(
     'mqtt.heartbeatMs',

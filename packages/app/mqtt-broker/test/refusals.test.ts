@@ -18,8 +18,6 @@ import { field, raw, uint16, WILL, WILL_QOS_1, WILL_RETAIN } from '../../../serv
 import { type Broker, publish, startServices, subscribe } from './servers.ts'
 
 const start = async (options = {}) => (await startServices()).broker(options)
-/** Its MQTT 3 clients stay connected after a refusal, as those of MQTT 5 always do. */
-const startDiscarding = (isV5: boolean) => start({ disconnectOnRefusal: isV5 })
 const LARGE = Buffer.alloc(MESSAGE_BYTES_MAX + 1_000)
 const CLIENTS = [
   ['a clean MQTT 3.1.1', { protocolVersion: 4, clean: true }],
@@ -52,65 +50,72 @@ async function sendFirstOversized(at: Broker, id: string) {
 describe.each(CLIENTS)('%s client', (_kind, options) => {
   const isV5 = options.protocolVersion === 5
 
-  test.each(REFUSED)('loses only the messages of a batch that have %s', async (_name, refused, code) => {
-    const at = await startDiscarding(isV5)
-    at.permissions.mayPublish = (_client, topic) => topic !== 'secret'
-    if (isV5) await sendFirstOversized(at, 'pub')
-    const subs = [
-      await (await at.connect('live', { clean: true })).subscribe('#', 2),
-      await (await at.connect('queued')).subscribe('#', 2),
-      await (await at.connect('member')).subscribe('$share/g/#', 2),
-    ]
-    const pub = await at.connect('pub', options)
-    for (const qos of [0, 1, 2]) {
-      await send(
-        pub,
-        publish(`before ${qos}`, qos, { retain: true }),
-        publish('x', qos, refused),
-        publish(`after ${qos}`, qos),
+  // Any other refusal closes an MQTT 3 connection.
+  test.each(REFUSED.filter(([, , code]) => isV5 || code === 0x87))(
+    'loses only the messages of a batch that have %s',
+    async (_name, refused, code) => {
+      const at = await start()
+      at.permissions.mayPublish = (_client, topic) => topic !== 'secret'
+      if (isV5) await sendFirstOversized(at, 'pub')
+      const subs = [
+        await (await at.connect('live', { clean: true })).subscribe('#', 2),
+        await (await at.connect('queued')).subscribe('#', 2),
+        await (await at.connect('member')).subscribe('$share/g/#', 2),
+      ]
+      const pub = await at.connect('pub', options)
+      for (const qos of [0, 1, 2]) {
+        await send(
+          pub,
+          publish(`before ${qos}`, qos, { retain: true }),
+          publish('x', qos, refused),
+          publish(`after ${qos}`, qos),
+        )
+      }
+      for (const sub of subs)
+        expect(sub.payloads).toEqual([0, 1, 2].flatMap((qos) => [`before ${qos}`, `after ${qos}`]))
+      for (const cmd of ['puback', 'pubrec'])
+        expect(pub.all(cmd).map(({ reasonCode = 0 }) => reasonCode)).toEqual([0, isV5 ? code : 0, 0])
+      expect([pub.all('pubcomp').length, pub.socket.destroyed, at.discarded.length]).toEqual([isV5 ? 2 : 3, false, 3])
+      expect((await send(await at.connect('late'), subscribe('#', 0))).payloads).toEqual(['before 2'])
+    },
+  )
+
+  if (isV5)
+    test.each([1, 2])('loses only the QoS %i message whose subscribers cannot be looked up', async (qos) => {
+      const at = await start()
+      const sub = await (await at.connect('sub')).subscribe('#', 2)
+      const pub = await send(
+        await at.connect('pub', options),
+        publish('1', qos),
+        publish('x', qos, { topic: 'a/'.repeat(40) }),
+        publish('2', qos),
       )
-    }
-    for (const sub of subs) expect(sub.payloads).toEqual([0, 1, 2].flatMap((qos) => [`before ${qos}`, `after ${qos}`]))
-    for (const cmd of ['puback', 'pubrec'])
-      expect(pub.all(cmd).map(({ reasonCode = 0 }) => reasonCode)).toEqual([0, isV5 ? code : 0, 0])
-    expect([pub.all('pubcomp').length, pub.socket.destroyed, at.discarded.length]).toEqual([isV5 ? 2 : 3, false, 3])
-    expect((await send(await at.connect('late'), subscribe('#', 0))).payloads).toEqual(['before 2'])
-  })
+      expect([sub.payloads, pub.socket.destroyed, at.discarded]).toEqual([['1', '2'], false, [0x90]])
+    })
 
-  test.each([1, 2])('loses only the QoS %i message whose subscribers cannot be looked up', async (qos) => {
-    const at = await startDiscarding(isV5)
-    const sub = await (await at.connect('sub')).subscribe('#', 2)
-    const pub = await send(
-      await at.connect('pub', options),
-      publish('1', qos),
-      publish('x', qos, { topic: 'a/'.repeat(40) }),
-      publish('2', qos),
-    )
-    expect([sub.payloads, pub.socket.destroyed, at.discarded]).toEqual([['1', '2'], false, [0x90]])
-  })
-
-  test('may send an oversized message in pieces, for longer than its Keep Alive', async () => {
-    const at = await startDiscarding(isV5)
-    const sub = await (await at.connect('sub')).subscribe('a/b', 1)
-    const pub = await at.connect('pub', { ...options, keepalive: 2 })
-    const packets = [publish('1'), publish(LARGE, 1, { dup: true }), publish('2')]
-    const bytes = Buffer.concat(
-      packets.map((one, n) => mqtt.generate({ ...one, messageId: n + 1 } as mqtt.Packet, options)),
-    )
-    // Byte by byte through both ends, which hold the headers.
-    for (let from = 0; from < bytes.length;) {
-      const to = from < 30 || from >= bytes.length - 30 ? from + 1 : Math.min(from + 100_000, bytes.length - 30)
-      pub.socket.write(bytes.subarray(from, to))
-      await sleep(to - from > 1 ? 1_000 : 20)
-      from = to
-    }
-    await settle()
-    expect([sub.payloads, pub.all('puback').map(({ messageId }) => messageId), at.discarded]).toEqual([
-      ['1', '2'],
-      [1, 2, 3],
-      [0x95],
-    ])
-  })
+  if (isV5)
+    test('may send an oversized message in pieces, for longer than its Keep Alive', async () => {
+      const at = await start()
+      const sub = await (await at.connect('sub')).subscribe('a/b', 1)
+      const pub = await at.connect('pub', { ...options, keepalive: 2 })
+      const packets = [publish('1'), publish(LARGE, 1, { dup: true }), publish('2')]
+      const bytes = Buffer.concat(
+        packets.map((one, n) => mqtt.generate({ ...one, messageId: n + 1 } as mqtt.Packet, options)),
+      )
+      // Byte by byte through both ends, which hold the headers.
+      for (let from = 0; from < bytes.length;) {
+        const to = from < 30 || from >= bytes.length - 30 ? from + 1 : Math.min(from + 100_000, bytes.length - 30)
+        pub.socket.write(bytes.subarray(from, to))
+        await sleep(to - from > 1 ? 1_000 : 20)
+        from = to
+      }
+      await settle()
+      expect([sub.payloads, pub.all('puback').map(({ messageId }) => messageId), at.discarded]).toEqual([
+        ['1', '2'],
+        [1, 2, 3],
+        [0x95],
+      ])
+    })
 
   test('gets an answer for each filter, and keeps the valid ones', async () => {
     const at = await start()
@@ -217,20 +222,31 @@ test('an oversized message that is also malformed closes the connection', async 
   }
 })
 
+test('disconnectOnRefusal closes MQTT 3 connections over a filter that exceeds a limit, but not MQTT 5 ones', async () => {
+  const at = await start({ disconnectOnRefusal: true })
+  const requests = [subscribe('a/'.repeat(40), 1), publish('x', 1, { topic: '$SYS/x' })]
+  expect(outcome(await send(await at.connect('old'), ...requests))).toBe('connack 0, closed')
+  expect(outcome(await send(await at.connect('new', CLIENTS[3][1]), ...requests))).toBe(
+    'connack, suback, puback 0x87, open',
+  )
+})
+
 describe.each([CLIENTS[0], CLIENTS[1]])('by default, %s client', (_kind, options) => {
-  test.each(REFUSED)('gets no acknowledgement for %s, and stays connected only at QoS 0', async (_name, refused) => {
-    const at = await start()
-    at.permissions.mayPublish = (_client, topic) => topic !== 'secret'
-    const sub = await (await at.connect('sub')).subscribe('#', 2)
-    const outcomes: string[] = []
-    for (const qos of [0, 1, 2]) {
-      const packets = [publish(`before ${qos}`, qos), publish('x', qos, refused), publish(`after ${qos}`, qos)]
-      outcomes.push(outcome(await send(await at.connect(`pub ${qos}`, options), ...packets)))
-    }
-    expect(outcomes).toEqual(['connack 0, open', 'connack 0, puback, closed', 'connack 0, pubrec, closed'])
-    expect(sub.payloads).toEqual(['before 0', 'after 0', 'before 1', 'before 2'])
-    expect([at.discarded.length, at.errors.length]).toEqual([1, 2])
-  })
+  test.each(REFUSED.filter(([, , code]) => code !== 0x87))(
+    'gets no acknowledgement for %s, and stays connected only at QoS 0',
+    async (_name, refused) => {
+      const at = await start()
+      const sub = await (await at.connect('sub')).subscribe('#', 2)
+      const outcomes: string[] = []
+      for (const qos of [0, 1, 2]) {
+        const packets = [publish(`before ${qos}`, qos), publish('x', qos, refused), publish(`after ${qos}`, qos)]
+        outcomes.push(outcome(await send(await at.connect(`pub ${qos}`, options), ...packets)))
+      }
+      expect(outcomes).toEqual(['connack 0, open', 'connack 0, puback, closed', 'connack 0, pubrec, closed'])
+      expect(sub.payloads).toEqual(['before 0', 'after 0', 'before 1', 'before 2'])
+      expect([at.discarded.length, at.errors.length]).toEqual([1, 2])
+    },
+  )
 })
 
 describe('a Mosquitto bridge', () => {

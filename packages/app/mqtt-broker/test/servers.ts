@@ -24,7 +24,7 @@ const defaults = {
   sharedSubscriptions: true,
   inFlightMax: IN_FLIGHT_DEFAULT,
   keepAliveMaxSeconds: 0,
-  disconnectOnRefusal: true,
+  disconnectOnRefusal: false,
 }
 
 /** @param level the feature level of the stores */
@@ -71,6 +71,7 @@ export const startHost: StartServices = async (level) => {
     const one = await stores.broker({
       heartbeatMs: 60_000,
       drainTimeoutMs: 60_000,
+      disconnectOnRefusal: true,
       // The suites test the engine's own, larger windows.
       inFlightMax: 65_535,
       ...options,

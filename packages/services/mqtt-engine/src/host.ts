@@ -65,7 +65,7 @@ export interface Host {
   /** The message is stored and emitted. It is acknowledged when this calls back. */
   published(packet: Packet, client: Client | null, done: Done): void
   /** Whether a refused message is discarded and, above QoS 0, acknowledged. Otherwise it closes the client's connection. */
-  discardsRefused(client: Client, packet: Pick<Packet, 'topic' | 'qos'>): boolean
+  discardsRefused(client: Client, packet: Pick<Packet, 'qos'>, refusal: Error): boolean
   /** A call to the cluster has failed in the background. */
   failed(error: unknown): void
   /** @param packet undefined unless it came from the queue */

@@ -22,7 +22,7 @@ import { Handshake } from './handshake.ts'
 import { LiveFilters } from './live-filters.ts'
 import { MQTT_5 } from './packet-encoder.ts'
 import type { PublishFlags } from './packet-reader.ts'
-import { isBridgeState, isReserved } from './reserved-topics.ts'
+import { isReserved } from './reserved-topics.ts'
 import {
   type ConnectedClient,
   INCOMING_MAX,
@@ -199,7 +199,7 @@ export class MqttServer {
         if (client) events.published()
         done()
       },
-      discardsRefused: (client, packet) => this.#discardsRefused(linkOf(client), packet),
+      discardsRefused: (client, { qos }, error) => this.#discardsRefused(linkOf(client), qos, reasonOf(error)),
       discarded: (_packet, client, error) => events.discarded(linkOf(client), reasonOf(error), error),
       overflowed: (clientId, limit) => events.overflowed(clientId, limit),
       skipped: ({ topic = '' }, client) => events.skipped(linkOf(client), topic),
@@ -230,21 +230,21 @@ export class MqttServer {
   }
 
   /**
-   * An acknowledgement in MQTT 3 cannot report a refusal, so the connection is closed instead. A Mosquitto bridge publishes its
-   * state on every connect and works without it, and so could never connect if that closed its connection.
+   * An acknowledgement in MQTT 3 cannot report that a message exceeds a limit, so the connection is closed instead. A message that the
+   * permissions deny is discarded, as the operator intends: a client would resend it for ever, and so would a bridge for all its clients.
    */
-  #discardsRefused({ version }: ClientLink, { qos, topic = '' }: Pick<Packet, 'topic' | 'qos'>): boolean {
-    return version === MQTT_5 || !qos || isBridgeState(topic) || !this.#options.disconnectOnRefusal
+  #discardsRefused({ version }: ClientLink, qos: number | undefined, reason: Reason): boolean {
+    return version === MQTT_5 || (!this.#options.disconnectOnRefusal && (!qos || reason === Reason.notAuthorized))
   }
 
   /**
    * MQTT 5 requires DISCONNECT. A client that ignores the announced limit would retransmit the message forever, so its
    * next attempt is refused in the acknowledgement.
    */
-  #skipsOversized(link: ClientLink, flags: PublishFlags): boolean {
+  #skipsOversized(link: ClientLink, { dup, qos }: PublishFlags): boolean {
     const { id, version } = link
-    if (version !== MQTT_5) return this.#discardsRefused(link, flags)
-    if (flags.dup || this.#oversized.has(id)) return true
+    if (version !== MQTT_5) return this.#discardsRefused(link, qos, Reason.packetTooLarge)
+    if (dup || this.#oversized.has(id)) return true
     if (this.#oversized.size >= OVERSIZED_CLIENTS_MAX) this.#oversized.clear()
     this.#oversized.add(id)
     return false

@@ -18,7 +18,7 @@ export interface ServerOptions extends SessionOptions {
   readonly inFlightMax: number
   /** The longest Keep Alive of an MQTT 5 client; 0: no limit. */
   readonly keepAliveMaxSeconds: number
-  /** Close an MQTT 3 connection over a refused QoS 1 or 2 message, instead of acknowledging it. */
+  /** Close an MQTT 3 connection over every refused request, and not only over a QoS 1 or 2 message that exceeds a limit. */
   readonly disconnectOnRefusal: boolean
 }
 

@@ -110,6 +110,7 @@ export class Subscriptions {
     const requests = [...byFilter.values()]
     await this.#establish(requests)
     const overLimit = requests.find(({ error }) => isRefusal(error))?.error
+    if (overLimit && this.#deps.options.disconnectOnRefusal && link.version !== MQTT_5) throw overLimit
     if (overLimit) this.#deps.events.filterRefused(link, overLimit)
     const codeOf = ({ topic, qos }: mqtt.ISubscription): number => {
       const { error, subscription } = byFilter.get(topic) as Request

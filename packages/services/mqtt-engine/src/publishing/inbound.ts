@@ -189,7 +189,7 @@ export class Inbound {
   }
 
   #record(one: Request, error: Error | null | undefined): void {
-    if (isRefusal(error) && this.#broker.discardsRefused(this.#link.client, one.packet)) one.refusal = error
+    if (isRefusal(error) && this.#broker.discardsRefused(this.#link.client, one.packet, error)) one.refusal = error
     else one.error = error
   }
 

@@ -97,7 +97,11 @@ export class Publisher {
 
   /** A client retransmits from its first failed message, so its later ones must fail too. */
   #willBeRetransmitted({ client, given, error }: Publication): boolean {
-    return client !== null && error !== undefined && !(isRefusal(error) && this.#broker.discardsRefused(client, given))
+    return (
+      client !== null &&
+      error !== undefined &&
+      !(isRefusal(error) && this.#broker.discardsRefused(client, given, error))
+    )
   }
 
   async #retain(batch: readonly Publication[]): Promise<void> {
