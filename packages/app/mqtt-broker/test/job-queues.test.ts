@@ -5,6 +5,7 @@ import { sleep, test } from '@base-kv/sim/stores'
 import { until } from '@base-kv/test-kit/internal'
 import { defaultTopicLimits } from '@base-kv/topics/internal'
 import type { ServerOptions } from '../src/server/server-types.ts'
+import { sendBurst } from './bursts.ts'
 import {
   type FailingBroker,
   HEARTBEAT_MS,
@@ -368,4 +369,26 @@ test("a topic with too many levels for a member's private topic is refused", asy
   publisher.send(...[98, 97].map((levels) => publish(`${levels}`, 1, { topic: numbers(levels).join('/') })))
   expect((await publisher.expect('puback', 2)).map(({ reasonCode }) => reasonCode ?? 0)).toEqual([0x90, 0])
   expect(await worker.payloadsUpTo('97')).toEqual(['97'])
+})
+
+test('a long absent member of an ordered group collects no backlog while another member has room', async () => {
+  const cluster = await startCluster()
+  const broker = await cluster.broker()
+  await (await (await broker.connect('gone')).subscribe('$oshare/g/a/b', 1)).disconnect()
+  const live = await (await broker.connect('live')).subscribe('$oshare/g/a/b', 1)
+  await sleep(1.5 * backlogLimits.absenceMs)
+  await sendBurst(broker, { count: 2_000, bytes: 10, qos: 1 })
+  await until('the live member has the rest', () => live.payloads.length >= 1_000)
+  expect((await cluster.session('gone'))?.qos12?.count).toBe(1_000)
+})
+
+test('the jobs of a long absent member are not handed to a member at QoS 0', async () => {
+  const cluster = await startCluster()
+  const broker = await cluster.broker()
+  await (await (await broker.connect('worker')).subscribe('$share/g/a/b', 1)).disconnect()
+  await sendBurst(broker, { count: 50, bytes: 10, qos: 1 })
+  await sleep(1.5 * backlogLimits.absenceMs)
+  const visitor = await (await broker.connect('visitor', { clean: true })).subscribe('$share/g/a/b', 0)
+  await sleep(60_000)
+  expect([visitor.payloads, (await cluster.session('worker'))?.qos12?.count]).toEqual([[], 50])
 })

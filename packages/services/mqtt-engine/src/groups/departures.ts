@@ -161,7 +161,8 @@ export class Departures implements GroupUpkeep {
 
   async #hasActiveMember(group: Membership): Promise<boolean> {
     for await (const routes of this.#membersOf(group))
-      for (const route of routes) if (rankOf(await this.#deps.members.of(route), 1) < Rank.unknown) return true
+      for (const route of routes)
+        if (route.qos && rankOf(await this.#deps.members.of(route), 1) < Rank.unknown) return true
     return false
   }
 

@@ -85,11 +85,13 @@ export class MemberChoice {
     return candidates.length > 1 || Boolean(betterThan) || (qos > 0 && Boolean(this.#broker.access?.rulesVersion()))
   }
 
-  #rank(member: Route, { qos, topic }: Job): Rank {
+  #rank(member: Route, { qos, topic, betterThan }: Job): Rank {
     const rights = rightsOf(this.#broker, member.receiver ?? '', this.optionsOf(member))
     if (rights && !rights.topics.hasTopic(topic)) return Rank.denied
     const state = this.#known.get(keyOf(member))
-    return state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
+    const rank = state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
+    // A member at QoS 0 can lose a job, so it is no better than a queue that waits for its long absent owner.
+    return betterThan && !member.qos && rank < Rank.longAbsent ? Rank.longAbsent : rank
   }
 
   #isBetter(one: Route, other: Route, job: Job): boolean {

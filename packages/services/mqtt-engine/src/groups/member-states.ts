@@ -34,13 +34,15 @@ export const Rank = {
   unknown: 6,
   /** May have room, but has been away for so long that it may never return. */
   longAbsent: 7,
+  /** The same, and its queue has reached `queueMax`. */
+  longAbsentAndLong: 8,
   /** Has no queue, and its broker has missed a heartbeat. */
-  suspect: 8,
-  full: 9,
+  suspect: 9,
+  full: 10,
   /** Is offline and would not queue the message, or lacks the subscription. */
-  absent: 10,
+  absent: 11,
   /** Is not connected, and may not receive the message. */
-  denied: 11,
+  denied: 12,
 } as const
 
 export type Rank = (typeof Rank)[keyof typeof Rank]
@@ -97,7 +99,7 @@ export function rankOf(state: MemberState, qos: number): Rank {
   if (presence === 'unknown' || presence === 'absent') return Rank[presence]
   if (!isQueued) return presence === 'connected' ? Rank.idle : presence === 'uncertain' ? Rank.suspect : Rank.absent
   if (room <= 0 && !state.acceptsBacklog) return Rank.full
-  if (presence === 'longAbsent') return Rank.longAbsent
+  if (presence === 'longAbsent') return room > 0 ? Rank.longAbsent : Rank.longAbsentAndLong
   if (room <= 0) return presence === 'connected' ? Rank.long : Rank.longAndAway
   if (room <= reserve) return Rank.offline
   if (presence !== 'connected') return Rank[presence]
