@@ -23,10 +23,11 @@ test(
 )
 
 ;(isRepository ? test : test.skip)(
-  'an install from a git URL compiles LevelDB, which detects a flipped bit, and runs the tour',
+  'an install from a git URL compiles LevelDB without the headers of Node.js, detects a flipped bit, and runs the tour',
   async () => {
     using project = new UserProject()
     const commit = await project.run('git', ['rev-parse', 'HEAD'], root)
+    project.environment.npm_config_nodedir = project.path
     await project.install(`git+file://${root}#${commit.trim()}`)
     // The installation must have the binary itself.
     rmSync(join(project.path, '.cache'), { recursive: true })

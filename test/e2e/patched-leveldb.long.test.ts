@@ -149,7 +149,6 @@ const UNPRIVILEGED = process.getuid!() === 0 ? 'setpriv --bounding-set=-dac_over
   })
 
   test.each([
-    ['missing headers', () => `npm_config_nodedir=${at('tmp')}`, "lacks Node.js's headers"],
     ['a failing compiler', () => makeThat('echo out of memory >&2; exit 1'), 'out of memory'],
     ['a binary that does not load', () => makeThat('echo junk > "$out"'), 'does not load'],
   ])('installs nothing with %s', async (_name, prefix, message) => {

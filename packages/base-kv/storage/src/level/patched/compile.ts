@@ -1,13 +1,13 @@
 /** Compiles a patched copy of classic-level with its own `binding.gyp`. It needs no network. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, realpathSync } from 'node:fs'
-import { cp, mkdtempDisposable, readFile, symlink } from 'node:fs/promises'
+import { cp, mkdtempDisposable, readFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { availableParallelism, tmpdir } from 'node:os'
-import { delimiter, dirname, join, resolve } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { KvError } from '@base-kv/base/internal'
 import { classicLevelMain } from './binary.ts'
+import { provideHeaders } from './node-headers.ts'
 import { applyPatch, LEVELDB } from './patch.ts'
 
 /** Bounds the memory that the compilers take beside running nodes. */
@@ -22,10 +22,6 @@ const INSTALL_HINT =
 
 const macrosFolder = (): string => dirname(createRequire(classicLevelMain()).resolve('napi-macros'))
 
-/** The prefix that has Node.js's headers. The addon uses only Node-API, so its binary also runs on other versions. */
-const nodePrefix = (): string =>
-  resolve(process.env.npm_config_nodedir || join(realpathSync(process.execPath), '../..'))
-
 /** @throws KvError BadConfig, which names what to install */
 export function requireToolchain(): void {
   const { CXX, MAKE, PYTHON } = process.env
@@ -36,16 +32,6 @@ export function requireToolchain(): void {
     throw new KvError('BadConfig', `LevelDB must be compiled for this machine, which lacks ${missing.join(', ')}`, {
       hint: INSTALL_HINT,
     })
-  }
-  const headers = join(nodePrefix(), 'include/node')
-  if (!existsSync(join(headers, 'node_api.h'))) {
-    throw new KvError(
-      'BadConfig',
-      `LevelDB must be compiled for this machine, which lacks Node.js's headers in ${headers}`,
-      {
-        hint: 'install them, such as the package nodejs-dev or nodejs-devel, or set npm_config_nodedir to a folder that has them in include/node',
-      },
-    )
   }
 }
 
@@ -59,7 +45,7 @@ export async function compileAddon(): Promise<Buffer> {
   for (const name of ['binding.cc', 'binding.gyp', 'deps']) await copyIn(join(dirname(classicLevelMain()), name), name)
   // The makefiles break on a space in a path, so they see nothing outside the copy.
   await copyIn(macrosFolder(), 'node_modules/napi-macros')
-  await symlink(nodePrefix(), join(copy.path, 'nodejs'))
+  await provideHeaders(join(copy.path, 'nodejs'))
   await applyPatch(copy.path)
   await runNodeGyp(copy.path)
   return await readFile(join(copy.path, 'build/Release/classic_level.node'))
