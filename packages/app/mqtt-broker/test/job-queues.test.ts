@@ -382,13 +382,34 @@ test('a long absent member of an ordered group collects no backlog while another
   expect((await cluster.session('gone'))?.qos12?.count).toBe(1_000)
 })
 
-test('the jobs of a long absent member are not handed to a member at QoS 0', async () => {
+test.each([
+  [false, 0],
+  [true, 1],
+])(
+  'the jobs of a long absent member are not handed to one that can lose them (clean: %s, QoS %i)',
+  async (clean, qos) => {
+    const cluster = await startCluster()
+    const broker = await cluster.broker()
+    await (await (await broker.connect('worker')).subscribe('$share/g/a/b', 1)).disconnect()
+    await sendBurst(broker, { count: 50, bytes: 10, qos: 1 })
+    await sleep(1.5 * backlogLimits.absenceMs)
+    const visitor = await (await broker.connect('visitor', { clean })).subscribe('$share/g/a/b', qos)
+    await sleep(60_000)
+    expect([visitor.payloads, (await cluster.session('worker'))?.qos12?.count]).toEqual([[], 50])
+  },
+)
+
+test("an ordered group of long absent members does not alternate a publisher's messages", async () => {
   const cluster = await startCluster()
   const broker = await cluster.broker()
-  await (await (await broker.connect('worker')).subscribe('$share/g/a/b', 1)).disconnect()
-  await sendBurst(broker, { count: 50, bytes: 10, qos: 1 })
+  const ids = ['m1', 'm2']
+  for (const id of ids) await (await (await broker.connect(id)).subscribe('$oshare/g/a/b', 1)).disconnect()
   await sleep(1.5 * backlogLimits.absenceMs)
-  const visitor = await (await broker.connect('visitor', { clean: true })).subscribe('$share/g/a/b', 0)
-  await sleep(60_000)
-  expect([visitor.payloads, (await cluster.session('worker'))?.qos12?.count]).toEqual([[], 50])
+  const publisher = await broker.connect('p', { clean: true })
+  for (let sent = 0; sent < 2_200;) {
+    publisher.send(...Array.from({ length: 50 }, () => publish(`${sent++}`, 1, { topic: 'a/b' })))
+    await publisher.expect('puback', sent)
+  }
+  const counts = await Promise.all(ids.map(async (id) => (await cluster.session(id))?.qos12?.count))
+  expect(new Set(counts)).toEqual(new Set([1_000, 1_200]))
 })

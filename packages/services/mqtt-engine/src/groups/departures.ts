@@ -10,7 +10,7 @@ import {
 import type { v1 } from '@base-kv/protocol/internal'
 import type { Route } from '../publishing/enqueue.ts'
 import type { FailureDetector } from '../sessions/failure-detector.ts'
-import { brokerOf, DRAIN_MS, type GroupUpkeep, privateFilter } from './group-members.ts'
+import { brokerOf, DRAIN_MS, type GroupUpkeep, privateFilter, storesJobs } from './group-members.ts'
 import type { Host, Listener } from '../host.ts'
 import type { JobHandover } from './job-handover.ts'
 import { type MemberStates, membershipOfRoute, Rank, rankOf } from './member-states.ts'
@@ -162,7 +162,7 @@ export class Departures implements GroupUpkeep {
   async #hasActiveMember(group: Membership): Promise<boolean> {
     for await (const routes of this.#membersOf(group))
       for (const route of routes)
-        if (route.qos && rankOf(await this.#deps.members.of(route), 1) < Rank.unknown) return true
+        if (storesJobs(route) && rankOf(await this.#deps.members.of(route), 1) < Rank.unknown) return true
     return false
   }
 

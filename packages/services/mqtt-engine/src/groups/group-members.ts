@@ -158,3 +158,6 @@ export class GroupMembers {
     await retryUnlessRejected(remove, shouldRetry).catch(() => {})
   }
 }
+
+/** Whether the member's jobs are stored until it acknowledges them. A clean member, or one at QoS 0, can lose them. */
+export const storesJobs = (member: Route): boolean => Boolean(member.qos) && !brokerOf(member)

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import type { Route } from '../publishing/enqueue.ts'
 import type { PublishingHost } from '../host.ts'
 import { type MemberState, type MemberStates, Rank, rankOf } from './member-states.ts'
+import { storesJobs } from './group-members.ts'
 import { rightsOf } from '../publishing/subscriber-rights.ts'
 
 /** A message that one member of a group must get. */
@@ -90,12 +91,13 @@ export class MemberChoice {
     if (rights && !rights.topics.hasTopic(topic)) return Rank.denied
     const state = this.#known.get(keyOf(member))
     const rank = state ? rankOf(state, Math.min(qos, member.qos ?? 0)) : Rank.unknown
-    // A member at QoS 0 can lose a job, so it is no better than a queue that waits for its long absent owner.
-    return betterThan && !member.qos && rank < Rank.longAbsent ? Rank.longAbsent : rank
+    // A member that can lose a job is no better than a queue that waits for its long absent owner.
+    return betterThan && !storesJobs(member) && rank < Rank.longAbsent ? Rank.longAbsent : rank
   }
 
   #isBetter(one: Route, other: Route, job: Job): boolean {
-    const roomOf = (member: Route): number => this.#known.get(keyOf(member))?.room ?? 0
+    // In an ordered group, a choice by room would alternate one publisher's messages between equal members.
+    const roomOf = (member: Route): number => (member.ordered ? 0 : (this.#known.get(keyOf(member))?.room ?? 0))
     return (this.#rank(other, job) - this.#rank(one, job) || roomOf(one) - roomOf(other)) > 0
   }
 
