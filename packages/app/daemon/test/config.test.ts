@@ -187,10 +187,11 @@ describe('a valid file', () => {
     expect(shown).not.toEqual([])
     const load = (overrides: object) => () =>
       loadNodeConfig({ file: write(minimal), env: {}, overrides: { insecure: true, ...overrides } })
-    for (const secret of [...shown, 'OLD,NEW'])
+    for (const secret of [...shown, `${shown[0]},`, 'OLD,NEW'])
       expect(load({ 'cluster.secret': secret })).toThrow('cluster.secret is a placeholder')
     for (const secret of [`${shown[0]},known to the nodes`, `known to the nodes,${shown[0]}`])
       expect(load({ 'cluster.secret': secret })().cluster.secret).toBe(secret)
+    expect(load({ 'cluster.secret': ',' })).toThrow('cluster.secret is empty')
     expect(load({ 'auth.nodeToken': shown[0] })).toThrow('auth.nodeToken is a placeholder')
   })
 

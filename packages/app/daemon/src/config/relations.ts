@@ -6,13 +6,15 @@ import type { NodeConfig, TlsPaths } from './node-config.ts'
 /** The manual shows these in place of a secret, so everyone knows them. */
 const PLACEHOLDERS = ['replace-with-a-long-random-string', 'OLD', 'NEW']
 
-/** Whether TLS protects the node's network address from everything but gossip. */
-export const lacksGossipSecret = ({ tls, cluster, rpc }: Pick<NodeConfig, 'tls' | 'cluster' | 'rpc'>): boolean =>
-  Boolean(tls) && cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)
+/** Whether gossip is unencrypted on a network address. TLS does not cover it. */
+export const lacksGossipSecret = ({ cluster, rpc }: Pick<NodeConfig, 'cluster' | 'rpc'>): boolean =>
+  cluster.secret === null && !isLoopback(parseAddress(rpc.bind).host)
 
 /** The entries of a list of secrets that are placeholders, and the others. */
 export const sortSecrets = (secrets: string | null | undefined): { placeholder?: string[]; real?: string[] } =>
-  Object.groupBy(secrets?.split(',') ?? [], (secret) => (PLACEHOLDERS.includes(secret.trim()) ? 'placeholder' : 'real'))
+  Object.groupBy(secrets?.split(',').filter((secret) => secret.trim() !== '') ?? [], (secret) =>
+    PLACEHOLDERS.includes(secret.trim()) ? 'placeholder' : 'real',
+  )
 
 /** @throws KvError BadConfig */
 export function checkRelations(config: NodeConfig, origin: (key: string) => Origin, expectGiven: boolean): void {
@@ -96,14 +98,14 @@ function checkSecrets(config: NodeConfig, origin: (key: string) => Origin): void
     throw configError(origin('auth.nodeToken'), 'auth.nodeToken is a placeholder from the manual', randomHint)
   // Beside a real secret, the placeholder is being replaced, which takes three rolling restarts.
   const { placeholder, real } = sortSecrets(cluster.secret)
-  if (placeholder && !real) {
+  if (cluster.secret !== null && !real) {
     throw configError(
       origin('cluster.secret'),
-      'cluster.secret is a placeholder from the manual',
+      `cluster.secret is ${placeholder ? 'a placeholder from the manual' : 'empty'}`,
       `${randomHint}; if other nodes run with the placeholder, change it in steps, as docs/configuration.md describes`,
     )
   }
-  if (!insecure && lacksGossipSecret(config)) {
+  if (config.tls && !insecure && lacksGossipSecret(config)) {
     throw configError(
       origin('rpc.bind'),
       `rpc.bind is "${rpc.bind}", a non-loopback address, but cluster.secret is not set, and TLS does not cover gossip`,

@@ -109,7 +109,8 @@ export class NodeSecurity {
       this.#problemOf(this.tls),
       sortSecrets(cluster.secret).placeholder &&
         'cluster.secret still contains a placeholder from the manual, which everyone knows; finish changing it',
-      lacksGossipSecret(this.#config) &&
+      tls &&
+        lacksGossipSecret(this.#config) &&
         `cluster.secret is not set, and TLS does not cover gossip: anyone who can send UDP to ${rpc.bind} can disrupt the cluster; set the same cluster.secret on every node`,
       await exposed('tls.key', tls?.key, 0o006, 'access'),
       await exposed('tls.clientKey', tls?.clientKey, 0o006, 'access'),
