@@ -139,7 +139,8 @@ const namesService = ({ meant, value }: UnknownField): boolean =>
   meant === 'storeName' && typeof value === 'string' && /^\w+\.\w+$/.test(value) && value !== DEFAULT_STORE
 
 /** Matches the names under which other clients turn on TLS or take its certificates, once their words are separated. */
-const TLS_NAME = /(^|_)(m?tls|ssl(mode)?|https|secure|encrypt(ed|ion)?|ca|(ca)?cert(ificate)?s?)(_|$)/i
+const TLS_NAME =
+  /(^|_)((use)?(m?tls|ssl)[a-z]*|https|secure|encrypt(ed|ion)?|(ca|(ca)?cert(ificate)?s?)(file|path)?)(_|$)/i
 
 const isTlsField = ([name, value]: [string, unknown]): boolean =>
   Boolean(value) && TLS_NAME.test(name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'))

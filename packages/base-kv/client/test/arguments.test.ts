@@ -105,6 +105,8 @@ test.each<[unknown, string]>([
   [{ endpoints, useTLS: true }, 'unknown client option "useTLS"'],
   [{ endpoints, socket: { tls: true } }, 'unknown client option "socket"'],
   [{ endpoints, caPath: 'ca.crt' }, 'unknown client option "caPath"'],
+  [{ endpoints, cafile: 'ca.crt' }, 'unknown client option "cafile"'],
+  [{ endpoints, SSLEnabled: true }, 'unknown client option "SSLEnabled"'],
   [{ endpoints, ca: 'PEM' }, 'unknown client option "ca"'],
   [{ endpoints, tlsOptions: { ca: 'PEM' } }, 'unknown client option "tlsOptions"'],
   [{ endpoints, credentials: { rootCertificate: 'PEM' } }, 'unknown client option "credentials"'],
