@@ -7,7 +7,7 @@ import type { UserProject } from './installation.ts'
 
 const KEYS = 1_000
 
-/** Flips a bit in the newest version of a key under a running node. An unverified read would return the overwritten value. */
+/** Flips a bit in the newest versions of several keys under a running node. An unverified read would return the overwritten value. */
 export async function expectFlippedBitToFail(project: UserProject): Promise<void> {
   const port = await freeBasePort(1)
   const data = join(project.path, 'flipped')
@@ -16,7 +16,7 @@ export async function expectFlippedBitToFail(project: UserProject): Promise<void
   const baseKv = (line: string) => project.transcript(`${env} base-kv ${line}`)
   const ok = async (line: string) => expect(await baseKv(line)).toMatchObject({ code: 0 })
   const keys = Array.from({ length: KEYS }, (_, at) => `${KEYS + at}/${randomBytes(8).toString('hex')}`)
-  const victim = keys[KEYS - 100]!
+  const victims = keys.filter((_, at) => at % 100 === 50)
   try {
     await ok(`cluster up --detach --nodes 1 --base-port ${port}`)
     for (const version of ['old', 'new']) {
@@ -30,16 +30,18 @@ export async function expectFlippedBitToFail(project: UserProject): Promise<void
       await ok('cluster stop n1')
       await ok('cluster start n1')
     }
-    const mark = victim.slice(-16)
+    const marks = victims.map((key) => key.slice(-16))
     const tables = globSync(`${data}/n1/**/kv.store/data/*.ldb`).sort()
-    const table = tables.findLast((path) => readFileSync(path).includes(mark))!
+    const table = tables.findLast((path) => readFileSync(path).includes(marks[0]!))!
     const bytes = readFileSync(table)
-    bytes[bytes.indexOf(mark)]! ^= 0x80
+    for (const mark of marks) bytes[bytes.indexOf(mark)]! ^= 0x80
     writeFileSync(table, bytes, { flag: 'r+' })
-    const { code, lines } = await baseKv(`get ${victim} --timeout 10s`)
+    // The node can have an intact copy of some blocks in memory, and then rightly returns the new value.
+    let answer = 'new'
+    for (const key of victims)
+      if (answer.startsWith('new')) answer = (await baseKv(`get ${key} --timeout 10s`)).lines[0] ?? ''
     // The node exits, perhaps before it has answered.
-    expect(lines[0]?.slice(0, 30)).toMatch(/^error (?!NOT_FOUND)/)
-    expect(code).not.toBe(0)
+    expect(answer.slice(0, 30)).toMatch(/^error (?!NOT_FOUND)/)
     const log = globSync(`${data}/n1/**/node.log`)[0]!
     await until('the node reports the corruption', () => /checksum/.test(readFileSync(log, 'utf8')))
   } finally {
